@@ -36,14 +36,22 @@ public record Pins(
    * Raised when the code puts other things into a bundle, or in another form, from the same pins:
    * bundles made before are then made anew.
    */
-  private static final String RECIPE = "5";
+  private static final String RECIPE = "6";
 
   /**
    * Debian's packages that host tools are made of, beside those which these depend on; patchelf
    * does not go to hosts, and runs here.
    */
   public static final List<String> HOST_TOOLS =
-      List.of("conntrack", "haproxy", "iptables", "socat", "patchelf");
+      List.of(
+          "conntrack",
+          "haproxy",
+          "iproute2",
+          "iptables",
+          "mount",
+          "socat",
+          "util-linux",
+          "patchelf");
 
   private static final String FOLDER = "pins/";
 

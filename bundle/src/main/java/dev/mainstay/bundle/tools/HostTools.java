@@ -41,8 +41,13 @@ public final class HostTools {
       List.of(
           "conntrack/usr/sbin/conntrack",
           "haproxy/usr/sbin/haproxy",
+          "iproute2/usr/bin/ip",
+          "iproute2/usr/bin/ss",
           "iptables/usr/sbin/xtables-nft-multi",
-          "socat/usr/bin/socat");
+          "mount/usr/bin/mount",
+          "mount/usr/bin/umount",
+          "socat/usr/bin/socat",
+          "util-linux/usr/bin/nsenter");
 
   /** What the C library loads by itself, when a thread ends. */
   private static final String UNWINDER = "libgcc_s.so.1";

@@ -69,6 +69,12 @@ final class HostToolsIT {
             : List.of("chroot", root.toString());
     assertThat(run(inside, "haproxy", "-c", "-V", "-f", "/etc/haproxy.cfg")).contains("valid");
     assertThat(run(inside, "socat", "-V")).contains("socat version");
+    for (String program : List.of("ip", "ss")) {
+      assertThat(run(inside, program, "-V")).contains("iproute2");
+    }
+    for (String program : List.of("mount", "umount", "nsenter")) {
+      assertThat(run(inside, program, "-V")).contains("util-linux");
+    }
     if (!isEmulated) { // which knows nothing of the kernel's packet filter
       assertThat(run(inside, "conntrack", "--version")).contains("conntrack v");
       assertThat(run(inside, "iptables", "--version")).contains("(nf_tables)");

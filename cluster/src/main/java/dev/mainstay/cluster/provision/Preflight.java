@@ -214,8 +214,8 @@ public final class Preflight {
           Problem.error(
               where,
               "has no " + String.join(", ", lacks),
-              "install the packages that have them: diffutils, gzip, iproute2 (or iproute), procps,"
-                  + " tar, util-linux"));
+              "install the packages that have them: diffutils, findutils, gawk, gzip, procps, tar,"
+                  + " util-linux"));
     }
     if (Architecture.of(seen.architecture()).isEmpty()) {
       problems.add(

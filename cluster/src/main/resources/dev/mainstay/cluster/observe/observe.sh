@@ -3,6 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
+# Needs: observe/network
 set +e
 patience=$1
 shift
@@ -75,7 +76,7 @@ say_line init /proc/1/comm
 say_line hostname /proc/sys/kernel/hostname
 say_line machine-id /etc/machine-id
 case $(stat -fc %T /sys/fs/cgroup) in cgroup2fs) say cgroup 2 ;; *) say cgroup 1 ;; esac
-for program in awk cmp find flock gzip ip mount nsenter pgrep ss tar; do
+for program in awk cmp find flock gzip pgrep tar; do
   command -v $program > /dev/null || say lacks $program
 done
 [ "${BASH_VERSINFO[0]}" -ge 5 ] || say lacks "bash 5"
@@ -167,8 +168,8 @@ if [ "$(cat /etc/mainstay/stage 2> /dev/null)" != provisioned ]; then
     if (i > NF || ends) print "hazard hosts-unread /etc/nsswitch.conf"; else if (dns) print "hazard dns-first /etc/nsswitch.conf"
     exit
   }' /etc/nsswitch.conf 2> /dev/null
-  ip -4 route show default | grep -q . || say hazard "no-default-route -"
-  ip -6 route show default 2> /dev/null | grep -q . || say hazard "no-ipv6-default-route -"
+  has_default_route 4 || say hazard "no-default-route -"
+  has_default_route 6 || say hazard "no-ipv6-default-route -"
   [ "$(stat -fc %T /var/lib/containerd 2> /dev/null || stat -fc %T /var/lib)" != zfs ] || say hazard "zfs /var/lib/containerd"
   # NetworkManager's part for clouds; on Red Hat's images
   ls -d /etc/systemd/system/*.wants/nm-cloud-setup.* > /dev/null 2>&1 && say hazard "cloud-routes nm-cloud-setup"
@@ -176,7 +177,7 @@ if [ "$(cat /etc/mainstay/stage 2> /dev/null)" != provisioned ]; then
   grep -sqE '^ *reboot *= *when-' /etc/dnf/automatic.conf && ls /etc/systemd/system/*.wants/dnf*automatic*.timer > /dev/null 2>&1 && say hazard "reboots-itself dnf-automatic"
 fi
 # whoever listens matters only where a node is yet to be made
-[ -e /etc/mainstay/stage ] || ss -Hltnp | awk '{n = split($4, at, ":"); who = $6; sub(/^users:\(\("/, "", who); sub(/".*/, "", who); print "listens " at[n] " " (who == "" ? "?" : who)}' | sort -u
+[ -e /etc/mainstay/stage ] || listeners | sed 's/^/listens /' | sort -u
 
 content hosts-file /etc/hosts
 content node-json /etc/mainstay/node.json
@@ -264,7 +265,7 @@ if [ -x $kubelet ]; then
 fi
 
 # what ties the node to names and addresses
-ip -o address show 2>/dev/null | awk '{split($4, at, "/")} at[1] !~ /^(127\.|::1$|fe80:)/ {print "local-address " at[1]}'
+all_addresses 2> /dev/null | awk '!/^(127\.|::1$|fe80:)/ {print "local-address " $0}'
 [ -d /etc/cloud/cloud.cfg.d ] && say cloud-init 1
 content settled /etc/mainstay/address
 [ -f /var/lib/mainstay/amending ] && sed 's/^/amending /' /var/lib/mainstay/amending

@@ -3,7 +3,7 @@
 # JSON beside each. --due: not while the last one is fresh, as after a reboot. Runs by mainstay-etcd-backup.timer.
 # Written by Mainstay; changes are undone by the next apply.
 set -eu
-export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
+export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/lib/mainstay/tools/bin LC_ALL=C
 umask 077
 every=@EVERY@
 keep=@KEEP@

@@ -1,0 +1,40 @@
+package dev.mainstay.cluster.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.ScriptSandbox;
+import org.junit.jupiter.api.Test;
+
+final class ObserveNetworkIT extends ScriptSandbox {
+  @Test
+  void aHostWithoutIproute2ShowsItsAddressesRoutesAndPorts() throws Exception {
+    Result result =
+        sandbox(
+            """
+            ip link add wire up type veth peer name other
+            ip link set other up
+            ip address add 192.0.2.11/24 dev wire
+            ip address add 2001:db8::11/64 dev wire nodad
+            listen 127.0.0.1:7443
+            %2$s
+            %1$s 0 | grep -E '^(lacks|listens|local-address) |default-route'
+            ip route add default dev wire
+            ip -6 route add default dev wire
+            %1$s 0 | grep -c default-route
+            """
+                .formatted(
+                    script("observe/observe"),
+                    without("observe/observe", "ip", "ss", "mount", "nsenter")));
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo(
+            """
+            hazard no-default-route -
+            hazard no-ipv6-default-route -
+            listens 7443 ?
+            local-address 192.0.2.11
+            local-address 2001:db8::11
+            0
+            """);
+  }
+}
