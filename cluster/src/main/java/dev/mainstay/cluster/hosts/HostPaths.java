@@ -35,6 +35,7 @@ public final class HostPaths {
           "/etc/sysctl.d/90-mainstay.conf", // of earlier releases
           "/etc/sysctl.d/99-zz-mainstay.conf",
           "/etc/systemd/network/00-mainstay.network",
+          "/etc/NetworkManager/conf.d/99-mainstay.conf",
           "/etc/systemd/system/containerd.service",
           "/etc/systemd/system/kubelet.service",
           "/etc/systemd/system/containerd.service.d/mainstay-proxy.conf",

@@ -31,7 +31,6 @@ public final class HostFiles {
   private static final String HEAL_HOSTS = "/etc/mainstay/heal-hosts.sh";
   private static final String IPV6 = "/etc/mainstay/ipv6.sh";
   // the last name of its folder wins
-  private static final String NETWORKD = "/etc/systemd/network/00-mainstay.network";
   private static final String CLOUD_INIT = "/etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg";
 
   // the last file counts, and hardening guides name theirs 99-something
@@ -125,21 +124,7 @@ public final class HostFiles {
     if (facts.settings().otherNetwork() && spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
       files.add(podNetwork());
     }
-    if (facts.isActive("systemd-networkd")) {
-      files.add(
-          new HostFile(
-              NETWORKD,
-              "644",
-              """
-              # Written by Mainstay: interfaces of pods are not the host's, whatever other files match.
-              [Match]
-              Name=vethHEX cni0 flannel*
-
-              [Link]
-              Unmanaged=yes
-              """
-                  .replace("HEX", "[0-9a-f]".repeat(8))));
-    }
+    files.addAll(UnmanagedInterfaces.of(facts));
     if (facts.bindings().cloudInit()) {
       files.add(
           new HostFile(

@@ -84,7 +84,7 @@ rm -f /etc/systemd/system/containerd.service /etc/systemd/system/kubelet.service
   /etc/systemd/system/containerd.service.d/mainstay-proxy.conf /etc/systemd/system/kubelet.service.d/50-mainstay-etcd.conf /etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg \
   /etc/systemd/system/kubelet.service.d/10-kubeadm.conf /etc/crictl.yaml \
   /etc/modules-load.d/mainstay.conf /etc/sysctl.d/90-mainstay.conf /etc/sysctl.d/99-zz-mainstay.conf \
-  /etc/systemd/network/00-mainstay.network
+  /etc/systemd/network/00-mainstay.network /etc/NetworkManager/conf.d/99-mainstay.conf
 forget_backup_metrics
 rmdir /etc/systemd/system/{containerd,kubelet}.service.d 2>/dev/null || true
 registry_mirrors | while read -r file; do

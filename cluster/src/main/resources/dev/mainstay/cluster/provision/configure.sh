@@ -101,6 +101,10 @@ if has_changed /etc/systemd/network/00-mainstay.network; then
     networkctl reload 2> /dev/null || true # on a busy host it may answer too late, and yet do it
   fi
 fi
+if has_changed /etc/NetworkManager/conf.d/99-mainstay.conf; then
+  # its connections stay as they are
+  systemctl reload NetworkManager.service || echo "NetworkManager leaves pods alone from its next start on"
+fi
 if has_changed /etc/modules-load.d/mainstay.conf; then
   for module in overlay br_netfilter nf_conntrack; do
     modprobe -q $module 2>/dev/null || true # built in, or a container: the check below tells

@@ -404,6 +404,12 @@ final class PlanAmendmentsTest {
   }
 
   @Test
+  void networkManagerLeavesPodsAlone() {
+    host("w1").units.put("NetworkManager", "active enabled");
+    assertThat(step(alive(BEFORE), "hosts/configure/w1").what()).contains("99-mainstay.conf");
+  }
+
+  @Test
   void cloudInitIsTold() {
     host("w1").cloudInit = true;
     HostAction.Configure configure =
