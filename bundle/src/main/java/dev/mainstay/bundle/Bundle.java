@@ -153,30 +153,34 @@ public final class Bundle {
         return Optional.of(file);
       }
       try {
-        Path part = Files.createTempFile(file.getParent(), "compressing", "");
-        try {
-          try (InputStream in = read(artifact);
-              OutputStream out =
-                  new GZIPOutputStream(
-                      new BufferedOutputStream(Files.newOutputStream(part)), BUFFER) {
-                    {
-                      // of what programs can be made smaller most is gained at once
-                      def.setLevel(Deflater.BEST_SPEED);
-                    }
-                  }) {
-            in.transferTo(out);
-          }
-          try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
-            written.force(true);
-          }
-          Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-          Files.deleteIfExists(part);
-        }
+        compress(artifact, file);
         return Optional.of(file);
       } catch (IOException notWritten) {
         return Optional.empty();
       }
+    }
+  }
+
+  /** Writes {@code artifact} with gzip to {@code file}, whole or not at all. */
+  void compress(Artifact artifact, Path file) throws IOException {
+    Path part = Files.createTempFile(file.getParent(), "compressing", "");
+    try {
+      try (InputStream in = read(artifact);
+          OutputStream out =
+              new GZIPOutputStream(new BufferedOutputStream(Files.newOutputStream(part)), BUFFER) {
+                {
+                  // of what programs can be made smaller most is gained at once
+                  def.setLevel(Deflater.BEST_SPEED);
+                }
+              }) {
+        in.transferTo(out);
+      }
+      try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
+        written.force(true);
+      }
+      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(part);
     }
   }
 

@@ -47,6 +47,21 @@ class BundleTest {
   }
 
   @Test
+  void aMirrorGetsEachArtifactByItsDigestAndNoneThatIsDamaged() throws IOException {
+    Artifact kubelet = binary("kubelet", ALL);
+    Bundle bundle = bundle(kubelet);
+    Path mirror = directory.resolve("www/k8s");
+    Path file = mirror.resolve(kubelet.sha256() + ".gz");
+    assertThat(ArtifactMirror.export(bundle, mirror)).isEqualTo(Files.size(file));
+    Files.writeString(bundle.path(kubelet), "Kubelet");
+    assertThatThrownBy(() -> ArtifactMirror.export(bundle, mirror))
+        .hasMessageContaining("its sha256 is");
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+      assertThat(in).hasContent("kubelet");
+    }
+  }
+
+  @Test
   void readsAProgramOutOfAnImage() throws IOException {
     Artifact image = binary("etcd.tar", ALL);
     Files.writeString(directory.resolve("bin/etcd.tar"), "beforeetcdctlafter");

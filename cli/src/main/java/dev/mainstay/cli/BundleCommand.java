@@ -1,11 +1,14 @@
 package dev.mainstay.cli;
 
 import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.ArtifactMirror;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
+import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +19,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** All artifacts of one Kubernetes version: made, looked at, verified. */
 final class BundleCommand {
@@ -25,6 +29,7 @@ final class BundleCommand {
     CommandLine line = new CommandLine(new Group());
     line.addSubcommand(new Fetch(session));
     line.addSubcommand(new Build(session));
+    line.addSubcommand(new Export(session));
     line.addSubcommand(new Verify(session));
     line.addSubcommand(new ListBundles(session));
     return line;
@@ -111,6 +116,45 @@ final class BundleCommand {
     }
   }
 
+  @Command(
+      name = "export",
+      description = "Write a bundle into a folder that a web server gives to hosts.")
+  static final class Export implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    @Mixin VersionOption version = new VersionOption();
+    @Mixin ArchitectureOption arch = new ArchitectureOption();
+
+    @Parameters(
+        paramLabel = "FOLDER",
+        description = "Made if it is missing; other files in it stay.")
+    Path folder = Path.of("");
+
+    private final Session session;
+
+    Export(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      Bundle bundle = new BundleSupply(session).forApply(version.version(), arch.architecture());
+      Path target = folder.toAbsolutePath().normalize();
+      long bytes = ArtifactMirror.export(bundle, target);
+      if (options.json()) {
+        session.terminal().out().println(Json.text(document(bundle, target, bytes)));
+      } else {
+        session.terminal().out().println(row(bundle, target, bytes));
+        session
+            .terminal()
+            .err()
+            .println(
+                "Serve this folder over HTTP or HTTPS, and add to the cluster file: artifactMirror:"
+                    + " URL");
+      }
+      return ExitCode.DONE;
+    }
+  }
+
   @Command(name = "verify", description = "Compare every file with the manifest's digests.")
   static final class Verify implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
@@ -158,34 +202,36 @@ final class BundleCommand {
   }
 
   private static void print(Session session, GlobalOptions options, List<Bundle> bundles) {
+    PrintStream out = session.terminal().out();
     if (options.json()) {
-      List<Map<String, Object>> list = new ArrayList<>();
-      for (Bundle bundle : bundles) {
-        Map<String, Object> one = new LinkedHashMap<>();
-        one.put("kubernetes", bundle.manifest().kubernetes().toString());
-        one.put("arch", bundle.manifest().arch());
-        one.put("directory", bundle.directory().toString());
-        one.put("digest", bundle.digest());
-        one.put("artifacts", bundle.manifest().artifacts().size());
-        one.put("bytes", bytes(bundle));
-        list.add(one);
-      }
-      session.terminal().out().println(Json.text(list));
-      return;
+      out.println(
+          Json.text(
+              bundles.stream().map(one -> document(one, one.directory(), bytes(one))).toList()));
+    } else {
+      bundles.forEach(one -> out.println(row(one, one.directory(), bytes(one))));
     }
-    for (Bundle bundle : bundles) {
-      session
-          .terminal()
-          .out()
-          .printf(
-              Locale.ROOT,
-              "%-8s %s %4d artifacts %6.0f MB  %s%n",
-              bundle.manifest().kubernetes(),
-              bundle.manifest().arch(),
-              bundle.manifest().artifacts().size(),
-              bytes(bundle) / 1e6,
-              bundle.directory());
-    }
+  }
+
+  private static Map<String, Object> document(Bundle bundle, Path directory, long bytes) {
+    Map<String, Object> one = new LinkedHashMap<>();
+    one.put("kubernetes", bundle.manifest().kubernetes().toString());
+    one.put("arch", bundle.manifest().arch());
+    one.put("directory", directory.toString());
+    one.put("digest", bundle.digest());
+    one.put("artifacts", bundle.manifest().artifacts().size());
+    one.put("bytes", bytes);
+    return one;
+  }
+
+  private static String row(Bundle bundle, Path directory, long bytes) {
+    return String.format(
+        Locale.ROOT,
+        "%-8s %s %4d artifacts %6.0f MB  %s",
+        bundle.manifest().kubernetes(),
+        bundle.manifest().arch(),
+        bundle.manifest().artifacts().size(),
+        bytes / 1e6,
+        directory);
   }
 
   private static long bytes(Bundle bundle) {

@@ -1,6 +1,7 @@
 package dev.mainstay.cli;
 
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.RunListener;
@@ -144,6 +145,12 @@ final class RunProgress implements RunListener<Action> {
   public synchronized void progressed(Step<Action> step, String progress) {
     // a second line would put all later ones in the wrong place
     String said = progress.replace('\n', ' ');
+    if (said.startsWith(Progress.WARNING)) {
+      println(step, said);
+      drawn = 0;
+      draw();
+      return;
+    }
     line(step).running.put(step.id(), said);
     long now = nanoTime.getAsLong();
     Long before = saidAt.get(step.id());

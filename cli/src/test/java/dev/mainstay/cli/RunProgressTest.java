@@ -83,4 +83,17 @@ final class RunProgressTest {
         .hasSize(2)
         .allMatch(line -> line.endsWith(step.id() + "  goes on: " + step.what()));
   }
+
+  @Test
+  void aWarningIsALineThatStaysInEveryStyle() {
+    for (RunProgress.Style style : RunProgress.Style.values()) {
+      Captured captured = Captured.in(home);
+      Plan<Action> plan = JsonTest.plan();
+      Step<Action> step = plan.steps().getFirst();
+      RunProgress progress = new RunProgress(captured.session().terminal(), plan, style, () -> now);
+      progress.started(step);
+      progress.progressed(step, "warning: the mirror is down");
+      assertThat(captured.err()).contains(step.id() + "  warning: the mirror is down\n");
+    }
+  }
 }

@@ -37,7 +37,15 @@ public final class Apply<A> {
 
   /** Where a running step says how far it is. */
   public interface Progress {
+    /** How what {@link #warn} says begins. */
+    String WARNING = "warning: ";
+
     void at(String progress);
+
+    /** Says what the user has to see, though the step goes on. */
+    default void warn(String warning) {
+      at(WARNING + warning);
+    }
   }
 
   private final StepRunner<A> runner;

@@ -40,7 +40,9 @@ public final class ClusterFile {
           "containerd",
           "certificates",
           "etcd",
-          "upgrade");
+          "upgrade",
+          "delivery",
+          "artifactMirror");
   // a /24, which kubeadm gives each node, without its own two addresses and that of the bridge
   private static final int ADDRESSES_OF_NODE = 253;
 
@@ -174,6 +176,7 @@ public final class ClusterFile {
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
     UpgradeSpec upgrade = upgrade(entries);
+    DeliverySpec delivery = new DeliveryReader(yaml).read(entries);
     nodesReader.refuseLoopback(nodes);
     domain.ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
@@ -190,7 +193,8 @@ public final class ClusterFile {
             settings,
             certificates,
             etcd.backup(),
-            upgrade));
+            upgrade,
+            delivery));
   }
 
   private void expect(Map<String, Value> entries, String key, String wanted) {

@@ -92,6 +92,10 @@ public final class ClusterFileText {
     if (!spec.upgrade().equals(UpgradeSpec.DEFAULT)) {
       top.put("upgrade", Map.of("maxUnavailable", spec.upgrade().maxUnavailable()));
     }
+    if (spec.delivery().mode() != DeliverySpec.Mode.AUTO) {
+      top.put("delivery", spec.delivery().mode().word());
+    }
+    spec.delivery().mirror().ifPresent(url -> top.put("artifactMirror", withoutUser(url)));
     return new Dump(
             DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).setWidth(200).build())
         .dumpToString(top);

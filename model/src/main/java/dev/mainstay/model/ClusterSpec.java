@@ -17,7 +17,8 @@ public record ClusterSpec(
     ComponentSettings settings,
     CertificateSpec certificates,
     EtcdBackupSpec etcdBackup,
-    UpgradeSpec upgrade) {
+    UpgradeSpec upgrade,
+    DeliverySpec delivery) {
 
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
@@ -29,7 +30,7 @@ public record ClusterSpec(
     }
   }
 
-  /** With the backups of etcd and the upgrades that a file gets which says nothing about them. */
+  /** With the defaults for backups of etcd, upgrades and delivery. */
   public ClusterSpec(
       ClusterName name,
       Domain domain,
@@ -47,19 +48,38 @@ public record ClusterSpec(
         settings,
         certificates,
         EtcdBackupSpec.DEFAULT,
-        UpgradeSpec.DEFAULT);
+        UpgradeSpec.DEFAULT,
+        DeliverySpec.DEFAULT);
   }
 
   /** The same cluster with {@code version}. */
   public ClusterSpec with(KubernetesVersion version) {
     return new ClusterSpec(
-        name, domain, version, nodes, network, settings, certificates, etcdBackup, upgrade);
+        name,
+        domain,
+        version,
+        nodes,
+        network,
+        settings,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery);
   }
 
   /** The same with other settings of components. */
   public ClusterSpec with(ComponentSettings others) {
     return new ClusterSpec(
-        name, domain, kubernetes, nodes, network, others, certificates, etcdBackup, upgrade);
+        name,
+        domain,
+        kubernetes,
+        nodes,
+        network,
+        others,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery);
   }
 
   /** In the file's order; never empty. */

@@ -59,7 +59,7 @@ public final class ChangeSteps implements StepRunner<Action> {
       Relock lock,
       Duration patience) {
     ControlPlane controlPlane = new ControlPlane(spec, facts, remote, patience);
-    this.hosts = new HostSteps(bundle, remote);
+    this.hosts = new HostSteps(spec.delivery(), bundle, remote);
     this.nodes = new NodeSteps(spec, facts, remote, controlPlane, observe);
     this.addons = new AddonSteps(spec, NodeSteps.traits(facts), remote, controlPlane);
     this.certificates = new CertificateSteps(spec, remote, observe.clock());

@@ -7,6 +7,9 @@ public final class HostPaths {
   /** The folder of containerd's mirrors, one folder a registry. */
   public static final String REGISTRIES = "/etc/containerd/certs.d";
 
+  /** The folder where artifacts wait to be installed, each named by its sha256. */
+  public static final String ARTIFACTS = "/var/lib/mainstay/artifacts";
+
   /** Which settings the node's kubelet was given last, while it was in use. */
   public static final String KUBELET_SETTINGS = "/etc/mainstay/kubelet-settings.yaml";
 

@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -23,9 +22,6 @@ import java.util.Set;
  */
 final class ArtifactStream implements Stdin {
   private static final int BUFFER = 256 * 1024;
-  private static final long MEGABYTE = 1_000_000;
-  private static final Duration WORTH_SAYING = Duration.ofMinutes(1);
-  private static final long SILENCE = Duration.ofSeconds(8).toNanos();
 
   private final Bundle bundle;
   private final List<Artifact> artifacts;
@@ -56,69 +52,37 @@ final class ArtifactStream implements Stdin {
     out.write('\n');
     line.begin();
     try {
-      new Sending(out).run();
+      send(out);
     } finally {
       line.end();
     }
   }
 
-  /** Mutable: the bytes on their way, and what is said of them. */
-  private final class Sending {
-    private final OutputStream out;
-    private final List<Artifact> missing =
+  private void send(OutputStream out) throws IOException {
+    List<Artifact> missing =
         artifacts.stream().filter(artifact -> !arrived.contains(artifact.sha256())).toList();
-    private final long total = missing.stream().mapToLong(Artifact::size).sum();
-    private final long began = line.nanos();
-    private long done;
-    private long told;
-    private long toldAt = began;
-
-    Sending(OutputStream out) {
-      this.out = out;
-    }
-
-    void run() throws IOException {
-      for (Artifact artifact : missing) {
-        Optional<Path> compressed = line.isSlow() ? bundle.compressed(artifact) : Optional.empty();
-        long size = compressed.isPresent() ? Files.size(compressed.get()) : bundle.size(artifact);
-        out.write(
-            "%s %d\n"
-                .formatted(compressed.isPresent() ? "gzip" : "plain", size)
-                .getBytes(StandardCharsets.US_ASCII));
-        long before = done;
-        long sent = 0;
-        byte[] buffer = new byte[BUFFER];
-        try (InputStream in =
-            compressed.isPresent()
-                ? Files.newInputStream(compressed.get())
-                : bundle.read(artifact)) {
-          for (int n = in.read(buffer); n > 0; n = in.read(buffer)) {
-            out.write(buffer, 0, n);
-            line.sent(n);
-            sent += n;
-            done = before + Math.round(artifact.size() * ((double) sent / size));
-            tell();
-          }
+    DeliveryProgress told = new DeliveryProgress(missing, line::nanos, progress);
+    long done = 0;
+    for (Artifact artifact : missing) {
+      Optional<Path> compressed = line.isSlow() ? bundle.compressed(artifact) : Optional.empty();
+      long size = compressed.isPresent() ? Files.size(compressed.get()) : bundle.size(artifact);
+      out.write(
+          "%s %d\n"
+              .formatted(compressed.isPresent() ? "gzip" : "plain", size)
+              .getBytes(StandardCharsets.US_ASCII));
+      long before = done;
+      long sent = 0;
+      byte[] buffer = new byte[BUFFER];
+      try (InputStream in =
+          compressed.isPresent() ? Files.newInputStream(compressed.get()) : bundle.read(artifact)) {
+        for (int n = in.read(buffer); n > 0; n = in.read(buffer)) {
+          out.write(buffer, 0, n);
+          line.sent(n);
+          sent += n;
+          done = before + Math.round(artifact.size() * ((double) sent / size));
+          told.at(done);
         }
       }
-    }
-
-    private void tell() {
-      long now = line.nanos();
-      if (done - told <= total / 20 && now - toldAt < SILENCE) {
-        return;
-      }
-      told = done;
-      toldAt = now;
-      Duration left = Duration.ofNanos(Math.round((double) (now - began) * (total - done) / done));
-      progress.at(
-          "%d of %d MB%s"
-              .formatted(
-                  done / MEGABYTE,
-                  total / MEGABYTE,
-                  left.compareTo(WORTH_SAYING) < 0
-                      ? ""
-                      : ", about %d min left".formatted(Math.ceilDiv(left.toSeconds(), 60))));
     }
   }
 

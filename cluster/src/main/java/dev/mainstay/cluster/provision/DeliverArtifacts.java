@@ -7,12 +7,14 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +23,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
- * Mutable: brings artifacts to hosts. Over a fast line all hosts are sent to at once. Over a slow
- * one each artifact is sent to one host, and the others get it from there; where they cannot reach
- * it, it is sent to them as well, one host after the other. Safe for several threads.
+ * Mutable: brings artifacts to hosts. What they do not download from a mirror is sent. Over a fast
+ * line all hosts are sent to at once. Over a slow one each artifact is sent to one host, and the
+ * others get it from there; where they cannot reach it, it is sent to them as well, one host after
+ * the other. Safe for several threads.
  */
 final class DeliverArtifacts {
   private static final Duration LISTING = Duration.ofMinutes(60);
@@ -41,6 +45,8 @@ final class DeliverArtifacts {
   private final Bundle bundle;
   private final RemoteScripts remote;
   private final Line line;
+  private final DownloadArtifacts download;
+  private final boolean mayRelay;
 
   /** What a host must say to get artifacts from another one. */
   private final String word;
@@ -56,10 +62,12 @@ final class DeliverArtifacts {
 
   private final AtomicInteger served = new AtomicInteger();
 
-  DeliverArtifacts(Bundle bundle, RemoteScripts remote, Line line) {
+  DeliverArtifacts(DeliverySpec delivery, Bundle bundle, RemoteScripts remote, LongSupplier nanos) {
     this.bundle = bundle;
     this.remote = remote;
-    this.line = line;
+    this.line = delivery.mode() == DeliverySpec.Mode.RELAY ? Line.slow(nanos) : new Line(nanos);
+    this.download = new DownloadArtifacts(delivery, bundle, remote);
+    this.mayRelay = delivery.mode() != DeliverySpec.Mode.PUSH;
     byte[] random = new byte[WORD_BYTES];
     new SecureRandom().nextBytes(random);
     this.word = HexFormat.of().formatHex(random);
@@ -67,9 +75,10 @@ final class DeliverArtifacts {
 
   void run(HostAction.Deliver delivery, Progress progress) throws InterruptedException {
     NodeSpec node = delivery.node();
-    Set<String> arrived = arrived(node);
+    Set<String> arrived = new HashSet<>(arrived(node));
+    arrived.addAll(download.run(node, lacking(delivery, arrived), progress));
     List<Artifact> lacking = lacking(delivery, arrived);
-    boolean hasTurn = delivery.hosts() > 1 && !lacking.isEmpty() && awaitTurn(progress);
+    boolean hasTurn = mayRelay && delivery.hosts() > 1 && !lacking.isEmpty() && awaitTurn(progress);
     try {
       if (hasTurn && lacking.stream().anyMatch(this::isShared)) {
         hasTurn = false;
@@ -107,7 +116,7 @@ final class DeliverArtifacts {
             "stopped before its artifacts were sent", "run the same command again");
       }
       if (line.isSlow() && !isTold) {
-        progress.at("waiting until another host has the artifacts: the line to the hosts is slow");
+        progress.at("waiting until another host has the artifacts and passes them on");
         isTold = true;
       }
     }
@@ -189,7 +198,7 @@ final class DeliverArtifacts {
             List.of(from.address().value()),
             FETCHING);
       } catch (Failure.Failed notReached) {
-        progress.at(notReached.getMessage() + "; they are sent from this machine");
+        progress.warn(notReached.getMessage() + "; they are sent from this machine");
       }
     }
   }

@@ -5,6 +5,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
@@ -20,9 +21,9 @@ public final class HostSteps {
   private final RemoteScripts remote;
   private final DeliverArtifacts deliver;
 
-  public HostSteps(Bundle bundle, RemoteScripts remote) {
+  public HostSteps(DeliverySpec delivery, Bundle bundle, RemoteScripts remote) {
     this.remote = remote;
-    this.deliver = new DeliverArtifacts(bundle, remote, new Line(System::nanoTime));
+    this.deliver = new DeliverArtifacts(delivery, bundle, remote, System::nanoTime);
   }
 
   /** Carries {@code action} out; false where its effect held already. */

@@ -23,6 +23,7 @@ final class Line {
   private static final long SURE = Duration.ofSeconds(3).toNanos();
 
   private final LongSupplier nanos;
+  private final boolean isMeasured;
   private int senders;
   private long began;
   private long sent;
@@ -33,7 +34,18 @@ final class Line {
    * @param nanos a clock such as {@link System#nanoTime()}
    */
   Line(LongSupplier nanos) {
+    this(nanos, true);
+  }
+
+  private Line(LongSupplier nanos, boolean isMeasured) {
     this.nanos = nanos;
+    this.isMeasured = isMeasured;
+    this.isSlow = !isMeasured;
+  }
+
+  /** One that counts as slow however fast it is. */
+  static Line slow(LongSupplier nanos) {
+    return new Line(nanos, false);
   }
 
   long nanos() {
@@ -60,7 +72,7 @@ final class Line {
     long before = sent;
     sent += bytes;
     long buffered = BUFFERED * senders;
-    if (sent < buffered) {
+    if (!isMeasured || sent < buffered) {
       return;
     }
     if (before < buffered) {

@@ -4,6 +4,7 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
@@ -105,7 +106,7 @@ public final class PlanHosts {
     // etcd waits for its disk: never on all masters at once
     boolean inQuorum = node.isMaster() && host.isNode();
     if (!lacking.isEmpty()) {
-      before.add(deliver(node, lacking, fresh, inQuorum ? busy : served(node)));
+      before.add(deliver(node, host, lacking, fresh, inQuorum ? busy : served(node)));
     }
     List<Artifact> images =
         lacking.stream().filter(artifact -> artifact.kind() == Kind.IMAGE).toList();
@@ -139,8 +140,8 @@ public final class PlanHosts {
             .count());
   }
 
-  private String deliver(NodeSpec node, List<Artifact> lacking, boolean fresh, Set<String> after) {
-    long bytes = lacking.stream().mapToLong(Artifact::size).sum();
+  private String deliver(
+      NodeSpec node, HostFacts host, List<Artifact> lacking, boolean fresh, Set<String> after) {
     boolean upgrades = upgraded.contains(node.name());
     return draft.add(
         DELIVER,
@@ -148,14 +149,30 @@ public final class PlanHosts {
             PlanDraft.id(DELIVER, node),
             node.name().value(),
             StepReason.ARTIFACTS_MISSING,
-            "send %d artifacts (%d MB)%s"
-                .formatted(
-                    lacking.size(),
-                    Math.ceilDiv(bytes, 1_000_000),
-                    upgrades ? "" : " and install them"),
+            transfer(host, lacking) + (upgrades ? "" : " and install them"),
             fresh || upgrades ? Disruption.NONE : Disruption.NODE,
             after,
             new HostAction.Deliver(node, lacking, upgrades, lackingHosts)));
+  }
+
+  /** How {@code lacking} get to {@code host}, where an earlier run may have left some. */
+  private String transfer(HostFacts host, List<Artifact> lacking) {
+    List<Artifact> missing =
+        lacking.stream()
+            .filter(artifact ->
+                !host.files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
+            .toList();
+    if (missing.isEmpty()) {
+      return "verify %d artifacts that are there already".formatted(lacking.size());
+    }
+    String amount =
+        "%d artifacts (%d MB)"
+            .formatted(
+                missing.size(),
+                Math.ceilDiv(missing.stream().mapToLong(Artifact::size).sum(), 1_000_000));
+    return spec.delivery().mirrorInUse().isPresent()
+        ? "download " + amount + " from the mirror"
+        : "send " + amount;
   }
 
   private String importImages(

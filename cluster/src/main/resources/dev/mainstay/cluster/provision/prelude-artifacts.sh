@@ -6,7 +6,7 @@ shared_port=7446
 # Takes the artifact with the sha256 $1, the name $2 and $3 bytes from standard input into the store: a line FORM BYTES and so many
 # bytes, as they are ("plain") or compressed ("gzip"); what came compressed stays beside it, in $store/$1.gz.part.
 take_artifact() {
-  local form bytes got file=$store/$1
+  local form bytes file=$store/$1
   read -r -t 300 form bytes || die "$2 did not arrive whole" 75
   # into the file first and the digest from there: half the work of a pipe through both
   take_bytes "$bytes" "$file.part" || not_whole "$2" "$3"
@@ -14,6 +14,11 @@ take_artifact() {
     mv "$file.part" "$file.gz.part"
     gzip -dc < "$file.gz.part" > "$file.part" || not_whole "$2" "$3"
   fi
+  keep_verified "$1" "$2"
+}
+# Makes $store/$1.part the artifact with the sha256 $1 and the name $2, if that is its digest.
+keep_verified() {
+  local got file=$store/$1
   got=$(digest < "$file.part")
   [ "$got" = "$1" ] || { rm -f "$store"/*.part; die "$2 arrived with sha256 $got, expected $1" 65; }
   mv "$file.part" "$file"

@@ -1,12 +1,15 @@
 package dev.mainstay.cluster.provision;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.DeliverySpec;
+import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.ssh.Output;
@@ -15,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -73,9 +77,17 @@ final class DeliverArtifactsTest {
 
   /** To all masters, over a line for which each look at the clock takes {@code nanos}. */
   private List<String> deliver(long nanos) throws InterruptedException {
+    return deliver(DeliverySpec.DEFAULT, nanos);
+  }
+
+  private static DeliverySpec withMirror(Mode mode) {
+    return new DeliverySpec(mode, Optional.of("https://mirror.example.com"));
+  }
+
+  private List<String> deliver(DeliverySpec delivery, long nanos) throws InterruptedException {
     DeliverArtifacts deliver =
         new DeliverArtifacts(
-            bundle, new RemoteScripts(hosts), new Line(() -> clock.addAndGet(nanos)));
+            delivery, bundle, new RemoteScripts(hosts), () -> clock.addAndGet(nanos));
     for (NodeSpec node : SPEC.masters()) {
       deliver.run(
           new HostAction.Deliver(
@@ -114,5 +126,30 @@ final class DeliverArtifactsTest {
   void overAFastLineAllAreSentTo() throws InterruptedException {
     assertThat(deliver(1)).containsExactly("m1 receive", "m2 receive", "m3 receive");
     assertThat(sentTo("m3")).isEqualTo(5);
+  }
+
+  @Test
+  void pushOpensNoPortThoughTheLineIsSlow() throws InterruptedException {
+    assertThat(deliver(withMirror(Mode.PUSH), 1_000_000_000))
+        .containsExactly("m1 receive", "m2 receive", "m3 receive");
+  }
+
+  @Test
+  void relaySendsToOneHostThoughTheLineIsFast() throws InterruptedException {
+    assertThat(deliver(withMirror(Mode.RELAY), 1)).containsExactlyElementsOf(FROM_HOST_TO_HOST);
+  }
+
+  @Test
+  void onlyAHostThatDoesNotReachTheMirrorIsSentTo() throws InterruptedException {
+    hosts.answer("provision/download", ran -> new Output(ran.node().equals("m2") ? 1 : 0, "", ""));
+    assertThat(deliver(withMirror(Mode.AUTO), 1)).containsOnlyOnce("m2 download");
+    assertThat(List.of(sentTo("m1"), sentTo("m2"), sentTo("m3"))).containsExactly(0L, 5L, 0L);
+  }
+
+  @Test
+  void pullSendsNothingThoughTheMirrorFails() {
+    hosts.answer("provision/download", new Output(1, "", "error: 404"));
+    assertThatThrownBy(() -> deliver(withMirror(Mode.PULL), 1)).hasMessageContaining("error: 404");
+    assertThat(sentTo("m1")).isZero();
   }
 }

@@ -190,6 +190,15 @@ final class PlanUpgradeTest {
   }
 
   @Test
+  void whatWaitsOnAHostIsNotPlannedToBeSent() {
+    List<FakeHost> hosts = hosts(List.of("m1"));
+    hosts.getFirst().files.put(HostPaths.ARTIFACTS + "/" + "a".repeat(64), "a".repeat(64));
+    assertThat(step(plan(SPEC, hosts), "hosts/deliver/m1").what()).startsWith("send 1 ");
+    hosts.getFirst().files.put(HostPaths.ARTIFACTS + "/" + "e".repeat(64), "e".repeat(64));
+    assertThat(step(plan(SPEC, hosts), "hosts/deliver/m1").what()).startsWith("verify 2 ");
+  }
+
+  @Test
   void goesOnWithWhatAnEarlierRunDidNotEnd() {
     List<FakeHost> hosts = hosts(List.of("w3"));
     hosts.get(1).traces.add("/var/lib/mainstay/upgrade");

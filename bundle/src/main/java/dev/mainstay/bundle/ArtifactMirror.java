@@ -1,0 +1,53 @@
+package dev.mainstay.bundle;
+
+import dev.mainstay.model.FileModes;
+import dev.mainstay.model.Problem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A folder from which a web server gives artifacts to hosts. Files are named by digest, so that one
+ * folder holds any number of versions and architectures.
+ */
+public final class ArtifactMirror {
+  private ArtifactMirror() {}
+
+  /** The name of {@code artifact} there; the digest is that of the unpacked file. */
+  public static String fileName(Artifact artifact) {
+    return artifact.sha256() + ".gz";
+  }
+
+  /**
+   * Writes all artifacts of {@code bundle} into {@code folder}, each whole or not at all. Other
+   * files there stay.
+   *
+   * @return the bytes that were written
+   * @throws BundleException if the bundle is damaged or the folder cannot be written
+   */
+  public static long export(Bundle bundle, Path folder) {
+    if (Files.isRegularFile(folder)) {
+      throw new BundleException(folder.toString(), "is a file", "name a folder");
+    }
+    List<Problem> problems = bundle.verify();
+    if (!problems.isEmpty()) {
+      Problem first = problems.getFirst();
+      throw new BundleException(first.where(), first.what(), first.advice());
+    }
+    long bytes = 0;
+    try {
+      Files.createDirectories(folder);
+      for (Artifact artifact : bundle.manifest().artifacts()) {
+        Path file = folder.resolve(fileName(artifact));
+        bundle.compress(artifact, file);
+        FileModes.set(file, "rw-r--r--");
+        bytes += Files.size(file);
+      }
+    } catch (IOException e) {
+      throw new BundleException(
+          folder.toString(), "cannot be written: " + e, "check its permissions and free space", e);
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,75 @@
+package dev.mainstay.cluster.provision;
+
+import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.ArtifactMirror;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.DeliverySpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Secret;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Lets hosts download artifacts from the mirror that the cluster file names. */
+final class DownloadArtifacts {
+  /** For one artifact; a download that stands still the host ends by itself. */
+  private static final Duration DOWNLOADING = Duration.ofHours(2);
+
+  private final DeliverySpec delivery;
+  private final Bundle bundle;
+  private final RemoteScripts remote;
+
+  DownloadArtifacts(DeliverySpec delivery, Bundle bundle, RemoteScripts remote) {
+    this.delivery = delivery;
+    this.bundle = bundle;
+    this.remote = remote;
+  }
+
+  /**
+   * Downloads {@code artifacts} to {@code node} until one fails; none where no mirror is in use.
+   *
+   * @return the sha256 of those that arrived
+   * @throws Failure.Failed if one fails and the cluster file allows no other way
+   */
+  Set<String> run(NodeSpec node, List<Artifact> artifacts, Progress progress)
+      throws InterruptedException {
+    Optional<String> mirror = delivery.mirrorInUse();
+    if (mirror.isEmpty()) {
+      return Set.of();
+    }
+    Set<String> arrived = new HashSet<>();
+    DeliveryProgress told = new DeliveryProgress(artifacts, System::nanoTime, progress);
+    long done = 0;
+    for (Artifact artifact : artifacts) {
+      try {
+        remote.feed(
+            node,
+            "downloading " + artifact.name() + " from artifactMirror",
+            "provision/download",
+            Secret.of(mirror.get() + "/" + ArtifactMirror.fileName(artifact)),
+            List.of(artifact.sha256(), artifact.name(), String.valueOf(artifact.size())),
+            DOWNLOADING);
+      } catch (Failure.Failed failed) {
+        if (delivery.mode() == DeliverySpec.Mode.PULL) {
+          throw new Failure.Failed(failed.getMessage(), advice(artifact));
+        }
+        progress.warn(failed.getMessage() + "; the rest is sent from this machine");
+        break;
+      }
+      arrived.add(artifact.sha256());
+      done += artifact.size();
+      told.at(done);
+    }
+    return arrived;
+  }
+
+  private String advice(Artifact artifact) {
+    return "fix that, or write delivery: auto to send it from this machine. To fill the mirror: mainstay bundle export FOLDER --kubernetes %s --arch %s"
+        .formatted(bundle.manifest().kubernetes(), artifact.arch());
+  }
+}

@@ -1,0 +1,63 @@
+package dev.mainstay.model;
+
+import static dev.mainstay.model.YamlFile.optional;
+
+import dev.mainstay.model.DeliverySpec.Mode;
+import dev.mainstay.model.YamlFile.Value;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads {@code delivery} and {@code artifactMirror}. */
+final class DeliveryReader {
+  // names of files are appended to it, so it has neither query nor fragment
+  private static final Pattern URL =
+      Pattern.compile(
+          "https?://([!-~&&[^\"\\\\?#/@]]+@)?([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?"
+              + "(/[!-~&&[^\"\\\\?#@]]*)?");
+
+  private final YamlFile yaml;
+
+  DeliveryReader(YamlFile yaml) {
+    this.yaml = yaml;
+  }
+
+  /** That of the file whose top level has {@code entries}. */
+  DeliverySpec read(Map<String, Value> entries) {
+    Optional<Value> delivery = optional(entries, "delivery");
+    Optional<Value> mirror = optional(entries, "artifactMirror");
+    Mode mode = delivery.flatMap(this::mode).orElse(Mode.AUTO);
+    if (mode == Mode.PULL && mirror.isEmpty()) {
+      yaml.error(
+          delivery.orElseThrow(),
+          "pull needs a mirror",
+          "put the files of mainstay bundle export on a web server, and add artifactMirror: URL");
+    }
+    return new DeliverySpec(mode, mirror.flatMap(this::url));
+  }
+
+  private Optional<Mode> mode(Value value) {
+    Optional<String> text = yaml.text(value);
+    Optional<Mode> mode =
+        text.flatMap(
+            word -> Stream.of(Mode.values()).filter(one -> one.word().equals(word)).findAny());
+    if (text.isPresent() && mode.isEmpty()) {
+      yaml.error(value, "must be auto, push, relay or pull, not \"" + text.get() + "\"", "");
+    }
+    return mode;
+  }
+
+  private Optional<String> url(Value value) {
+    Optional<String> text = yaml.text(value);
+    if (text.isPresent() && !URL.matcher(text.get()).matches()) {
+      // not quoted: it may have a password
+      yaml.error(
+          value,
+          "is not the URL of a folder on a web server",
+          "write https://mirror.example.com/mainstay; percent-encode special characters");
+      return Optional.empty();
+    }
+    return text.map(url -> url.replaceFirst("/+$", ""));
+  }
+}

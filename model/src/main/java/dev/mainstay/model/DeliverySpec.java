@@ -1,0 +1,37 @@
+package dev.mainstay.model;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * How artifacts get to hosts.
+ *
+ * @param mirror the URL of a folder that {@code mainstay bundle export} filled, without a slash at
+ *     its end; it may have a password
+ */
+public record DeliverySpec(Mode mode, Optional<String> mirror) {
+  public static final DeliverySpec DEFAULT = new DeliverySpec(Mode.AUTO, Optional.empty());
+
+  /** The values of {@code delivery}. */
+  public enum Mode {
+    /**
+     * From the mirror where that works; else relayed over a slow line and pushed over a fast one.
+     */
+    AUTO,
+    /** From the control machine to each host. */
+    PUSH,
+    /** From the control machine to one host, and from there to the others. */
+    RELAY,
+    /** From the mirror alone. */
+    PULL;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The mirror, unless the mode leaves it aside. */
+  public Optional<String> mirrorInUse() {
+    return mirror.filter(_ -> mode == Mode.AUTO || mode == Mode.PULL);
+  }
+}
