@@ -240,7 +240,9 @@ public final class PlanChanges {
       throw preflightFailed(errors);
     }
     Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
-    List<Problem> full = UpgradePath.lackingRoom(spec, facts, bundle);
+    int further =
+        UpgradePath.after(spec.kubernetes(), wanted.kubernetes(), Bundle.versions()).size();
+    List<Problem> full = UpgradePath.lackingRoom(spec, facts, bundle, further);
     if (!full.isEmpty()) {
       throw preflightFailed(full);
     }

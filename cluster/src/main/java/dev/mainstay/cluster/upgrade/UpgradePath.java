@@ -38,6 +38,9 @@ public final class UpgradePath {
   /** Archives of images, the images, binaries, copies of the old ones and a snapshot of etcd. */
   private static final long ROOM_MIB = 2048;
 
+  /** For each further version: kubelet deletes the images of the one before only later. */
+  private static final long FURTHER_MIB = 1024;
+
   private UpgradePath() {}
 
   /**
@@ -78,8 +81,14 @@ public final class UpgradePath {
             || runs(host).filter(version -> version.compareTo(wanted) < 0).isPresent());
   }
 
-  /** A problem for each node on which the new version does not fit beside the old one. */
-  public static List<Problem> lackingRoom(ClusterSpec spec, ClusterFacts facts, Bundle bundle) {
+  /**
+   * A problem for each node on which the new version does not fit beside the old one.
+   *
+   * @param further how many versions follow that of {@code spec} in the same run
+   */
+  public static List<Problem> lackingRoom(
+      ClusterSpec spec, ClusterFacts facts, Bundle bundle, int further) {
+    long needed = ROOM_MIB + further * FURTHER_MIB;
     return spec.nodes().stream()
         .flatMap(node -> facts.host(node.name()).stream())
         .filter(host -> isBehind(host, spec.kubernetes()) && !host.isInUpgrade())
@@ -91,12 +100,12 @@ public final class UpgradePath {
                 .stream()
                 .anyMatch(artifact ->
                     artifact.kind() == Kind.IMAGE && !host.artifacts().contains(artifact.sha256())))
-        .filter(host -> host.diskFreeMib() < ROOM_MIB)
+        .filter(host -> host.diskFreeMib() < needed)
         .map(host ->
             Problem.error(
                 host.node().value(),
                 "%d MiB are free under /var/lib, %d are needed to upgrade it"
-                    .formatted(host.diskFreeMib(), ROOM_MIB),
+                    .formatted(host.diskFreeMib(), needed),
                 "make room there; what earlier changes kept is in /var/lib/mainstay/backup"))
         .toList();
   }

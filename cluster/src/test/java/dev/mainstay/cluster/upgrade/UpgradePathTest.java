@@ -60,17 +60,22 @@ final class UpgradePathTest {
     m1.stage = Stage.PROVISIONED;
     m1.kubelet = "v1.36.3";
     m1.diskFreeMib = 900;
-    assertThat(lackingRoom(wanted, m1, bundle))
+    assertThat(lackingRoom(wanted, m1, bundle, 0))
         .extracting(Problem::what)
         .containsExactly("900 MiB are free under /var/lib, 2048 are needed to upgrade it");
-    assertThat(lackingRoom(SPEC, m1, bundle)).isEmpty();
+    assertThat(lackingRoom(wanted, m1, bundle, 2))
+        .singleElement()
+        .asString()
+        .contains("4096 are needed");
+    assertThat(lackingRoom(SPEC, m1, bundle, 0)).isEmpty();
     bundle.manifest().artifacts().forEach(artifact -> m1.artifacts.add(artifact.sha256()));
-    assertThat(lackingRoom(wanted, m1, bundle)).as("it has taken its room already").isEmpty();
+    assertThat(lackingRoom(wanted, m1, bundle, 0)).as("it has taken its room already").isEmpty();
   }
 
-  private static List<Problem> lackingRoom(ClusterSpec spec, FakeHost host, Bundle bundle) {
+  private static List<Problem> lackingRoom(
+      ClusterSpec spec, FakeHost host, Bundle bundle, int further) {
     return UpgradePath.lackingRoom(
-        spec, Fixture.facts(List.of(host.facts()), Optional.empty()), bundle);
+        spec, Fixture.facts(List.of(host.facts()), Optional.empty()), bundle, further);
   }
 
   @Test
