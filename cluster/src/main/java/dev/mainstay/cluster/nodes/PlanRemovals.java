@@ -340,12 +340,7 @@ public final class PlanRemovals {
     removals.forEach(removal -> leaving.add(removal.node().name()));
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
-      boolean drained =
-          facts
-              .api()
-              .flatMap(api -> api.node(spec.fullName(node)))
-              .map(ClusterApi.KubeNode::drained)
-              .orElse(false);
+      boolean drained = facts.kubeNode(spec, node).map(ClusterApi.KubeNode::drained).orElse(false);
       boolean retired = facts.host(node.name()).map(HostFacts::isRetired).orElse(false);
       if (!leaving.contains(node.name()) && (drained || retired)) {
         steps.add(

@@ -102,7 +102,7 @@ public record ClusterFacts(
     return host(node.name())
         .filter(HostFacts::isNode)
         .flatMap(host ->
-            api.flatMap(seen -> seen.node(spec.fullName(node)))
+            kubeNode(spec, node)
                 .filter(kube ->
                     !kube.machineId().isEmpty() && !kube.machineId().equals(host.machineId()))
                 // of one that nobody reports any more it is merely old
@@ -151,6 +151,11 @@ public record ClusterFacts(
 
   public Optional<HostFacts> host(NodeName name) {
     return Optional.ofNullable(hosts.get(name));
+  }
+
+  /** The Node of {@code node}; empty where there is none, or no API answered. */
+  public Optional<ClusterApi.KubeNode> kubeNode(ClusterSpec spec, NodeSpec node) {
+    return api.flatMap(seen -> seen.node(spec.fullName(node)));
   }
 
   /** How far {@code node}'s host is; {@link Stage#EMPTY} where it was not observed. */

@@ -33,11 +33,7 @@ public final class WorkerTurns {
 
   /** Whether the cluster sees {@code worker} well; without an API all are. */
   private static boolean isSeenReady(ClusterSpec spec, ClusterFacts facts, NodeSpec worker) {
-    return facts
-        .api()
-        .flatMap(api -> api.node(spec.fullName(worker)))
-        .map(ClusterApi.KubeNode::ready)
-        .orElse(true);
+    return facts.kubeNode(spec, worker).map(ClusterApi.KubeNode::ready).orElse(true);
   }
 
   /** The step of another worker that the next one waits for; empty for the first. */

@@ -247,7 +247,7 @@ public final class AssessStatus {
       Instant now,
       List<Problem> problems) {
     Optional<HostFacts> host = facts.host(node.name());
-    Optional<ClusterApi.KubeNode> kube = facts.api().flatMap(api -> api.node(spec.fullName(node)));
+    Optional<ClusterApi.KubeNode> kube = facts.kubeNode(spec, node);
     String where = node.name().value();
     Failure unreachable = facts.unreachable().get(node.name());
     if (unreachable != null) {

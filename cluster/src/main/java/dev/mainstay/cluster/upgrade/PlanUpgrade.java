@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -55,7 +54,7 @@ public final class PlanUpgrade {
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final Bundle bundle;
-  private final Duration patience;
+  private final Drains drains;
   private final PlanDraft draft;
   private final Set<NodeName> upgraded;
 
@@ -72,7 +71,7 @@ public final class PlanUpgrade {
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
-    this.patience = patience;
+    this.drains = new Drains(spec, facts, patience);
     this.draft = draft;
     this.before =
         facts.api().flatMap(ClusterApi::recorded).map(recorded -> recorded.settings().kubelet());
@@ -105,7 +104,7 @@ public final class PlanUpgrade {
   public boolean emptiesNodes(Set<NodeName> rebooted) {
     return spec.nodes().stream()
         .filter(node -> upgraded.contains(node.name()) || rebooted.contains(node.name()))
-        .anyMatch(node -> patience(node).isPresent());
+        .anyMatch(node -> drains.patience(node).isPresent());
   }
 
   /** Whether a master has its new version, so that others of that version can join. */
@@ -165,8 +164,7 @@ public final class PlanUpgrade {
   /** Whether the cluster knows {@code node} with the new version. */
   private boolean isUpgraded(NodeSpec node) {
     return facts
-        .api()
-        .flatMap(api -> api.node(spec.fullName(node)))
+        .kubeNode(spec, node)
         .flatMap(seen -> KubernetesVersion.parse(seen.kubelet()))
         .filter(version -> version.compareTo(spec.kubernetes()) >= 0)
         .isPresent();
@@ -214,7 +212,8 @@ public final class PlanUpgrade {
                       .formatted(versions(master), emptying(master)),
                   facts.members(spec).size() <= 2 ? Disruption.CONTROL_PLANE : Disruption.NODE,
                   previous,
-                  new UpgradeAction.UpgradeMaster(master, binaries(master), patience(master))));
+                  new UpgradeAction.UpgradeMaster(
+                      master, binaries(master), drains.patience(master))));
     }
     addInWindow(
         spec.workers().stream().filter(worker -> upgraded.contains(worker.name())).toList(),
@@ -228,7 +227,8 @@ public final class PlanUpgrade {
                     .formatted(versions(worker), emptying(worker)),
                 Disruption.NODE,
                 after,
-                new UpgradeAction.UpgradeWorker(worker, binaries(worker), patience(worker))));
+                new UpgradeAction.UpgradeWorker(
+                    worker, binaries(worker), drains.patience(worker))));
   }
 
   /**
@@ -285,76 +285,14 @@ public final class PlanUpgrade {
             ? Disruption.CONTROL_PLANE
             : Disruption.NODE,
         after,
-        new UpgradeAction.Reboot(node, patience(node)));
+        new UpgradeAction.Reboot(node, drains.patience(node)));
   }
 
   private String emptying(NodeSpec node) {
-    return patience(node)
+    return drains
+        .patience(node)
         .map(most -> "drain it (at most %d s), ".formatted(most.toSeconds()))
         .orElse("");
-  }
-
-  /**
-   * How long the pods of {@code node} may take to go; empty for a master that has none to move, and
-   * where no other node takes them.
-   */
-  private Optional<Duration> patience(NodeSpec node) {
-    boolean isEmptied =
-        facts.api().isEmpty()
-            ? !node.isMaster()
-            : (!node.isMaster() || takesPods(node, PlanUpgrade::isByOwner))
-                && spec.nodes().stream()
-                    .anyMatch(other ->
-                        !other.equals(node)
-                            && (takesPods(other, taint -> !isSharedBy(node, taint))
-                                || isBeingEmptied(other)));
-    return isEmptied ? Optional.of(patience) : Optional.empty();
-  }
-
-  /**
-   * Whether no taint keeps pods off {@code node}.
-   *
-   * @param counting the taints that are looked at
-   */
-  private boolean takesPods(NodeSpec node, Predicate<String> counting) {
-    return facts
-        .api()
-        .flatMap(api -> api.node(spec.fullName(node)))
-        .filter(seen ->
-            seen.marks().taints().stream()
-                .flatMap(List::stream)
-                .filter(counting)
-                .noneMatch(PlanUpgrade::keepsPodsOff))
-        .isPresent();
-  }
-
-  /** Whether {@code node} has that taint of its owner, too: its pods are no strangers to it. */
-  private boolean isSharedBy(NodeSpec node, String taint) {
-    return isByOwner(taint)
-        && facts
-            .api()
-            .flatMap(api -> api.node(spec.fullName(node)))
-            .flatMap(seen -> seen.marks().taints())
-            .filter(taints -> taints.contains(taint))
-            .isPresent();
-  }
-
-  /** Whether a run that broke off had begun to empty {@code node}, which takes pods again later. */
-  private boolean isBeingEmptied(NodeSpec node) {
-    return facts
-        .api()
-        .flatMap(api -> api.node(spec.fullName(node)))
-        .filter(ClusterApi.KubeNode::drained)
-        .isPresent();
-  }
-
-  /** A node that is cordoned or was not ready for a moment may be full of pods. */
-  private static boolean isByOwner(String taint) {
-    return !taint.startsWith("node.kubernetes.io/");
-  }
-
-  private static boolean keepsPodsOff(String taint) {
-    return !taint.endsWith(":PreferNoSchedule");
   }
 
   private String configure(NodeSpec node, Set<String> after) {
