@@ -118,6 +118,16 @@ final class SettingsE2E {
   }
 
   @Test
+  @Order(3)
+  void aValueThatKubeProxyDoesNotTakeReachesNoNode() throws IOException {
+    Result refused = applyWith("kubeProxy: {", "kubeProxy: {featureGates: {NoSuchGate: true}, ");
+    assertThat(refused.exit()).as(refused.toString()).isEqualTo(1);
+    assertThat(refused.err()).contains("unrecognized feature gate: NoSuchGate");
+    assertThat(CLUSTER.kubectl("-n kube-system get configmap kube-proxy -o yaml"))
+        .doesNotContain("NoSuchGate");
+  }
+
+  @Test
   @Order(4)
   void aFlagThatTheApiserverRefusesStopsAtTheFirstMasterAndOthersAreTakenBack() throws IOException {
     Result refused = applyWith("apiServer: {", "apiServer: {no-such-flag: x, ");

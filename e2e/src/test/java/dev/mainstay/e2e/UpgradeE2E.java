@@ -43,11 +43,12 @@ final class UpgradeE2E {
 
   /**
    * @param flag of the apiserver
+   * @param lines more of the cluster file
    */
-  private static Result upgradeWith(String flag) throws IOException {
+  private static Result upgradeWith(String flag, String lines) throws IOException {
     Path file = CLUSTER.playground.clusterFile();
     String before = Files.readString(file);
-    String next = before.replaceFirst("(?m)^kubernetes: .*$", "kubernetes: " + NEXT);
+    String next = before.replaceFirst("(?m)^kubernetes: .*$", "kubernetes: " + NEXT) + lines;
     Files.writeString(
         file,
         next.contains("apiServer: {")
@@ -68,13 +69,18 @@ final class UpgradeE2E {
             + " jsonpath='{.items[*].status.containerStatuses[*].containerID}'";
     String running = CLUSTER.kubectl(started);
     // a feature that 1.37 has for good, and no gate for
-    Result refused = upgradeWith("feature-gates: SidecarContainers=true");
+    Result refused =
+        upgradeWith(
+            "feature-gates: SidecarContainers=true",
+            "kubeProxy: {featureGates: {SidecarContainers: true}}\n");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(1);
     assertThat(refused.err())
-        .contains("nothing was stopped", "unrecognized feature gate: SidecarContainers");
+        .contains("nothing was stopped")
+        .containsPattern("kube-apiserver: .*unrecognized feature gate: SidecarContainers")
+        .containsPattern("kube-proxy: .*unrecognized feature gate: SidecarContainers");
     assertThat(CLUSTER.kubectl(started)).isEqualTo(running);
     // an API that 1.37 no longer has, of which the apiserver speaks when it begins
-    Result failed = upgradeWith("runtime-config: scheduling.k8s.io/v1alpha2=true");
+    Result failed = upgradeWith("runtime-config: scheduling.k8s.io/v1alpha2=true", "");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(failed.err())
         .contains("scheduling.k8s.io/v1alpha2", "It has its old version again, and serves");

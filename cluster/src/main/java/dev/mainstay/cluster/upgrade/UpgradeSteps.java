@@ -117,6 +117,11 @@ public final class UpgradeSteps {
                         "600",
                         KubeadmConfig.staticPods(spec, node, FOLDER + "/patches"))
                     .line()
+                + new HostFile(
+                        FOLDER + "/kube-proxy.yaml",
+                        "600",
+                        KubeadmConfig.ofKubeProxy(spec, node, traits))
+                    .line()
                 + files()
                 + configuration(node, FOLDER + "/patches")),
         arguments(node, binaries),

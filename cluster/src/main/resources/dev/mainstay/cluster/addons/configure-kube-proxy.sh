@@ -1,8 +1,11 @@
 # Gives kube-proxy other settings. Its pods begin anew.
 # Standard input: kubeadm's configuration. $2: the digest of the settings.
-# Needs: addons/kube-proxy addons/stored
+# Needs: addons/kube-proxy addons/stored images
 take_input "$1"
 log=/run/mainstay/kube-proxy.log
+refused=$(refused_by_kube_proxy "$input")
+[ -z "$refused" ] || die "kube-proxy refuses these settings, and keeps its old ones. Change kubeProxy in the cluster file. It said:
+$refused"
 kubeadm_phase addon kube-proxy
 hasten_kube_proxy
 kubectl_here -n kube-system rollout restart daemonset/kube-proxy > /dev/null

@@ -7,3 +7,10 @@ hasten_kube_proxy() {
   kubectl_here --request-timeout 5s -n kube-system patch daemonset kube-proxy \
     -p "{\"spec\": {\"updateStrategy\": {\"rollingUpdate\": {\"maxUnavailable\": $most}}}}" > /dev/null || true
 }
+# What kube-proxy says where it refuses its settings. $1: kubeadm's configuration, with the version, and with these as its last document.
+refused_by_kube_proxy() {
+  local settings=/run/mainstay/kube-proxy.yaml
+  tac "$1" | sed '/^---$/Q' | tac > $settings
+  refusal_of "registry.k8s.io/kube-proxy:$(sed -n 's/^kubernetesVersion: //p' "$1" | tr -d "\"'")" kube-proxy --config $settings --write-config-to /dev/null
+  rm -f $settings
+}

@@ -4,7 +4,7 @@
 #
 # kubeadm alone replaces one static pod after the other and waits for kubelet in between, for minutes. Here kubelet rests meanwhile, all
 # static pods change at once, and kubeadm finds them as it wants them. A kubelet of another minor would restart them all anyhow.
-# Needs: addons/kube-proxy control-plane provision/artifacts upgrade/begin upgrade/kubelet upgrade/prepare
+# Needs: addons/kube-proxy control-plane images provision/artifacts upgrade/begin upgrade/kubelet upgrade/prepare upgrade/verify
 take_input "$1"
 one_at_a_time
 version=$2 name=$3
@@ -15,6 +15,7 @@ manifests=/etc/kubernetes/manifests
 case $(cat $work/version 2> /dev/null) in '' | "$version") ;; *) rm -rf $work ;; esac
 begin_upgrade
 prepare_master "$@"
+lasting_before=$(what_lasts)
 if [ ! -e $work/ready ]; then
   rm -rf $work/old
   mkdir -p $work/old
@@ -65,7 +66,7 @@ restart_replaced
 opens_in_old_etcd() {
   local data had
   data=$(etcdutl snapshot status /var/lib/etcd/member/snap/db -w json 2> /dev/null | sed -n 's/.*"version":"\([0-9]*[.][0-9]*\).*/\1/p')
-  had=$(sed -n 's/^ *image: .*:v\{0,1\}\([0-9]*[.][0-9]*\).*/\1/p' $work/old/etcd.yaml)
+  had=$(etcd_minor $work/old/etcd.yaml)
   [ "$(printf '%s\n' "$data" "$had" | sort -V | tail -n 1)" = "$had" ]
 }
 # Ends with $1, once this master has its old version again.
@@ -154,3 +155,4 @@ remember_kubelet_settings $work/settings
 rm -rf $work
 # a backup that began while etcd was away failed, and the next may be a day off
 if systemctl is-failed -q mainstay-etcd-backup.service; then systemctl start --no-block mainstay-etcd-backup.service; fi
+verify_upgraded "$lasting_before"

@@ -32,12 +32,15 @@ prepare_master() {
       die "the image $image is not on this host; nothing was stopped. Run the same command again, which brings it"
   done
   if [ -n "$fresh" ] && [ ! -e $work/swapped ]; then
-    refused=$(for component in kube-apiserver kube-controller-manager kube-scheduler; do refused_flags $component & done; wait)
-    if [ -n "$refused" ]; then
-      [ -e $work/ready ] || rm -rf $work
-      die "Kubernetes $version refuses flags of the control plane; nothing was stopped. Change them in the cluster file. It said:
+    refused=$(refused_by_etcd)
+    [ -z "$refused" ] || refuse_upgrade "$refused; nothing was stopped. Choose a version with the same or the next minor of etcd"
+    refused=$(
+      for component in kube-apiserver kube-controller-manager kube-scheduler; do refused_flags $component & done
+      refused_by_kube_proxy $work/kube-proxy.yaml
+      wait
+    )
+    [ -z "$refused" ] || refuse_upgrade "Kubernetes $version refuses settings; nothing was stopped. Change them in the cluster file. It said:
 $refused"
-    fi
   fi
   [ -n "$fresh" ] || return 0
   sync -f $work
@@ -61,21 +64,28 @@ make_manifests() {
   done
 }
 # What the new version of component $1 says where it refuses the flags in its manifest, as those of a feature gate that is gone. An
-# apiserver that does not answer, or an image that cannot be looked into, is no reason to say anything.
+# apiserver that does not answer is no reason to say anything.
 refused_flags() {
-  local words said code=0 root=/run/mainstay/image-$1
+  local words
   mapfile -t words < <(kubectl_here --request-timeout 5s create --dry-run=client --validate=false -f "$work/new/$1.yaml" \
     -o go-template='{{range (index .spec.containers 0).command}}{{.}}{{"\n"}}{{end}}' 2> /dev/null)
   [ ${#words[@]} -gt 1 ] || return 0
-  # one that an earlier try left
-  ctr -n k8s.io images unmount --rm "$root" > /dev/null 2>&1 || true
-  mkdir -p "$root"
-  if ctr -n k8s.io images mount "$(image_of "$1")" "$root" > /dev/null 2>&1; then
-    said=$("$root/usr/local/bin/$1" "${words[@]:1}" --version 2>&1) || code=$?
-    ctr -n k8s.io images unmount --rm "$root" > /dev/null 2>&1 || true
-  fi
-  rmdir "$root" 2> /dev/null || true
-  # any other end is not its word on them
-  [ $code = 1 ] || return 0
-  echo "$1: $(sed -nE 's/.*err="(.*)"$/\1/p; s/^Error: //p' <<< "$said" | grep -m 1 . || tail -n 1 <<< "$said")"
+  refusal_of "$(image_of "$1")" "$1" "${words[@]:1}" --version
+}
+# The version of etcd in manifest $1, as 3.6.
+etcd_minor() { sed -n 's/^ *image: [^@]*:v\{0,1\}\([0-9]*[.][0-9]*\).*/\1/p' "$1" 2> /dev/null || true; }
+# Why etcd cannot go from this master's version to the new one: it goes one minor at a time, and never back.
+refused_by_etcd() {
+  local from to
+  from=$(etcd_minor /etc/kubernetes/manifests/etcd.yaml) to=$(etcd_minor $work/new/etcd.yaml)
+  [ -n "$from" ] && [ -n "$to" ] || return 0
+  case $to in
+    "$from" | "${from%.*}.$((${from#*.} + 1))") ;;
+    *) echo "Kubernetes $version comes with etcd $to, which does not open the data of this master's etcd $from" ;;
+  esac
+}
+# Ends with $1 before anything has stopped.
+refuse_upgrade() {
+  [ -e $work/ready ] || rm -rf $work
+  die "$1"
 }

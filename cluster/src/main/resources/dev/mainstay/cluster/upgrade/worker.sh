@@ -1,13 +1,14 @@
 # Upgrades this worker. Standard input: MODE PATH BASE64 a line, kubeadm's configuration. $2: the
 # version, as v1.37.2. $3: the node's full name. Then SHA256 DESTINATION, again and again: the new binaries, which wait among the
 # artifacts. May be run again wherever it ended.
-# Needs: provision/artifacts upgrade/begin upgrade/kubelet
+# Needs: provision/artifacts upgrade/begin upgrade/kubelet upgrade/verify
 take_input "$1"
 one_at_a_time
 version=$2 name=$3
 shift 3
 need_binaries "$@"
 begin_upgrade
+lasting_before=$(what_lasts)
 if [ ! -e $work/kubelet ]; then
   cp -p "$(last_good_config)" $work/config.yaml
   keep_binary kubelet $work/kubelet
@@ -42,3 +43,4 @@ kubelet $version is not Ready; this worker has its old one again"
 done
 remember_kubelet_settings $work/settings
 rm -rf /etc/kubernetes/tmp $work
+verify_upgraded "$lasting_before"
