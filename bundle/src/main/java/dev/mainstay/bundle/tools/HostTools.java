@@ -46,6 +46,7 @@ public final class HostTools {
           "iptables/usr/sbin/xtables-nft-multi",
           "mount/usr/bin/mount",
           "mount/usr/bin/umount",
+          "mount/usr/sbin/losetup",
           "socat/usr/bin/socat",
           "util-linux/usr/bin/nsenter");
 

@@ -72,7 +72,7 @@ final class HostToolsIT {
     for (String program : List.of("ip", "ss")) {
       assertThat(run(inside, program, "-V")).contains("iproute2");
     }
-    for (String program : List.of("mount", "umount", "nsenter")) {
+    for (String program : List.of("mount", "umount", "losetup", "nsenter")) {
       assertThat(run(inside, program, "-V")).contains("util-linux");
     }
     if (!isEmulated) { // which knows nothing of the kernel's packet filter
