@@ -14,7 +14,8 @@ final class DeliveryReader {
   // names of files are appended to it, so it has neither query nor fragment
   private static final Pattern URL =
       Pattern.compile(
-          "https?://([!-~&&[^\"\\\\?#/@]]+@)?([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?"
+          "https?://((?!:)([\\w.~!$&'()*+,;=:-]|%\\p{XDigit}{2})++@)?"
+              + "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?"
               + "(/[!-~&&[^\"\\\\?#@]]*)?");
 
   private final YamlFile yaml;

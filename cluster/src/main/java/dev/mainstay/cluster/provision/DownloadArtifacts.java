@@ -17,8 +17,11 @@ import java.util.Set;
 
 /** Lets hosts download artifacts from the mirror that the cluster file names. */
 final class DownloadArtifacts {
-  /** For one artifact; a download that stands still the host ends by itself. */
-  private static final Duration DOWNLOADING = Duration.ofHours(2);
+  /** For one artifact, and for the host's lock before it. */
+  private static final Duration DOWNLOADING = Duration.ofMinutes(20);
+
+  /** A mirror may lack a file or two; after so many failures it is given up for that host. */
+  private static final int MOST_FAILURES = 3;
 
   private final DeliverySpec delivery;
   private final Bundle bundle;
@@ -31,7 +34,7 @@ final class DownloadArtifacts {
   }
 
   /**
-   * Downloads {@code artifacts} to {@code node} until one fails; none where no mirror is in use.
+   * Downloads {@code artifacts} to {@code node}; none where no mirror is in use.
    *
    * @return the sha256 of those that arrived
    * @throws Failure.Failed if one fails and the cluster file allows no other way
@@ -45,6 +48,7 @@ final class DownloadArtifacts {
     Set<String> arrived = new HashSet<>();
     DeliveryProgress told = new DeliveryProgress(artifacts, System::nanoTime, progress);
     long done = 0;
+    int failures = 0;
     for (Artifact artifact : artifacts) {
       try {
         remote.feed(
@@ -58,8 +62,13 @@ final class DownloadArtifacts {
         if (delivery.mode() == DeliverySpec.Mode.PULL) {
           throw new Failure.Failed(failed.getMessage(), advice(artifact));
         }
-        progress.warn(failed.getMessage() + "; the rest is sent from this machine");
-        break;
+        if (++failures == 1) {
+          progress.warn(failed.getMessage() + "; what is missing is sent from this machine");
+        }
+        if (failures == MOST_FAILURES) {
+          break;
+        }
+        continue;
       }
       arrived.add(artifact.sha256());
       done += artifact.size();

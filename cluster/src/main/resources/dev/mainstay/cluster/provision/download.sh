@@ -5,10 +5,12 @@ one_at_a_time
 sha256=$2 name=$3 size=$4
 mkdir -p "$store"
 rm -f "$store"/*.part
+# nine minutes at most: the next run waits for this lock for ten
 if command -v curl > /dev/null; then
-  get() { sed 's/.*/url = "&"/' "$input" | curl -q --config - --fail --silent --show-error --location --globoff --connect-timeout 10 --speed-time 60; }
+  get() { sed 's/.*/url = "&"/' "$input" |
+    timeout 540 curl -q --config - --fail --silent --show-error --location --globoff --connect-timeout 10 --speed-time 60 --speed-limit 10000; }
 elif command -v wget > /dev/null; then
-  get() { wget --no-config --no-hsts --input-file - --no-verbose --tries 1 --connect-timeout 10 --read-timeout 60 -O - < "$input"; }
+  get() { timeout 540 wget --no-config --no-hsts --input-file - --no-verbose --tries 1 --connect-timeout 10 --read-timeout 60 -O - < "$input"; }
 else
   die "this host has neither curl nor wget"
 fi
@@ -16,7 +18,9 @@ said=$input.said
 trap 'rm -f "$input" "$said" "$store"/*.part' EXIT
 # whatever the server sends, it takes no more room than the artifact
 get 2> "$said" | gzip -dcf 2> /dev/null | head -c "$size" > "$store/$sha256.part" && exits=("${PIPESTATUS[@]}") || not_whole "$name" "$size"
+without_user() { sed 's|://[^/]*@|://|g' "$1"; }
 if [ "${exits[0]}" != 0 ] && [ "$(stat -c %s "$store/$sha256.part")" != "$size" ]; then
-  die "$({ cat "$input"; echo :; grep -m 1 -E '^(curl|wget): |ERROR|[Ff]ailed' "$said" || echo "the download broke off"; } | sed 's|://[^/]*@|://|' | paste -sd ' ')"
+  [ "${exits[0]}" != 124 ] || echo "it takes more than nine minutes" > "$said"
+  die "$(without_user "$input"): $(without_user "$said" | grep -v '^http.*:$' | grep -m 1 . || echo "the download broke off")"
 fi
-keep_verified "$sha256" "$name"
+keep_verified "$sha256" "$(without_user "$input")"

@@ -142,7 +142,7 @@ final class DeliverArtifactsTest {
   @Test
   void onlyAHostThatDoesNotReachTheMirrorIsSentTo() throws InterruptedException {
     hosts.answer("provision/download", ran -> new Output(ran.node().equals("m2") ? 1 : 0, "", ""));
-    assertThat(deliver(withMirror(Mode.AUTO), 1)).containsOnlyOnce("m2 download");
+    assertThat(deliver(withMirror(Mode.AUTO), 1)).filteredOn("m2 download"::equals).hasSize(3);
     assertThat(List.of(sentTo("m1"), sentTo("m2"), sentTo("m3"))).containsExactly(0L, 5L, 0L);
   }
 
@@ -151,5 +151,14 @@ final class DeliverArtifactsTest {
     hosts.answer("provision/download", new Output(1, "", "error: 404"));
     assertThatThrownBy(() -> deliver(withMirror(Mode.PULL), 1)).hasMessageContaining("error: 404");
     assertThat(sentTo("m1")).isZero();
+  }
+
+  @Test
+  void onlyWhatTheMirrorLacksIsSent() throws InterruptedException {
+    hosts.answer(
+        "provision/download",
+        ran -> new Output(ran.arguments().contains("kubeadm") ? 1 : 0, "", ""));
+    deliver(withMirror(Mode.AUTO), 1);
+    assertThat(sentTo("m1")).isEqualTo(1);
   }
 }
