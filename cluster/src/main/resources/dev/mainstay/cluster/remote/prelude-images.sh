@@ -13,5 +13,8 @@ refusal_of() {
   rmdir "$root" 2> /dev/null || true
   # any other end is not its word on them
   [ $code = 1 ] || return 0
+  # nor is a host that has run out of inotify instances or watches
+  case $said in *'too many open files'* | *'no space left'*) return 0 ;; esac
+  said=${said//'\"'/'"'}
   echo "$program: $(sed -nE 's/.*"command failed" err="(.*)"$/\1/p; s/^Error: //p' <<< "$said" | grep -m 1 . || tail -n 1 <<< "$said")"
 }

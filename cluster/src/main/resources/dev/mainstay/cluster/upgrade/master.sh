@@ -15,6 +15,9 @@ manifests=/etc/kubernetes/manifests
 case $(cat $work/version 2> /dev/null) in '' | "$version") ;; *) rm -rf $work ;; esac
 begin_upgrade
 prepare_master "$@"
+lacking=$(lacking_patches $work/new)
+[ -z "$lacking" ] || refuse_upgrade "$lacking
+kubeadm $version did not apply /etc/mainstay/patches to the new static pods; nothing was stopped"
 lasting_before=$(what_lasts)
 if [ ! -e $work/ready ]; then
   rm -rf $work/old

@@ -6,19 +6,21 @@ what_lasts() {
   grep -Hs '^ *server: ' /etc/kubernetes/*.conf | sed 's/^\([^:]*\):\(.*\)/\2 \1/'
   echo "$(sed -n '/^# BEGIN mainstay /,/^# END mainstay /p' /etc/hosts | digest) /etc/hosts"
 }
-# What this master's static pods lack of their patches, a line each.
+# What the static pods in folder $1 lack of their patches, a line each.
 lacking_patches() {
-  local etcd=/etc/kubernetes/manifests/etcd.yaml apiserver=/etc/kubernetes/manifests/kube-apiserver.yaml
-  [ -e $apiserver ] || return 0
-  grep -qF "etcd.advertise-client-urls: https://$name:2379" $etcd || echo "etcd is not known by its name"
-  grep -q 'mountPath: /etc/hosts$' $etcd || echo "etcd does not mount /etc/hosts"
-  grep -q -e '--initial-cluster-state=existing' $etcd || echo "etcd lacks --initial-cluster-state=existing"
-  ! grep '^ *host: ' $apiserver | grep -qv ' 127[.]0[.]0[.]1$' || echo "kube-apiserver is not probed on 127.0.0.1"
+  local etcd=$1/etcd.yaml apiserver=$1/kube-apiserver.yaml
+  [ -e "$apiserver" ] || return 0
+  grep -qF "etcd.advertise-client-urls: https://$name:2379" "$etcd" || echo "etcd is not known by its name"
+  grep -q 'mountPath: /etc/hosts$' "$etcd" || echo "etcd does not mount /etc/hosts"
+  grep -q -e '--initial-cluster-state=existing' "$etcd" || echo "etcd lacks --initial-cluster-state=existing"
+  ! grep '^ *host: ' "$apiserver" | grep -qv ' 127[.]0[.]0[.]1$' || echo "kube-apiserver is not probed on 127.0.0.1"
 }
 # Ends where one of these does not hold. $1: what_lasts before the upgrade.
 verify_upgraded() {
   local faults
-  faults=$(grep -vxF "$(what_lasts)" <<< "$1" | sed 's/.* //; s/$/ has changed/' | sort -u; lacking_patches)
-  [ -z "$faults" ] || die "$faults
-this node runs $version, but the above must not happen in an upgrade. Look at mainstay plan before you apply again"
+  faults=$(grep -vxF "$(what_lasts)" <<< "$1" | sed 's/.* //; s/$/ has changed/' | sort -u; lacking_patches /etc/kubernetes/manifests)
+  [ -n "$faults" ] || return 0
+  echo "$faults" >> $log
+  die "$faults
+this node runs $version, and the run stops here. The next apply repairs kubeconfigs, hosts block and static pods first; mainstay certs list shows the certificates"
 }
