@@ -96,6 +96,8 @@ final class RootFileSystems {
         Files.createDirectories(
             cache.resolve(LEFTOVER + ProcessStamp.ofThisProcess().toString().replace(' ', '_')));
     Path building = work.resolve("root");
+    // of a build of this process that failed
+    Mounts.deleteTree(building);
     Path log = cache.resolve(key + ".log");
     Path customize =
         Files.writeString(work.resolve("customize.sh"), Resources.text("customize.sh"));

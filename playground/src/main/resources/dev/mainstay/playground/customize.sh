@@ -6,6 +6,8 @@ rm -f "$root"/etc/ssh/ssh_host_*
 : >"$root/etc/machine-id"
 rm -f "$root/var/lib/dbus/machine-id"
 # mmdebstrap copies this machine's, which points to a resolver that no host can reach.
+# systemd-resolved has made it a link.
+rm -f "$root/etc/resolv.conf"
 : >"$root/etc/resolv.conf"
 # udev would act on this machine's devices; ifupdown and the timers have nothing to work on.
 for unit in systemd-udevd.service systemd-udevd-control.socket systemd-udevd-kernel.socket \
