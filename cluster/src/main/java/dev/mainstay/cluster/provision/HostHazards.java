@@ -24,9 +24,6 @@ final class HostHazards {
           String zone =
               "firewall-cmd --permanent --zone=trusted"
                   + each(pods.all(), " --add-source=")
-                  + " --add-interface=cni0"
-                  + pods.of(false).map(_ -> " --add-interface=flannel.1").orElse("")
-                  + pods.of(true).map(_ -> " --add-interface=flannel-v6.1").orElse("")
                   + "; firewall-cmd --reload";
           switch (hazard) {
             case "drops-forwarded" ->
