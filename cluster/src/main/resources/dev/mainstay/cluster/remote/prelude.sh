@@ -138,6 +138,10 @@ forget_pod_network() {
   for link in flannel.1 flannel-v6.1 cni0; do
     ip link del $link 2>/dev/null || true
   done
+  # of kube-proxy's nftables mode; on a host without nft they go with its next boot
+  for family in ip ip6; do
+    nft delete table $family kube-proxy 2> /dev/null || true
+  done
   # the host's own may know other tables
   for tool in iptables ip6tables $tools/bin/iptables $tools/bin/ip6tables; do
     command -v $tool-save > /dev/null || continue
