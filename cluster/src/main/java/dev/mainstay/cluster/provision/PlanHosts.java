@@ -104,9 +104,13 @@ public final class PlanHosts {
     List<Artifact> lacking = lacking(node, host);
     Set<String> before = new HashSet<>();
     // etcd waits for its disk: never on all masters at once
-    boolean inQuorum = node.isMaster() && host.isNode();
+    boolean writes =
+        !notArrived(host, lacking).isEmpty()
+            || lacking.stream().anyMatch(artifact -> artifact.kind() != Kind.BINARY)
+            || !upgraded.contains(node.name());
+    boolean inTurn = node.isMaster() && host.isNode() && writes;
     if (!lacking.isEmpty()) {
-      before.add(deliver(node, host, lacking, fresh, inQuorum ? busy : served(node)));
+      before.add(deliver(node, host, lacking, fresh, inTurn ? busy : served(node)));
     }
     List<Artifact> images =
         lacking.stream().filter(artifact -> artifact.kind() == Kind.IMAGE).toList();
@@ -115,7 +119,7 @@ public final class PlanHosts {
     if (imagesFirst) {
       before = Set.of(importImages(DELIVER, node, images, before));
     }
-    if (inQuorum && !before.isEmpty()) {
+    if (inTurn && !before.isEmpty()) {
       busy = Set.copyOf(before);
     }
     Set<String> first = new HashSet<>(before);
@@ -155,13 +159,16 @@ public final class PlanHosts {
             new HostAction.Deliver(node, lacking, upgrades, lackingHosts)));
   }
 
+  private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {
+    return lacking.stream()
+        .filter(
+            artifact -> !host.files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
+        .toList();
+  }
+
   /** How {@code lacking} get to {@code host}, where an earlier run may have left some. */
   private String transfer(HostFacts host, List<Artifact> lacking) {
-    List<Artifact> missing =
-        lacking.stream()
-            .filter(artifact ->
-                !host.files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
-            .toList();
+    List<Artifact> missing = notArrived(host, lacking);
     if (missing.isEmpty()) {
       return "verify %d artifacts that are there already".formatted(lacking.size());
     }

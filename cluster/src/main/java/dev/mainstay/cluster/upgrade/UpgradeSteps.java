@@ -117,15 +117,18 @@ public final class UpgradeSteps {
                         "600",
                         KubeadmConfig.staticPods(spec, node, FOLDER + "/patches"))
                     .line()
-                + new HostFile(
-                        FOLDER + "/kube-proxy.yaml",
-                        "600",
-                        KubeadmConfig.ofKubeProxy(spec, node, traits))
-                    .line()
+                + kubeProxySettings(node)
                 + files()
                 + configuration(node, FOLDER + "/patches")),
         arguments(node, binaries),
         UPGRADING);
+  }
+
+  /** An empty file where the cluster file sets nothing that a new version could refuse. */
+  private String kubeProxySettings(NodeSpec node) {
+    String settings =
+        spec.settings().kubeProxy().isEmpty() ? "" : KubeadmConfig.ofKubeProxy(spec, node, traits);
+    return new HostFile(FOLDER + "/kube-proxy.yaml", "600", settings).line();
   }
 
   /** What the apiserver reads, as it is to lie there with the new version. */

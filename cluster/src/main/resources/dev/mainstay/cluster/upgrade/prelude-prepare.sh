@@ -5,7 +5,7 @@ image_of() { sed -n 's/^ *image: //p' "$work/new/$1.yaml"; }
 # Lays the new manifests and kubelet's new configuration into $work, unless they lie there already and nothing has changed since. Ends
 # where the new version refuses this master's settings. The binaries follow.
 prepare_master() {
-  local settings made component image refused fresh=
+  local settings made component image images refused fresh=
   install_new kubeadm "$@"
   settings=$(configuration_of_cluster) || settings=
   if [ -n "$settings" ]; then
@@ -26,8 +26,8 @@ prepare_master() {
     make_manifests
     make_kubelet_config $work/settings
   fi
-  for component in $components; do
-    image=$(image_of $component)
+  mapfile -t images < <(for component in $components; do image_of $component; done)
+  crictl inspecti -q "${images[@]}" > /dev/null 2>&1 || for image in "${images[@]}"; do
     crictl inspecti -q "$image" > /dev/null 2>&1 || crictl pull "$image" > /dev/null 2>&1 ||
       die "the image $image is not on this host; nothing was stopped. Run the same command again, which brings it"
   done
@@ -35,8 +35,9 @@ prepare_master() {
     refused=$(refused_by_etcd)
     [ -z "$refused" ] || refuse_upgrade "$refused; nothing was stopped. Choose a version with the same or the next minor of etcd"
     refused=$(
-      for component in kube-apiserver kube-controller-manager kube-scheduler; do refused_flags $component & done
-      refused_by_kube_proxy $work/kube-proxy.yaml
+      # the cluster file has no flags for the other two
+      refused_flags kube-apiserver &
+      [ ! -s $work/kube-proxy.yaml ] || refused_by_kube_proxy $work/kube-proxy.yaml
       wait
     )
     [ -z "$refused" ] || refuse_upgrade "Kubernetes $version refuses settings; nothing was stopped. Change them in the cluster file. It said:

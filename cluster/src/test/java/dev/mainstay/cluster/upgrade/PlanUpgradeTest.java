@@ -176,6 +176,16 @@ final class PlanUpgradeTest {
   }
 
   @Test
+  void binariesThatWaitAreVerifiedWithoutATurn() {
+    List<FakeHost> hosts = hosts(List.of("m1", "m2", "m3"));
+    hosts.get(1).files.put(HostPaths.ARTIFACTS + "/" + "a".repeat(64), "a".repeat(64));
+    hosts.get(1).artifacts.add("e".repeat(64));
+    Plan<Action> plan = plan(SPEC, hosts);
+    assertThat(step(plan, "hosts/deliver/m2").after()).isEmpty();
+    assertThat(waits(plan, "hosts/deliver/m3", "hosts/images/m1")).isTrue();
+  }
+
+  @Test
   void nothingStopsBeforeAllHostsHaveWhatTheyNeed() {
     Plan<Action> plan = plan(SPEC, hosts(List.of("m1", "m2", "m3", "w1")));
     assertThat(waits(plan, "masters/upgrade/m2", "hosts/deliver/w1")).isTrue();
