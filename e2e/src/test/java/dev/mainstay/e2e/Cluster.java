@@ -87,6 +87,13 @@ final class Cluster {
     playground.add(role, name, PreparedHost.OPTIONS);
   }
 
+  /** The interface of this machine that leads to the hosts. */
+  String bridge() {
+    return Program.local(
+            "ip", "-o", "route", "get", playground.hosts().getFirst().address().value())
+        .replaceFirst("(?s).* dev (\\S+) .*", "$1");
+  }
+
   /** What a script prints on a host; it must succeed. */
   String on(String host, String script) {
     Captured captured = tryOn(host, script);

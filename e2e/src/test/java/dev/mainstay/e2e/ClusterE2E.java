@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -62,10 +61,7 @@ final class ClusterE2E {
   @Test
   @Order(2)
   void overASlowLineEachArtifactIsSentToOneHost() throws IOException {
-    String address = CLUSTER.playground.hosts().getFirst().address().value();
-    String bridge =
-        Program.local("ip", "-o", "route", "get", address)
-            .replaceFirst("(?s).* dev (\\S+) .*", "$1");
+    String bridge = CLUSTER.bridge();
     Path sent = Path.of("/sys/class/net", bridge, "statistics/tx_bytes");
     long before = Long.parseLong(Files.readString(sent).strip());
     String limit = "root tbf rate 100mbit burst 1mb latency 50ms";
@@ -290,28 +286,9 @@ final class ClusterE2E {
   @Test
   @Order(11)
   void podsOnEveryNodeReachEachOtherAndAServiceByItsName() {
-    CLUSTER.on(
-        "m1",
-        "kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f - <<'EOF'\n" + PODS + "EOF");
-    CLUSTER.kubectl("rollout status daemonset/echo --timeout 120s");
-    List<String> pods =
-        CLUSTER
-            .kubectl("get pods -l app=echo -o jsonpath='{.items[*].status.podIPs[*].ip}'")
-            .lines()
-            .flatMap(line -> Stream.of(line.split(" ", -1)))
-            .toList();
-    assertThat(pods).hasSize(2 * SharedCluster.NODES.size());
-    for (String node : SharedCluster.NODES) {
-      for (String pod : pods) {
-        assertThat(fromPodOn(node, pod)).contains("hello");
-      }
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .ignoreExceptions()
-          .untilAsserted(() ->
-              assertThat(fromPodOn(node, "echo.default.svc.cluster.local")).contains("hello"));
+    try (EchoPods pods = new EchoPods(CLUSTER::kubectl)) {
+      pods.reachEachOther(2 * SharedCluster.NODES.size());
     }
-    CLUSTER.kubectl("delete daemonset/echo service/echo --wait=false");
   }
 
   @Test
@@ -329,51 +306,6 @@ final class ClusterE2E {
         .lines()
         .toList();
   }
-
-  /**
-   * What a pod on {@code host} gets from port 8080 of {@code target}: the host's own tools inside
-   * the pod's network and with the pod's resolver, because the image has none.
-   */
-  private static String fromPodOn(String host, String target) {
-    return CLUSTER.on(
-        host,
-        """
-        pid=$(crictl inspect -o go-template --template '{{.info.pid}}' $(crictl ps -q --name '^echo$'))
-        cp /proc/$pid/root/etc/resolv.conf /run/pod-resolv.conf
-        nsenter -t $pid -n unshare -m bash -c '
-          mount --bind /run/pod-resolv.conf /etc/resolv.conf
-          address=$(getent ahosts TARGET | awk "{print \\$1; exit}")
-          exec 3<> /dev/tcp/$address/8080
-          printf "GET / HTTP/1.0\\r\\n\\r\\n" >&3
-          timeout 5 cat <&3'
-        """
-            .replace("TARGET", target));
-  }
-
-  private static final String PODS =
-      """
-      apiVersion: apps/v1
-      kind: DaemonSet
-      metadata: {name: echo}
-      spec:
-        selector: {matchLabels: {app: echo}}
-        template:
-          metadata: {labels: {app: echo}}
-          spec:
-            terminationGracePeriodSeconds: 0
-            tolerations: [{operator: Exists}]
-            containers:
-            - name: echo
-              image: ghcr.io/flannel-io/flannel:v0.28.4
-              command: [/bin/busybox, sh, -c, "/bin/busybox mkdir -p /tmp/www; echo hello > /tmp/www/index.html; exec /bin/busybox httpd -f -p 8080 -h /tmp/www"]
-      ---
-      apiVersion: v1
-      kind: Service
-      metadata: {name: echo}
-      spec:
-        selector: {app: echo}
-        ports: [{port: 8080}]
-      """;
 
   @Test
   @Order(12)

@@ -39,7 +39,7 @@ final class SharedCluster implements BeforeAllCallback {
   private static boolean isMade;
 
   /** Everything of a host that a reset must give back. */
-  private static final String SNAPSHOT =
+  static final String SNAPSHOT =
       """
       dpkg-query -W -f '${db:Status-Abbrev} ${Package}\\n' | grep ^ii | sort
       find /etc /usr/local /opt /var/lib /root -xdev -not -path '/etc/systemd/system/*.wants*' \\
@@ -47,7 +47,7 @@ final class SharedCluster implements BeforeAllCallback {
         -not -path '/etc/ld.so.cache' -not -path '/var/lib/private*' -not -path '/var/cache/*' -not -path '/var/lib/kubelet' \\
         -not -path '/var/lib/etcd' -not -path '/var/lib/containerd' -not -path '/etc/rc?.d/*' -not -path '/etc/init.d/*' -not -path '/root/.cache*' \\
         -not -path '/etc/apparmor.d*' -not -path '/var/lib/ucf*' -not -path '/etc/iproute2*' \\
-        -not -path '/var/lib/logrotate*' | sort
+        -not -path '/var/lib/logrotate*' -not -path '/var/lib/NetworkManager/*' | sort
       cat /etc/hosts
       systemctl list-unit-files --no-legend --type service | awk '{print $1, $2}' | sort
       """;
