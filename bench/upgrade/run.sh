@@ -2,10 +2,11 @@
 # Upgrades three masters and a worker from 1.36.3 to 1.37.2, by `mainstay apply` and by kubeadm alone, in turn on fresh clusters that have
 # the new version's artifacts already. Meanwhile 30 requests a second go to the API through w1's local proxy, with a watch on what they
 # write, and each node has a pod that asks a web server in the cluster ten times a second.
-# Usage: bench/upgrade/run.sh [ROUNDS]; prints the table that bench/upgrade/RESULTS.md keeps.
+# Usage: bench/upgrade/run.sh [ROUNDS [ROUNDS_WITH_KUBEADM]]; prints the table that bench/upgrade/RESULTS.md keeps.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 rounds=${1:-3}
+with_kubeadm=${2:-$rounds}
 for tool in jq bc; do which $tool > /dev/null || apt-get install -y -qq $tool > /dev/null; done
 name=upgradebench new=1.37.2
 out=$(mktemp -d)
@@ -24,7 +25,9 @@ make() {
   mainstay playground down --name $name > /dev/null 2>&1 || true
   mainstay playground up --name $name --workers 1 > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
   sed -i "s/^kubernetes: .*/kubernetes: $new/" "$file"
+  delivery=$SECONDS
   mainstay apply --yes --only hosts/deliver --playground $name > "$out/deliver.log" 2>&1 || { cat "$out/deliver.log"; exit 1; }
+  delivery=$((SECONDS - delivery))
   for host in m1 m2 m3 w1; do
     on $host 'mkdir -p /run/bench/new; cat > /run/bench/web; chmod 755 /run/bench/web' < "$out/web"
     for tool in kubeadm kubelet kubectl; do on $host "cat > /run/bench/new/$tool" < "$bundle/$(binary $tool)"; done
@@ -61,17 +64,19 @@ row() {
 }
 echo "| by | s | API requests failed | watch silent at most, s | requests between pods failed | load |"
 echo "|---|---|---|---|---|---|"
-for _ in $(seq "$rounds"); do
+for round in $(seq "$rounds"); do
   make
   begin
   began=$(date +%s.%N)
   mainstay apply --yes --playground $name -o json > "$out/apply.json" 2> "$out/apply.err" || { cat "$out/apply.err"; exit 1; }
   row "\`mainstay apply\`"
+  { echo "round $round: delivery before it $delivery s"; jq -r '.phases[].steps[] | [(.seconds | tostring), .id] | join("  ")' "$out/apply.json"; } >> "$out/steps"
+  [ "$round" -le "$with_kubeadm" ] || continue
   make
   begin
   began=$(date +%s.%N)
   bash "$root/bench/upgrade/by-hand.sh" v$new $name m1 m2 m3 -- w1 2> "$out/by-hand.log" || { cat "$out/by-hand.log"; exit 1; }
   row "kubeadm alone"
 done
-echo "last round, Mainstay's steps (seconds):"
-jq -r '.phases[].steps[] | [(.seconds | tostring), .id] | join("  ")' "$out/apply.json"
+echo "Mainstay's steps (seconds):"
+cat "$out/steps"
