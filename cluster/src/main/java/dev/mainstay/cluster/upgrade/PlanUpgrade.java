@@ -208,9 +208,8 @@ public final class PlanUpgrade {
                   MASTERS,
                   master,
                   StepReason.VERSION_DIFFERS,
-                  "%s: %srestart its control plane and kubelet, while the other masters serve"
-                      .formatted(versions(master), emptying(master)),
-                  facts.members(spec).size() <= 2 ? Disruption.CONTROL_PLANE : Disruption.NODE,
+                  versions(master) + ": " + around(master, "restart its control plane and kubelet"),
+                  disruption(master),
                   previous,
                   new UpgradeAction.UpgradeMaster(
                       master, binaries(master), drains.patience(master))));
@@ -223,8 +222,7 @@ public final class PlanUpgrade {
                 WORKERS,
                 worker,
                 StepReason.VERSION_DIFFERS,
-                "%s: %srestart kubelet, take pods again"
-                    .formatted(versions(worker), emptying(worker)),
+                versions(worker) + ": " + around(worker, "restart kubelet"),
                 Disruption.NODE,
                 after,
                 new UpgradeAction.UpgradeWorker(
@@ -278,21 +276,33 @@ public final class PlanUpgrade {
         REBOOTS,
         node,
         StepReason.REBOOT_ASKED,
-        emptying(node)
-            + "reboot its host"
-            + (node.isMaster() ? ", while the other masters serve" : ", take pods again"),
-        node.isMaster() && facts.members(spec).size() <= 2
-            ? Disruption.CONTROL_PLANE
-            : Disruption.NODE,
+        around(node, "reboot its host"),
+        disruption(node),
         after,
         new UpgradeAction.Reboot(node, drains.patience(node)));
   }
 
-  private String emptying(NodeSpec node) {
-    return drains
-        .patience(node)
-        .map(most -> "drain it (at most %d s), ".formatted(most.toSeconds()))
-        .orElse("");
+  private Disruption disruption(NodeSpec restarted) {
+    return restarted.isMaster() && facts.members(spec).size() <= 2
+        ? Disruption.CONTROL_PLANE
+        : Disruption.NODE;
+  }
+
+  /** The phrase {@code restart}, with what becomes of the pods of {@code node} and of the API. */
+  private String around(NodeSpec node, String restart) {
+    String what =
+        drains
+            .patience(node)
+            .map(most ->
+                "drain it (at most %d s), %s, uncordon it".formatted(most.toSeconds(), restart))
+            .orElse(restart);
+    if (!node.isMaster()) {
+      return what;
+    }
+    return what
+        + (disruption(node) == Disruption.CONTROL_PLANE
+            ? "; the API is down meanwhile"
+            : ", while the other masters serve");
   }
 
   private String configure(NodeSpec node, Set<String> after) {
