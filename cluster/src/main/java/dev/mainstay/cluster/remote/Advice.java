@@ -31,6 +31,9 @@ final class Advice {
         "kubelet does not start with these settings",
         "mend kubelet: in the cluster file, then run the same command again");
     symptoms.put(
+        "refuses these settings",
+        "change them in the cluster file, then run the same command again");
+    symptoms.put(
         "x509: certificate has expired or is not yet valid",
         "mainstay certs list shows what has ended, mainstay certs renew renews it; if nothing has,"
             + " compare the clocks of the hosts");

@@ -310,8 +310,10 @@ public final class AssessStatus {
     host.filter(seen -> seen.isProvisioned() && !inDrill)
         .ifPresent(seen -> problems.addAll(drift(spec, node, seen, block, facts)));
     host.ifPresent(seen -> problems.addAll(seen.changedByHand()));
+    String toVersion =
+        host.flatMap(seen -> UpgradePath.adviceIfAhead(seen, spec.kubernetes())).orElse(ADVICE);
     host.flatMap(seen -> UpgradePath.difference(seen, spec.kubernetes()))
-        .ifPresent(what -> problems.add(Problem.warning(where, what, ADVICE)));
+        .ifPresent(what -> problems.add(Problem.warning(where, what, toVersion)));
     host.filter(seen -> seen.isProvisioned() && seen.wantsReboot())
         .ifPresent(_ ->
             problems.add(

@@ -110,6 +110,13 @@ public final class UpgradePath {
         .toList();
   }
 
+  /** What to do where {@code host} is ahead of {@code wanted}, which no apply mends. */
+  public static Optional<String> adviceIfAhead(HostFacts host, KubernetesVersion wanted) {
+    return runs(host)
+        .filter(version -> version.compareTo(wanted) > 0)
+        .map(version -> "write kubernetes: " + version + " into the file");
+  }
+
   /** What {@code host} runs instead of {@code wanted}, as a phrase; empty where it runs that. */
   public static Optional<String> difference(HostFacts host, KubernetesVersion wanted) {
     if (!host.isNode()) {

@@ -4,7 +4,7 @@
 take_input "$1"
 log=/run/mainstay/kube-proxy.log
 refused=$(refused_by_kube_proxy "$input")
-[ -z "$refused" ] || die "kube-proxy refuses these settings, and keeps its old ones. Change kubeProxy in the cluster file. It said:
+[ -z "$refused" ] || die "kube-proxy refuses these settings, and keeps its old ones. It said:
 $refused"
 kubeadm_phase addon kube-proxy
 hasten_kube_proxy

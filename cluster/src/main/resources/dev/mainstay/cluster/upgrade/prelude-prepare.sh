@@ -40,7 +40,7 @@ prepare_master() {
       [ ! -s $work/kube-proxy.yaml ] || refused_by_kube_proxy $work/kube-proxy.yaml
       wait
     )
-    [ -z "$refused" ] || refuse_upgrade "Kubernetes $version refuses settings; nothing was stopped. Change them in the cluster file. It said:
+    [ -z "$refused" ] || refuse_upgrade "Kubernetes $version refuses these settings; nothing was stopped. It said:
 $refused"
   fi
   [ -n "$fresh" ] || return 0

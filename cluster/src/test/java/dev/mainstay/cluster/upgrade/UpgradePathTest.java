@@ -191,4 +191,13 @@ final class UpgradePathTest {
         .containsExactly("policy/v1beta1 podsecuritypolicies", "v1 a");
     assertThat(FindRemovedApis.problems("torn", version("1.36.3"))).isEmpty();
   }
+
+  @Test
+  void aFileThatIsOlderThanANodeIsToBeCorrected() {
+    FakeHost m1 = FakeHost.of(SPEC, "m1");
+    m1.kubelet = "v1.37.2";
+    assertThat(UpgradePath.adviceIfAhead(m1.facts(), version("1.36.3")))
+        .contains("write kubernetes: 1.37.2 into the file");
+    assertThat(UpgradePath.adviceIfAhead(m1.facts(), version("1.37.3"))).isEmpty();
+  }
 }
