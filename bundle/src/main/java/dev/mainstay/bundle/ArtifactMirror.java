@@ -46,7 +46,10 @@ public final class ArtifactMirror {
       }
     } catch (IOException e) {
       throw new BundleException(
-          folder.toString(), "cannot be written: " + e, "check its permissions and free space", e);
+          folder.toString(),
+          "cannot be written: " + e.getMessage(),
+          "check its path, permissions and free space",
+          e);
     }
     return bytes;
   }

@@ -118,7 +118,10 @@ final class BundleCommand {
 
   @Command(
       name = "export",
-      description = "Write a bundle into a folder that a web server gives to hosts.")
+      description = {
+        "Write a bundle into a folder that a web server gives to hosts.",
+        "--kubernetes and --arch choose it; no cluster file is read."
+      })
   static final class Export implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     @Mixin VersionOption version = new VersionOption();

@@ -56,7 +56,7 @@ final class DeliveryReader {
       yaml.error(
           value,
           "is not the URL of a folder on a web server",
-          "write https://mirror.example.com/mainstay; percent-encode special characters");
+          "write https://mirror.example.com/mainstay, without ? or #; percent-encode a password");
       return Optional.empty();
     }
     return text.map(url -> url.replaceFirst("/+$", ""));

@@ -60,7 +60,7 @@ final class DownloadArtifacts {
             DOWNLOADING);
       } catch (Failure.Failed failed) {
         if (delivery.mode() == DeliverySpec.Mode.PULL) {
-          throw new Failure.Failed(failed.getMessage(), advice(artifact));
+          throw new Failure.Failed(String.valueOf(failed.getMessage()), advice(artifact));
         }
         if (++failures == 1) {
           progress.warn(failed.getMessage() + "; what is missing is sent from this machine");

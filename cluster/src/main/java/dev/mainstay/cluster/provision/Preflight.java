@@ -203,20 +203,7 @@ public final class Preflight {
 
   private static void checkMachine(
       ClusterSpec spec, NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
-    Set<String> lacks = new TreeSet<>(seen.lacks());
-    if (lacks.remove("bash 5")) {
-      problems.add(
-          Problem.error(
-              where, "has a bash older than version 5", "install a newer release of its system"));
-    }
-    if (!lacks.isEmpty()) {
-      problems.add(
-          Problem.error(
-              where,
-              "has no " + String.join(", ", lacks),
-              "install the packages that have them: diffutils, findutils, gawk, gzip, procps, tar,"
-                  + " util-linux"));
-    }
+    MissingPrograms.check(spec.delivery(), seen, where, problems);
     if (Architecture.of(seen.architecture()).isEmpty()) {
       problems.add(
           Problem.error(

@@ -79,6 +79,7 @@ case $(stat -fc %T /sys/fs/cgroup) in cgroup2fs) say cgroup 2 ;; *) say cgroup 1
 for program in awk cmp find flock gzip pgrep tar; do
   command -v $program > /dev/null || say lacks $program
 done
+command -v curl > /dev/null || command -v wget > /dev/null || say lacks "curl or wget"
 [ "${BASH_VERSINFO[0]}" -ge 5 ] || say lacks "bash 5"
 say cpus "$(nproc)"
 say memory-mib "$(($(sed -n 's/^MemTotal: *\([0-9]*\) kB/\1/p' /proc/meminfo) / 1024))"
