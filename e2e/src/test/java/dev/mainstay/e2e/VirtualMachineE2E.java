@@ -1,27 +1,24 @@
 package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Workers in software emulation beside a master of the playground: with a kernel of their own, and
- * so with what this machine's does not have.
+ * Nodes in virtual machines beside one of the playground: with a kernel of their own, and so with
+ * what this machine's does not have.
  */
 @Tag("long")
 final class VirtualMachineE2E {
@@ -29,101 +26,69 @@ final class VirtualMachineE2E {
 
   @TempDir Path folder = Path.of("");
 
-  private String address = "";
-
-  @BeforeAll
-  static void makeCluster() throws IOException {
+  @BeforeEach
+  void makeHost() {
     CLUSTER.down();
     CLUSTER.playground.up(
         PlaygroundSpec.DEFAULT.withMasters(1).withWorkers(0), PlaygroundProgress.SILENT);
-    CLUSTER.applyTwice();
   }
 
   @AfterEach
-  void endMachine() {
-    ProcessHandle.current()
-        .children()
-        .filter(child -> child.info().commandLine().orElse("").contains(folder.toString()))
-        .forEach(child -> {
-          child.destroy();
-          child.onExit().join();
-        });
-  }
-
-  @AfterAll
-  static void removeAll() {
+  void removeHost() {
     CLUSTER.down();
   }
 
-  private void start(String kind) throws IOException {
-    String master = CLUSTER.playground.hosts().getFirst().address().value();
-    address = master.replaceFirst("[0-9]+$", "99");
-    String bridge =
-        Program.local("ip", "-o", "route", "get", master)
-            .replaceFirst("(?s).* dev (\\S+) .*", "$1");
-    new ProcessBuilder(
-            "src/test/resources/virtual-machine.sh",
-            folder.toString(),
-            CLUSTER.playground.keyFile() + ".pub",
-            address,
-            bridge,
-            kind)
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("log").toFile())
-        .start();
-    await().atMost(Duration.ofMinutes(10)).pollInterval(Duration.ofSeconds(1)).until(this::answers);
-  }
-
-  private boolean answers() {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(address, 22), 1_000);
-      return socket.getInputStream().read() == 'S';
-    } catch (IOException notYet) {
-      return false;
+  @ParameterizedTest
+  @ValueSource(strings = {"testing", "unstable"})
+  void aHostWithCgroupV2AndAppArmorIsAMasterAndAfterwardsAsItWas(String debian) throws IOException {
+    try (VirtualMachine machine = new VirtualMachine(CLUSTER, debian, folder)) {
+      Path file = CLUSTER.playground.clusterFile();
+      Files.writeString(
+          file,
+          Files.readString(file)
+              .replace("masters:", "masters:\n  v1: " + machine.address + "\nworkers:"));
+      String before = machine.run(SharedCluster.SNAPSHOT);
+      applyTo(machine);
+      try (EchoPods pods =
+          new EchoPods(arguments ->
+              machine.run(
+                  "kubectl --cache-dir /run/kube-cache --kubeconfig /etc/kubernetes/admin.conf "
+                      + arguments))) {
+        pods.reachEachOther(2);
+        assertThat(machine.run("cat /proc/$(pgrep -ox busybox)/attr/current"))
+            .contains("cri-containerd.apparmor.d (enforce)");
+      }
+      Result reset = CLUSTER.mainstay("reset", "--yes");
+      assertThat(reset.exit()).as(reset.toString()).isZero();
+      assertThat(machine.run(SharedCluster.SNAPSHOT).lines())
+          .containsExactlyElementsOf(before.lines().toList());
     }
-  }
-
-  private String onMachine(String script) {
-    return Program.local(
-        "ssh",
-        "-o",
-        "LogLevel=ERROR",
-        "-i",
-        CLUSTER.playground.keyFile().toString(),
-        "-o",
-        "StrictHostKeyChecking=accept-new",
-        "-o",
-        "UserKnownHostsFile=" + folder.resolve("known"),
-        "root@" + address,
-        script);
   }
 
   @Test
   void anArm64HostIsAWorkerAndAfterwardsAsItWas() throws IOException {
     CLUSTER.mainstay("bundle", "build", "--arch", "arm64");
-    start("arm64");
-    assertThat(onMachine("uname -m")).isEqualTo("aarch64\n");
-    joinsAndLeaves("a1");
+    try (VirtualMachine machine = new VirtualMachine(CLUSTER, "arm64", folder)) {
+      assertThat(machine.run("uname -m")).isEqualTo("aarch64\n");
+      joinsAndLeaves(machine, "a1");
+    }
   }
 
   @Test
   void aHostWithSelinuxIsAWorkerAndAfterwardsAsItWas() throws IOException {
-    start("selinux");
-    assertThat(onMachine("getenforce")).isEqualTo("Enforcing\n");
-    joinsAndLeaves("s1");
+    try (VirtualMachine machine = new VirtualMachine(CLUSTER, "selinux", folder)) {
+      assertThat(machine.run("getenforce")).isEqualTo("Enforcing\n");
+      joinsAndLeaves(machine, "s1");
+    }
   }
 
-  private void joinsAndLeaves(String name) throws IOException {
+  private static void joinsAndLeaves(VirtualMachine machine, String name) throws IOException {
+    CLUSTER.applyTwice();
     Path file = CLUSTER.playground.clusterFile();
     String alone = Files.readString(file);
     Files.writeString(
-        file, alone.stripTrailing() + "\nworkers:\n  " + name + ": " + address + "\n");
-    // in two runs, as each may take ten minutes
-    CLUSTER.mainstay("apply", "--yes", "--accept-new-host-keys", "--only", "hosts");
-    Result joined = CLUSTER.mainstay("apply", "--yes");
-    assertThat(joined.exit()).as(joined.toString()).isZero();
-    assertThat(onMachine("stat -fc %T /sys/fs/cgroup")).isEqualTo("cgroup2fs\n");
-    CLUSTER.applyChangesNothing();
+        file, alone.stripTrailing() + "\nworkers:\n  " + name + ": " + machine.address + "\n");
+    applyTo(machine);
     CLUSTER.kubectl(
         "run there --image registry.k8s.io/pause:3.10.2 --overrides"
             + " '{\"spec\":{\"nodeName\":\"%s.%s.internal\"}}'".formatted(name, "vm"));
@@ -133,7 +98,16 @@ final class VirtualMachineE2E {
     Files.writeString(file, alone);
     Result left = CLUSTER.mainstay("apply", "--yes", "--remove", name);
     assertThat(left.exit()).as(left.toString()).isZero();
-    assertThat(onMachine("ps -eo comm= | grep -E 'haproxy|kubelet|containerd' || echo none"))
+    assertThat(machine.run("ps -eo comm= | grep -E 'haproxy|kubelet|containerd' || echo none"))
         .isEqualTo("none\n");
+  }
+
+  private static void applyTo(VirtualMachine machine) {
+    // in two runs, as each may take ten minutes
+    CLUSTER.mainstay("apply", "--yes", "--accept-new-host-keys", "--only", "hosts");
+    Result joined = CLUSTER.mainstay("apply", "--yes");
+    assertThat(joined.exit()).as(joined.toString()).isZero();
+    assertThat(machine.run("stat -fc %T /sys/fs/cgroup")).isEqualTo("cgroup2fs\n");
+    CLUSTER.applyChangesNothing();
   }
 }
