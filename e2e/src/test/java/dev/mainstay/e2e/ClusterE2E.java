@@ -67,7 +67,16 @@ final class ClusterE2E {
     String limit = "root tbf rate 100mbit burst 1mb latency 50ms";
     Program.local("bash", "-c", "tc qdisc add dev " + bridge + " " + limit);
     try {
-      assertThat(CLUSTER.killWhen("hosts/deliver")).isTrue();
+      Running halfway = CLUSTER.program.start(CLUSTER.with("apply", "--yes"));
+      try {
+        await()
+            .atMost(Duration.ofMinutes(5))
+            .until(() -> Long.parseLong(Files.readString(sent).strip()) - before > 200_000_000);
+      } finally {
+        halfway.kill();
+      }
+      // and once more when the first host has them all
+      assertThat(CLUSTER.killWhen("hosts/configure")).isTrue();
       Result delivery = CLUSTER.mainstay("apply", "--yes", "--only", "hosts/deliver");
       assertThat(delivery.exit()).as(delivery.toString()).isZero();
     } finally {

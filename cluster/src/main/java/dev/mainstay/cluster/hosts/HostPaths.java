@@ -10,6 +10,9 @@ public final class HostPaths {
   /** The folder where artifacts wait to be installed, each named by its sha256. */
   public static final String ARTIFACTS = "/var/lib/mainstay/artifacts";
 
+  /** The folder of those that are kept for other hosts; compressed ones end with {@code .gz}. */
+  public static final String SHARED = "/var/lib/mainstay/shared";
+
   /** Which settings the node's kubelet was given last, while it was in use. */
   public static final String KUBELET_SETTINGS = "/etc/mainstay/kubelet-settings.yaml";
 

@@ -61,6 +61,7 @@ final class DeliverArtifacts {
   private final Set<NodeSpec> keepers = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger served = new AtomicInteger();
+  private boolean isResumed;
 
   DeliverArtifacts(DeliverySpec delivery, Bundle bundle, RemoteScripts remote, LongSupplier nanos) {
     this.bundle = bundle;
@@ -78,21 +79,33 @@ final class DeliverArtifacts {
     Set<String> arrived = new HashSet<>(arrived(node));
     arrived.addAll(download.run(node, lacking(delivery, arrived), progress));
     List<Artifact> lacking = lacking(delivery, arrived);
-    boolean hasTurn = mayRelay && delivery.hosts() > 1 && !lacking.isEmpty() && awaitTurn(progress);
+    resumeRelay(delivery.relayed());
+    Set<Artifact> asked = new HashSet<>();
+    boolean hasTurn = false;
     try {
-      if (hasTurn && lacking.stream().anyMatch(this::isShared)) {
-        hasTurn = false;
-        turn.release();
-        fetch(node, lacking, progress);
-        arrived = arrived(node);
-        lacking = lacking(delivery, arrived);
-        hasTurn = !lacking.isEmpty() && awaitTurn(progress);
+      // while this host waits for its turn, another one may get more of what it lacks
+      while (!lacking.isEmpty()) {
+        List<Artifact> offered =
+            lacking.stream().filter(one -> isShared(one) && !asked.contains(one)).toList();
+        if (!offered.isEmpty()) {
+          if (hasTurn) {
+            hasTurn = false;
+            turn.release();
+          }
+          asked.addAll(offered);
+          fetch(node, offered, progress);
+          arrived = arrived(node);
+          lacking = lacking(delivery, arrived);
+        } else if (!hasTurn && mayRelay && delivery.hosts() > 1 && awaitTurn(progress)) {
+          hasTurn = true;
+        } else {
+          break;
+        }
       }
       // what others could get elsewhere is sent only where that host cannot be reached
       boolean isFirst = hasTurn && !lacking.stream().allMatch(this::isShared);
       if (send(delivery, arrived, isFirst, progress)) {
-        keepers.add(node);
-        share(delivery);
+        share(node, delivery.artifacts().stream().map(Artifact::sha256).toList());
       }
     } finally {
       if (hasTurn) {
@@ -101,6 +114,20 @@ final class DeliverArtifacts {
     }
     if (served.incrementAndGet() == delivery.hosts()) {
       stopSharing();
+    }
+  }
+
+  /** Lets hosts pass on what an interrupted run sent them; once, before anything is sent. */
+  private synchronized void resumeRelay(Map<String, NodeSpec> relayed) throws InterruptedException {
+    if (isResumed || !mayRelay) {
+      return;
+    }
+    isResumed = true;
+    for (NodeSpec holder : Set.copyOf(relayed.values())) {
+      line.wasSlow();
+      share(
+          holder,
+          relayed.keySet().stream().filter(sha256 -> holder.equals(relayed.get(sha256))).toList());
     }
   }
 
@@ -157,9 +184,9 @@ final class DeliverArtifacts {
         .contains("kept for others");
   }
 
-  /** Lets other hosts get what was delivered from its host; where that fails it is sent to them. */
-  private void share(HostAction.Deliver delivery) throws InterruptedException {
-    NodeSpec node = delivery.node();
+  /** Lets other hosts get artifacts from {@code node}; where that fails they are sent to them. */
+  private void share(NodeSpec node, List<String> digests) throws InterruptedException {
+    keepers.add(node);
     try {
       remote.feed(
           node,
@@ -168,8 +195,8 @@ final class DeliverArtifacts {
           Secret.of(word),
           List.of(node.address().value()),
           SHORT);
-      delivery.artifacts().forEach(artifact -> shared.putIfAbsent(artifact.sha256(), node));
-    } catch (Failure.Failed notShared) {
+      digests.forEach(sha256 -> shared.putIfAbsent(sha256, node));
+    } catch (Failure.Failed | Failure.Unreachable notShared) {
       // whatever it was: who waits is served as this host was
     }
   }
@@ -179,7 +206,6 @@ final class DeliverArtifacts {
       throws InterruptedException {
     Map<NodeSpec, List<Artifact>> sources =
         artifacts.stream()
-            .filter(this::isShared)
             .collect(groupingBy(artifact -> shared.getOrDefault(artifact.sha256(), node)));
     for (Map.Entry<NodeSpec, List<Artifact>> source : sources.entrySet()) {
       NodeSpec from = source.getKey();

@@ -4,6 +4,7 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
+import java.util.Map;
 
 /** What a step does that prepares a host. */
 public sealed interface HostAction extends Action.OfHosts {
@@ -12,8 +13,14 @@ public sealed interface HostAction extends Action.OfHosts {
    *
    * @param binariesWait whether binaries do, too: the node's upgrade installs them
    * @param hosts how many hosts get artifacts in this plan
+   * @param relayed the host where an interrupted delivery left an artifact, by its sha256
    */
-  record Deliver(NodeSpec node, List<Artifact> artifacts, boolean binariesWait, int hosts)
+  record Deliver(
+      NodeSpec node,
+      List<Artifact> artifacts,
+      boolean binariesWait,
+      int hosts,
+      Map<String, NodeSpec> relayed)
       implements HostAction {}
 
   /**

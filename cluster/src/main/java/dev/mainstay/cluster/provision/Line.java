@@ -48,6 +48,11 @@ final class Line {
     return new Line(nanos, false);
   }
 
+  /** It was slow in the run before, and counts so until it is measured. */
+  synchronized void wasSlow() {
+    isSlow = true;
+  }
+
   long nanos() {
     return nanos.getAsLong();
   }

@@ -20,8 +20,10 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -44,6 +46,7 @@ public final class PlanHosts {
   private final HostsBlock block;
   private final int generation;
   private final int lackingHosts;
+  private final Map<String, NodeSpec> relayed;
   private final WorkerTurns workers;
   private Set<String> disturbed = Set.of();
 
@@ -74,6 +77,7 @@ public final class PlanHosts {
     this.block = facts.hostsBlock(spec);
     this.generation = nextGeneration();
     this.lackingHosts = lackingHosts();
+    this.relayed = relayed();
     this.workers = new WorkerTurns(spec, facts, _ -> false);
   }
 
@@ -144,6 +148,22 @@ public final class PlanHosts {
             .count());
   }
 
+  /** What hosts still keep for others, if it came compressed and so over a slow line. */
+  private Map<String, NodeSpec> relayed() {
+    Map<String, NodeSpec> holders = new HashMap<>();
+    for (NodeSpec node : spec.nodes()) {
+      List<Map.Entry<String, String>> kept =
+          facts.host(node.name()).stream()
+              .flatMap(host -> host.files().entrySet().stream())
+              .filter(file -> file.getKey().startsWith(HostPaths.SHARED + "/"))
+              .toList();
+      if (kept.stream().anyMatch(file -> file.getKey().endsWith(".gz"))) {
+        kept.forEach(file -> holders.putIfAbsent(file.getValue(), node));
+      }
+    }
+    return Map.copyOf(holders);
+  }
+
   private String deliver(
       NodeSpec node, HostFacts host, List<Artifact> lacking, boolean fresh, Set<String> after) {
     boolean upgrades = upgraded.contains(node.name());
@@ -156,7 +176,7 @@ public final class PlanHosts {
             transfer(host, lacking) + (upgrades ? "" : " and install them"),
             fresh || upgrades ? Disruption.NONE : Disruption.NODE,
             after,
-            new HostAction.Deliver(node, lacking, upgrades, lackingHosts)));
+            new HostAction.Deliver(node, lacking, upgrades, lackingHosts, relayed)));
   }
 
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {

@@ -200,9 +200,9 @@ fi
 if [ -f /var/lib/mainstay/imported ] && [ -S /run/containerd/containerd.sock ]; then
   ctr -n k8s.io images ls -q 2>/dev/null | awk 'NR == FNR {is[$0] = 1; next} $2 in is {print "artifact " $1}' - /var/lib/mainstay/imported
 fi
-# what waits to be installed, by its name: received.sh reads it before it is used
-for file in /var/lib/mainstay/artifacts/*; do
-  [[ ! $file =~ /([0-9a-f]{64})$ ]] || say file "${BASH_REMATCH[1]} $file"
+# what waits to be installed or to be passed on, by its name: it is verified before it is used
+for file in /var/lib/mainstay/{artifacts,shared}/*; do
+  [[ ! $file =~ /([0-9a-f]{64})([.]gz)?$ ]] || say file "${BASH_REMATCH[1]} $file"
 done
 
 # what of a cluster is here, ours or another's

@@ -31,11 +31,7 @@ not_whole() {
   [ "$free" -gt "$2" ] || die "No space left on device: $1 needs $(($2 / 1048576)) MiB, $store has $((free / 1048576)) free"
   die "$1 did not arrive whole" 75
 }
-# Gives nothing to other hosts any more.
-stop_sharing() {
-  systemctl stop mainstay-share.service 2> /dev/null || true
-  rm -rf $shared
-}
+is_sharing() { [ -e $shared/word ] && systemctl is-active -q mainstay-share.service; }
 # a node whose list of them was lost has nobody else's programs in their places
 list_lost=
 [ -e /var/lib/mainstay/installed ] || [ ! -e /etc/mainstay/node.json ] || list_lost=yes

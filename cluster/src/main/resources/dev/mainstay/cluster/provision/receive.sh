@@ -6,7 +6,6 @@
 one_at_a_time
 mkdir -p "$store"
 rm -f "$store"/*.part
-stop_sharing
 : > "$store/index.new"
 complete=
 while read -r -t 120 state sha256 size kind name destination; do
@@ -35,7 +34,7 @@ while read -r state sha256 size kind name destination <&3; do
   rm -f "$store"/*.part
 done 3< "$store/index"
 # over a fast line the others get them as this host did
-if [ -n "$slow" ]; then echo "kept for others"; else rm -rf $shared; fi
+if [ -n "$slow" ]; then echo "kept for others"; elif ! is_sharing; then rm -rf $shared; fi
 
 # The proxy begins anew with the HAProxy that came; its old process goes on with the sessions that it has.
 reload_proxy() {

@@ -3,6 +3,12 @@
 # Needs: provision/artifacts
 take_input "$1"
 [ -d $shared ] || die "nothing was kept here for other hosts"
+if is_sharing; then
+  # in one instant: others may be asking
+  mv -f "$input" $shared/word.new
+  mv -f $shared/word.new $shared/word
+  exit 0
+fi
 [ -z "$(ss -Hltn "sport = :$shared_port")" ] || die "somebody else listens on TCP port $shared_port"
 chmod 700 $shared
 cp "$input" $shared/word

@@ -1,3 +1,4 @@
 # Ends what share.sh began.
 # Needs: provision/artifacts
-stop_sharing
+systemctl stop mainstay-share.service 2> /dev/null || true
+rm -rf $shared

@@ -285,7 +285,7 @@ final class ChangeStepsTest {
     Files.createDirectories(folder.resolve("binary"));
     Files.writeString(folder.resolve("binary/kubeadm"), "the bytes");
     hosts.answer("provision/received", new Output(0, "b".repeat(64) + "\n", ""));
-    run(new HostAction.Deliver(node("m2"), artifacts, false, 1));
+    run(new HostAction.Deliver(node("m2"), artifacts, false, 1, Map.of()));
     assertThat(hosts.ran.getLast().stdin())
         .isEqualTo(
             "have %s 1500000 archive host-tools /usr/local/lib/tools\nsend %s 1500000 binary kubeadm /usr/local/bin/kubeadm\n\nplain 9\nthe bytes"

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.provision;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
@@ -15,6 +16,7 @@ import dev.mainstay.model.Role;
 import dev.mainstay.ssh.Output;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +45,7 @@ final class DeliverArtifactsTest {
   private final FakeHosts hosts = new FakeHosts();
   private final AtomicLong clock = new AtomicLong();
   private final Map<String, String> arrived = new ConcurrentHashMap<>();
+  private final Map<String, NodeSpec> relayed = new HashMap<>();
   @TempDir private Path folder;
   private Bundle bundle;
 
@@ -64,13 +67,14 @@ final class DeliverArtifactsTest {
     hosts.answer(
         "provision/fetch",
         ran -> {
-          arrived.put(
+          arrived.merge(
               ran.node(),
               ran.stdin()
                   .lines()
                   .skip(1)
                   .map(line -> line.split(" ", 2)[0])
-                  .collect(Collectors.joining("\n")));
+                  .collect(Collectors.joining("\n", "\n", "")),
+              String::concat);
           return new Output(0, "", "");
         });
   }
@@ -91,7 +95,7 @@ final class DeliverArtifactsTest {
     for (NodeSpec node : SPEC.masters()) {
       deliver.run(
           new HostAction.Deliver(
-              node, bundle.artifactsFor(Role.MASTER), false, SPEC.masters().size()),
+              node, bundle.artifactsFor(Role.MASTER), false, SPEC.masters().size(), relayed),
           text -> {});
     }
     return hosts.scripts().stream()
@@ -160,5 +164,17 @@ final class DeliverArtifactsTest {
         ran -> new Output(ran.arguments().contains("kubeadm") ? 1 : 0, "", ""));
     deliver(withMirror(Mode.AUTO), 1);
     assertThat(sentTo("m1")).isEqualTo(1);
+  }
+
+  @Test
+  void whatAnInterruptedRunSentToAnotherHostIsNotSentAgain() throws InterruptedException {
+    for (Artifact artifact : bundle.artifactsFor(Role.MASTER).subList(0, 3)) {
+      relayed.put(artifact.sha256(), SPEC.masters().get(1));
+    }
+    arrived.put("m2", String.join("\n", relayed.keySet()));
+    assertThat(deliver(1_000_000_000))
+        .startsWith("m2 share", "m1 fetch")
+        .contains("m1 stop-sharing", "m2 stop-sharing");
+    assertThat(List.of(sentTo("m1"), sentTo("m2"), sentTo("m3"))).containsExactly(2L, 0L, 0L);
   }
 }
