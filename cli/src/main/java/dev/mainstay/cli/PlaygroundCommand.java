@@ -4,6 +4,7 @@ import dev.mainstay.model.Address;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
+import dev.mainstay.playground.DebianRelease;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundHome;
@@ -343,8 +344,11 @@ final class PlaygroundCommand {
     @Option(names = "--worker", description = "It is meant to be a worker (default).")
     boolean worker;
 
-    @Option(names = "--debian", paramLabel = "RELEASE", description = "11, 12 or 13 (default: 12).")
-    int debian = 12;
+    @Option(
+        names = "--debian",
+        paramLabel = "RELEASE",
+        description = "11, 12, 13, testing or unstable (default: 12).")
+    String debian = "12";
 
     @Option(
         names = "--ssh-port",
@@ -378,7 +382,7 @@ final class PlaygroundCommand {
           master ? Role.MASTER : Role.WORKER,
           host,
           HostOptions.DEFAULT
-              .withDebian(debian)
+              .withDebian(DebianRelease.of(debian))
               .withSshPort(sshPort)
               .withPackages(packages.toArray(String[]::new)));
       session.terminal().out().println(playground.line(host));

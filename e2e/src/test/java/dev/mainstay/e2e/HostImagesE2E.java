@@ -3,6 +3,7 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.playground.DebianRelease;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What distributions differ in, each on all hosts of a cluster: three masters and a worker come up,
@@ -33,7 +36,7 @@ final class HostImagesE2E {
 
   @Test
   void debian11WithoutPackageManagerAndNetworkTools() throws IOException {
-    makeHosts(HostOptions.DEFAULT.withDebian(11), "delivery: relay");
+    makeHosts(HostOptions.DEFAULT.withDebian(DebianRelease.BULLSEYE), "delivery: relay");
     onAll("rm -f {/usr,}/{s,}bin/{dpkg*,apt*,ip,ss,losetup,nsenter,nft,*tables*}");
     liveThrough(() -> CLUSTER.on("m1", "systemctl start mainstay-etcd-backup.service"));
   }
@@ -57,7 +60,9 @@ final class HostImagesE2E {
   @Test
   void debian13WithWhatRedHatHas() throws IOException {
     makeHosts(
-        HostOptions.DEFAULT.withDebian(13).withPackages("firewalld", "network-manager"),
+        HostOptions.DEFAULT
+            .withDebian(DebianRelease.TRIXIE)
+            .withPackages("firewalld", "network-manager"),
         "kubeProxy: {mode: nftables}");
     onAll(
         "rm /usr/bin/{dpkg,apt}* /usr/sbin/*tables* && systemctl restart firewalld NetworkManager");
@@ -68,6 +73,14 @@ final class HostImagesE2E {
       assertThat(CLUSTER.on("w1", "nmcli -t -f DEVICE,STATE device"))
           .contains("cni0:unmanaged", "flannel.1:unmanaged");
     });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TESTING", "UNSTABLE"})
+  void debianBeforeItsRelease(DebianRelease release) throws IOException {
+    makeHosts(HostOptions.DEFAULT.withDebian(release), "");
+    assertThat(CLUSTER.on("m1", "cat /etc/debian_version")).endsWith("/sid\n");
+    liveThrough(() -> CLUSTER.on("m1", "systemctl start mainstay-etcd-backup.service"));
   }
 
   private static void makeHosts(HostOptions options, String line) throws IOException {

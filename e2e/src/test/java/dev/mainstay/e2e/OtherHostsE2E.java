@@ -8,6 +8,7 @@ import dev.mainstay.e2e.Program.Running;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.playground.DebianRelease;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.HostOptions.Account;
 import dev.mainstay.playground.HostOptions.Sudo;
@@ -48,10 +49,14 @@ final class OtherHostsE2E {
     HostOptions plain = HostOptions.DEFAULT;
     cluster.playground.up(
         PlaygroundSpec.DEFAULT
-            .with(new NodeName("m1"), plain.withDebian(13))
+            .with(new NodeName("m1"), plain.withDebian(DebianRelease.TRIXIE))
             .with(
                 new NodeName("m2"),
-                plain.withDebian(11).withSudoer("ops").withoutRootLogin().withSshPort(2222))
+                plain
+                    .withDebian(DebianRelease.BULLSEYE)
+                    .withSudoer("ops")
+                    .withoutRootLogin()
+                    .withSshPort(2222))
             .with(
                 new NodeName("m3"),
                 plain

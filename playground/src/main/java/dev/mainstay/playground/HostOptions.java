@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 /**
  * What one host is like, for tests of "not every server is like the playground's".
  *
- * @param debian the release: 11, 12 or 13
  * @param sshPort the TCP port of its sshd
  * @param accounts accounts besides root; the playground's key logs into each of them
  * @param rootLogin whether sshd lets root in
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
  *     new disk
  */
 public record HostOptions(
-    int debian,
+    DebianRelease debian,
     int sshPort,
     List<Account> accounts,
     boolean rootLogin,
@@ -55,7 +54,7 @@ public record HostOptions(
   /** Debian 12, root by key on port 22, nothing besides. */
   public static final HostOptions DEFAULT =
       new HostOptions(
-          12,
+          DebianRelease.BOOKWORM,
           22,
           List.of(),
           true,
@@ -65,9 +64,6 @@ public record HostOptions(
           Optional.empty());
 
   public HostOptions {
-    if (debian < 11 || debian > 13) {
-      throw new PlaygroundException("hosts are Debian 11, 12 or 13, not " + debian);
-    }
     if (sshPort < 1 || sshPort > 65535) {
       throw new PlaygroundException("not a TCP port: " + sshPort);
     }
@@ -80,7 +76,7 @@ public record HostOptions(
     packages = List.copyOf(packages);
   }
 
-  public HostOptions withDebian(int release) {
+  public HostOptions withDebian(DebianRelease release) {
     return new HostOptions(
         release, sshPort, accounts, rootLogin, packages, memoryMegabytes, diskMegabytes, copyOf);
   }

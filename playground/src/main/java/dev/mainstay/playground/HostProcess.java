@@ -143,7 +143,7 @@ final class HostProcess {
                 "--bind=/dev/kmsg"));
     disk.realDirectories()
         .forEach((inside, outside) -> command.add("--bind=" + outside + ":" + inside));
-    if (options.debian() >= 13 && !ControlGroups.isUnified()) {
+    if (options.debian().isAfter(DebianRelease.BOOKWORM) && !ControlGroups.isUnified()) {
       // From 256 on systemd wants to be told twice before it uses version 1. nspawn hands these to
       // the host's process 1, whose command line counts as the kernel's.
       command.add("systemd.unified_cgroup_hierarchy=0");

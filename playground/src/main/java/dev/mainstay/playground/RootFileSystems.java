@@ -32,8 +32,11 @@ final class RootFileSystems {
           "ca-certificates",
           "sudo");
 
-  private static final int FIRST = 11;
-  private static final List<String> CODENAMES = List.of("bullseye", "bookworm", "trixie");
+  private static final String PIN_SYSTEMD =
+      """
+      printf '%s\\n' 'Package: src:systemd' 'Pin: release n=trixie' 'Pin-Priority: 1001' '' \
+      'Package: *' 'Pin: release n=trixie' 'Pin-Priority: 1' > "$1/etc/apt/preferences.d/systemd"
+      """;
 
   private static final Duration OTHER_BUILDER = Duration.ofMinutes(20);
   private static final String LEFTOVER = ".building-";
@@ -48,8 +51,9 @@ final class RootFileSystems {
   /** The key for hosts with {@code options}. */
   static String key(HostOptions options) {
     String recipe =
-        String.join("\n", String.join(",", packages(options)), Resources.text("customize.sh"));
-    return "debian-%d-%s".formatted(options.debian(), MachineNames.digest(recipe, 12));
+        String.join("\n", String.join(",", packages(options)), Resources.text("customize.sh"))
+            + (needsOlderSystemd(options.debian()) ? PIN_SYSTEMD : "");
+    return "debian-%s-%s".formatted(options.debian(), MachineNames.digest(recipe, 12));
   }
 
   private static List<String> packages(HostOptions options) {
@@ -89,7 +93,7 @@ final class RootFileSystems {
           "a root file system needs 2 GB in " + cache + ", which has less free");
     }
     progress.note(
-        "building the root file system of Debian %d, once, in about a minute"
+        "building the root file system of Debian %s, once, in about a minute"
             .formatted(options.debian()));
     removeLeftovers();
     Path work =
@@ -154,7 +158,6 @@ final class RootFileSystems {
 
   private static List<String> command(HostOptions options, Path building, Path customize)
       throws IOException {
-    String codename = CODENAMES.get(options.debian() - FIRST);
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -165,12 +168,32 @@ final class RootFileSystems {
                 "--format=directory",
                 "--include=" + String.join(",", packages(options)),
                 "--customize-hook=" + customize));
+    if (needsOlderSystemd(options.debian())) {
+      command.add("--setup-hook=" + PIN_SYSTEMD);
+    }
     // mmdebstrap does not look at this machine's own
     AptSettings.among(Command.run("apt-config", "dump").stdout().lines().toList())
         .forEach(setting -> command.add("--aptopt=" + setting));
-    command.add(codename);
+    command.add(options.debian().suite());
     command.add(building.toString());
-    command.addAll(DebianMirror.ofMachine(Path.of("/etc/apt")).withoutFiles().lines(codename));
+    command.addAll(sources(options.debian()));
     return command;
+  }
+
+  private static List<String> sources(DebianRelease release) throws IOException {
+    DebianMirror mirror = DebianMirror.ofMachine(Path.of("/etc/apt")).withoutFiles();
+    List<String> lines = mirror.lines(release.suite());
+    if (!release.isAfter(DebianRelease.TRIXIE)) {
+      return lines;
+    }
+    // these have no suites of updates
+    return needsOlderSystemd(release)
+        ? List.of(lines.getFirst(), mirror.lines(DebianRelease.TRIXIE.suite()).getFirst())
+        : List.of(lines.getFirst());
+  }
+
+  /** Debian 13 has the last systemd that starts on cgroup v1. */
+  private static boolean needsOlderSystemd(DebianRelease release) {
+    return release.isAfter(DebianRelease.TRIXIE) && !ControlGroups.isUnified();
   }
 }

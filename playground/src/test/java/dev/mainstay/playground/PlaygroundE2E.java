@@ -224,7 +224,7 @@ class PlaygroundE2E {
         Role.MASTER,
         odd,
         HostOptions.DEFAULT
-            .withDebian(13)
+            .withDebian(DebianRelease.TRIXIE)
             .withSshPort(2222)
             .withoutRootLogin()
             .withSudoer("ada")

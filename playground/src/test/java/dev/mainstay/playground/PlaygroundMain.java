@@ -37,7 +37,7 @@ final class PlaygroundMain {
           NodeName host = new NodeName(rest.get(1));
           HostOptions options =
               rest.size() > 2
-                  ? HostOptions.DEFAULT.withDebian(Integer.parseInt(rest.get(2)))
+                  ? HostOptions.DEFAULT.withDebian(DebianRelease.of(rest.get(2)))
                   : HostOptions.DEFAULT;
           playground.add(
               rest.getFirst().equals("master") ? Role.MASTER : Role.WORKER, host, options);

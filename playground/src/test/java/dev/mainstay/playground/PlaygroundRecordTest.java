@@ -30,7 +30,7 @@ class PlaygroundRecordTest {
                     Role.MASTER,
                     "10.77.0.11",
                     HostOptions.DEFAULT
-                        .withDebian(13)
+                        .withDebian(DebianRelease.TRIXIE)
                         .withSshPort(2222)
                         .withSudoer("ada")
                         .withSudoer("bob", "secret")

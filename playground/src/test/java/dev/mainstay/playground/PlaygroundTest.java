@@ -117,7 +117,7 @@ class PlaygroundTest {
         .isEqualTo(RootFileSystems.key(HostOptions.DEFAULT))
         .matches("debian-12-[0-9a-f]{12}")
         .isNotEqualTo(RootFileSystems.key(HostOptions.DEFAULT.withPackages("haproxy")))
-        .isNotEqualTo(RootFileSystems.key(HostOptions.DEFAULT.withDebian(13)));
+        .isNotEqualTo(RootFileSystems.key(HostOptions.DEFAULT.withDebian(DebianRelease.TRIXIE)));
   }
 
   @Test
