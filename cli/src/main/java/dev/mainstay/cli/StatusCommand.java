@@ -194,7 +194,7 @@ final class StatusCommand implements Callable<Integer> {
                 status.nodes().stream().anyMatch(NodeStatus::reachable)
                     ? "is " + status.state().word()
                     : "cannot be reached from this machine",
-                spec.kubernetes().tag(),
+                status.versions(),
                 newer.isEmpty() ? "" : " (" + newer.getLast() + " is available)",
                 spec.endpoint()));
     text.append("etcd: ").append(status.etcd().text()).append("\n\n");

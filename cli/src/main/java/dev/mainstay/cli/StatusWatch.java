@@ -116,8 +116,7 @@ final class StatusWatch {
   private List<String> head(ClusterStatus status, Instant at) {
     String title =
         "%s is %s   Kubernetes %s"
-            .formatted(
-                status.spec().name(), status.state().word(), status.spec().kubernetes().tag());
+            .formatted(status.spec().name(), status.state().word(), status.versions());
     String clock = CLOCK.format(at.atZone(zone));
     List<String> lines = new ArrayList<>();
     lines.add(title + " ".repeat(Math.max(2, WIDTH - title.length() - clock.length())) + clock);

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.status.ClusterStatus.Etcd;
 import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
 import dev.mainstay.cluster.status.ClusterStatus.State;
 import dev.mainstay.model.Problem;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -167,5 +168,30 @@ final class StatusWatchTest {
             line -> line.matches("and \\d+ more nodes, \\d+ of them not well: mainstay status"))
         .anyMatch(line -> line.matches("and \\d+ more: mainstay status"));
     assertThat(watch.screen(status, Map.of(), AT, 1).lines()).hasSizeLessThan(10);
+  }
+
+  @Test
+  void theHeadlineHasTheVersionsThatNodesRun() {
+    NodeStatus behind =
+        new NodeStatus(
+            "w1",
+            "worker",
+            "10.77.0.21",
+            true,
+            true,
+            "v1.35.12",
+            true,
+            List.of(),
+            "current",
+            Optional.empty());
+    ClusterStatus mixed =
+        new ClusterStatus(
+            JsonTest.spec(),
+            State.DEGRADED,
+            new Etcd(1, 1, "m1", 0),
+            List.of(node("m1", true), node("m2", true), behind),
+            List.of());
+    assertThat(StatusCommand.text(mixed, Clock.fixed(AT, ZoneOffset.UTC)))
+        .contains("Kubernetes v1.35.12 and v1.36.3 ");
   }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.status;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +14,17 @@ public record ClusterStatus(
   public ClusterStatus {
     nodes = List.copyOf(nodes);
     problems = List.copyOf(problems);
+  }
+
+  /** The versions that nodes run, as a phrase; that of the file where none says. */
+  public String versions() {
+    return nodes.stream()
+        .flatMap(node -> KubernetesVersion.parse(node.kubelet()).stream())
+        .distinct()
+        .sorted()
+        .map(KubernetesVersion::tag)
+        .reduce((older, newer) -> older + " and " + newer)
+        .orElse(spec.kubernetes().tag());
   }
 
   /** The condition in one word. */
