@@ -6,6 +6,7 @@ import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.YamlFile.Value;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -15,7 +16,7 @@ final class DeliveryReader {
   private static final Pattern URL =
       Pattern.compile(
           "https?://((?!:)([\\w.~!$&'()*+,;=:-]|%\\p{XDigit}{2})++@)?"
-              + "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?"
+              + "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:(?<port>\\d{1,5}))?"
               + "(/[!-~&&[^\"\\\\?#@]]*)?");
 
   private final YamlFile yaml;
@@ -51,7 +52,7 @@ final class DeliveryReader {
 
   private Optional<String> url(Value value) {
     Optional<String> text = yaml.text(value);
-    if (text.isPresent() && !URL.matcher(text.get()).matches()) {
+    if (text.isPresent() && !isUrl(text.get())) {
       // not quoted: it may have a password
       yaml.error(
           value,
@@ -60,5 +61,11 @@ final class DeliveryReader {
       return Optional.empty();
     }
     return text.map(url -> url.replaceFirst("/+$", ""));
+  }
+
+  private static boolean isUrl(String text) {
+    Matcher url = URL.matcher(text);
+    return url.matches()
+        && (url.group("port") == null || Integer.parseInt(url.group("port")) <= 65535);
   }
 }

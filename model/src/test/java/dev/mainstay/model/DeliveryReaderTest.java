@@ -34,6 +34,7 @@ final class DeliveryReaderTest {
         "delivery: pul | must be auto, push, relay or pull",
         "delivery: pull | pull needs a mirror",
         "artifactMirror: mirror.example.com | is not the URL",
+        "artifactMirror: https://example.com:80800 | is not the URL",
         "artifactMirror: https:///k8s | is not the URL",
         "artifactMirror: https://example.com/a b | is not the URL",
         "artifactMirror: https://example.com/?token=sesame | is not the URL",
