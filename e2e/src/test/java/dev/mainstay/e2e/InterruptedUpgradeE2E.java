@@ -16,9 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * One upgrade that is killed at every kind of step, loses a master's power and meets a bad worker.
- */
+/** One upgrade that is killed at every kind of step, loses a master's power and meets bad nodes. */
 @Tag("long")
 final class InterruptedUpgradeE2E {
   private static final Cluster CLUSTER = new Cluster("broken", Program.here());
@@ -47,6 +45,7 @@ final class InterruptedUpgradeE2E {
         "masters/upgrade/settings",
         "masters/upgrade/prepare",
         "masters/upgrade/snapshot");
+    aMasterWhoseSchedulerFailsGoesBackAndStopsTheRun();
     aMasterLosesPowerInItsTurn();
     aWorkerThatFailsGoesBackAndStopsTheRun();
     killAt("workers/upgrade/w1", "workers/upgrade/w2", "cluster/");
@@ -65,6 +64,25 @@ final class InterruptedUpgradeE2E {
     for (String step : steps) {
       assertThat(CLUSTER.killWhen(step)).as(step).isTrue();
     }
+  }
+
+  private static void aMasterWhoseSchedulerFailsGoesBackAndStopsTheRun() {
+    String patch = "/etc/mainstay/patches/kube-scheduler5+json.json";
+    CLUSTER.on(
+        "m1",
+        """
+        echo '[{"op": "add", "path": "/spec/containers/0/command/-", "value": "--config=/none"}]' > %s
+        """
+            .formatted(patch));
+    Result failed = CLUSTER.mainstay("apply", "--yes");
+    assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
+    assertThat(failed.err())
+        .contains(
+            "its kube-scheduler is not healthy",
+            "/none",
+            "It has its old version again, and serves");
+    assertThat(CLUSTER.on("m2", "kubelet --version")).contains("v1.36.3");
+    CLUSTER.on("m1", "rm " + patch);
   }
 
   private static void aMasterLosesPowerInItsTurn() throws IOException {

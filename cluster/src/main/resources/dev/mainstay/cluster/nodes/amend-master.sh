@@ -48,7 +48,7 @@ trap 'rm -f "$input"' EXIT
 # Whether the apiserver ended twice since it has this manifest, though its etcd was there all the time: it never will serve.
 is_hopeless() {
   [ "$was" = - ] && [ "$containers" = kube-apiserver ] || return 1
-  [ "$(apiserver_restarts $amending)" -ge 2 ]
+  [ "$(restarts_of kube-apiserver $amending)" -ge 2 ]
 }
 deadline=$((SECONDS + 180))
 until_true() {

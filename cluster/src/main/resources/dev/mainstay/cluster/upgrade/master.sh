@@ -102,16 +102,17 @@ this master does not serve with $version. It has its old version again, $serves"
 }
 deadline=$((SECONDS + 180)) restarts=$(kubelet_restarts)
 kubelet_ends() { [ $(($(kubelet_restarts) - restarts)) -ge 3 ]; }
-# Whether it ended twice though its etcd serves: it never will. Without etcd it ends now and then.
-restarts_before=''
-apiserver_ends() { [ -n "$restarts_before" ] && [ "$(apiserver_restarts $work/swapped)" -ge $((restarts_before + 2)) ]; }
+# From now on component $1 has what it needs: where it still ends twice it will never serve. Until then it ends now and then.
+watched=''
+watch_component() { watched=$1 restarts_before=$(restarts_of "$1" $work/swapped); }
+component_ends() { [ -n "$watched" ] && [ "$(restarts_of "$watched" $work/swapped)" -ge $((restarts_before + 2)) ]; }
 until_true() {
   local what=$1 looked=$SECONDS
   shift
   until "$@"; do
     # that takes more of the processor than the question itself
     if [ $SECONDS -gt "$looked" ]; then
-      if [ $SECONDS -ge $deadline ] || kubelet_ends || apiserver_ends; then go_back "$what"; fi
+      if [ $SECONDS -ge $deadline ] || kubelet_ends || component_ends; then go_back "$what"; fi
       looked=$SECONDS
     fi
     sleep 0.2
@@ -134,11 +135,26 @@ pod_is_new() {
     *) sleep 0.5; return 1 ;;
   esac
 }
+# Whether component $1 is healthy, asked where kubelet probes it. The API serves without it, so nothing else would stop the run before
+# all masters lack it.
+component_serves() {
+  local at
+  at=$(awk 'BEGIN {host = "127.0.0.1"} $1 == "host:" {host = $2} /containerPort:/ {port = $NF}
+    END {gsub(/[^0-9a-fA-F.:]/, "", host); print (host ~ /:/ ? "[" host "]" : host) ":" port}' "$manifests/$1.yaml")
+  case $(printf 'GET /healthz HTTP/1.0\r\n\r\n' | timeout 10 socat -t 0 -,ignoreeof "OPENSSL:$at,verify=0" 2> /dev/null) in
+    HTTP/*' 200 '*) ;;
+    *) return 1 ;;
+  esac
+}
 until_true "its etcd is not healthy" etcd_serves
-restarts_before=$(apiserver_restarts $work/swapped)
+watch_component kube-apiserver
 until_true "its apiserver is not ready" api_is_ready
 until_true "its kubelet does not report $version" node_is_new
 until_true "its apiserver's pod does not report $version" pod_is_new
+for component in kube-controller-manager kube-scheduler; do
+  watch_component $component
+  until_true "its $component is not healthy" component_serves $component
+done
 has=$(configuration_of_cluster | sed -n 's/^kubernetesVersion: //p')
 before=$(digest < $config)
 # the first master upgrades what the cluster has in common, too, and the last one its add-ons
