@@ -208,7 +208,12 @@ public final class PlanUpgrade {
                   MASTERS,
                   master,
                   StepReason.VERSION_DIFFERS,
-                  versions(master) + ": " + around(master, "restart its control plane and kubelet"),
+                  versions(master)
+                      + ": "
+                      + around(master, "restart its control plane and kubelet")
+                      + (master.equals(masters.getLast())
+                          ? "; then upgrade CoreDNS and kube-proxy"
+                          : ""),
                   disruption(master),
                   previous,
                   new UpgradeAction.UpgradeMaster(

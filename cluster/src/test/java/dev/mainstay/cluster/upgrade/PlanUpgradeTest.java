@@ -464,7 +464,8 @@ final class PlanUpgradeTest {
                     Optional.of(Fixture.api(alone, bundle))),
                 bundle)
             .plan();
-    assertThat(step(plan, "masters/upgrade/m1").what()).endsWith("the API is down meanwhile");
+    assertThat(step(plan, "masters/upgrade/m1").what())
+        .endsWith("the API is down meanwhile; then upgrade CoreDNS and kube-proxy");
     assertThat(waits(plan, "masters/snapshot/m1", "masters/upgrade/m1")).isTrue();
     assertThat(waits(plan, "masters/join/m2", "masters/snapshot/m1")).isTrue();
   }
