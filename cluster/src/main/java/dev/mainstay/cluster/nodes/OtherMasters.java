@@ -4,12 +4,14 @@ import dev.mainstay.cluster.etcd.Quorum;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 
 /** The gate before a master is disturbed: the others serve, and are a quorum without it. */
 public final class OtherMasters {
@@ -48,10 +50,17 @@ public final class OtherMasters {
               .formatted(node.name(), others.size(), members - 1, quorum),
           "bring the other masters back first; mainstay status names them");
     }
-    for (NodeSpec other : others) {
-      awaitOne(node, other);
-    }
-    return others.stream().map(spec::fullName).toList();
+    return FanOut.map(
+        others,
+        spec.masters().size(),
+        other -> {
+          try {
+            awaitOne(node, other);
+            return spec.fullName(other);
+          } catch (InterruptedException interrupted) {
+            throw new CancellationException();
+          }
+        });
   }
 
   private void awaitOne(NodeSpec node, NodeSpec other) throws InterruptedException {
