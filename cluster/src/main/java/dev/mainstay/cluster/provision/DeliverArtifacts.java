@@ -2,6 +2,8 @@ package dev.mainstay.cluster.provision;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
@@ -24,6 +26,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Mutable: brings artifacts to hosts. What they do not download from a mirror is sent. Over a fast
@@ -80,13 +83,13 @@ final class DeliverArtifacts {
     arrived.addAll(download.run(node, lacking(delivery, arrived), progress));
     List<Artifact> lacking = lacking(delivery, arrived);
     resumeRelay(delivery.relayed());
-    Set<Artifact> asked = new HashSet<>();
+    Set<Offer> asked = new HashSet<>();
     boolean hasTurn = false;
     try {
       // while this host waits for its turn, another one may get more of what it lacks
       while (!lacking.isEmpty()) {
-        List<Artifact> offered =
-            lacking.stream().filter(one -> isShared(one) && !asked.contains(one)).toList();
+        List<Offer> offered =
+            lacking.stream().flatMap(this::offer).filter(one -> !asked.contains(one)).toList();
         if (!offered.isEmpty()) {
           if (hasTurn) {
             hasTurn = false;
@@ -96,6 +99,7 @@ final class DeliverArtifacts {
           fetch(node, offered, progress);
           arrived = arrived(node);
           lacking = lacking(delivery, arrived);
+          forgetStale(lacking, delivery.relayed());
         } else if (!hasTurn && mayRelay && delivery.hosts() > 1 && awaitTurn(progress)) {
           hasTurn = true;
         } else {
@@ -165,6 +169,19 @@ final class DeliverArtifacts {
         .toList();
   }
 
+  /** An artifact and the host that others get it from. */
+  private record Offer(Artifact artifact, NodeSpec from) {}
+
+  private Stream<Offer> offer(Artifact artifact) {
+    return Stream.ofNullable(shared.get(artifact.sha256())).map(from -> new Offer(artifact, from));
+  }
+
+  /** What an earlier run left may be damaged or expired: it is relayed anew, by another host. */
+  private void forgetStale(List<Artifact> notFetched, Map<String, NodeSpec> relayed) {
+    notFetched.forEach(
+        artifact -> shared.remove(artifact.sha256(), relayed.get(artifact.sha256())));
+  }
+
   private boolean isShared(Artifact artifact) {
     return shared.containsKey(artifact.sha256());
   }
@@ -202,11 +219,10 @@ final class DeliverArtifacts {
   }
 
   /** Gets what other hosts share; what is missing afterwards has to be sent. */
-  private void fetch(NodeSpec node, List<Artifact> artifacts, Progress progress)
+  private void fetch(NodeSpec node, List<Offer> offers, Progress progress)
       throws InterruptedException {
     Map<NodeSpec, List<Artifact>> sources =
-        artifacts.stream()
-            .collect(groupingBy(artifact -> shared.getOrDefault(artifact.sha256(), node)));
+        offers.stream().collect(groupingBy(Offer::from, mapping(Offer::artifact, toList())));
     for (Map.Entry<NodeSpec, List<Artifact>> source : sources.entrySet()) {
       NodeSpec from = source.getKey();
       progress.at("getting the artifacts from " + from.name());

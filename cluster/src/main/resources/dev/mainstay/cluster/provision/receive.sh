@@ -18,6 +18,19 @@ mv -f "$store/index.new" "$store/index"
 for file in "$store"/*; do
   case ${file##*/} in index) ;; *) grep -q " ${file##*/} " "$store/index" || rm -f "$file" ;; esac
 done
+# The proxy begins anew with the HAProxy that came; its old process goes on with the sessions that it has.
+reload_proxy() {
+  if systemctl is-active -q mainstay-proxy.service; then
+    systemctl reload mainstay-proxy.service || echo "the local proxy goes on with its old program"
+  fi
+}
+install_archives() {
+  local state sha256 size kind name destination
+  while read -r state sha256 size kind name destination; do
+    [ "$kind" = archive ] && [ -f "$store/$sha256" ] || continue
+    install_archive "$sha256" "$destination" reload_proxy
+  done < "$store/index"
+}
 slow=
 while read -r state sha256 size kind name destination <&3; do
   [ "$state" != send ] || take_artifact "$sha256" "$name" "$size"
@@ -30,24 +43,13 @@ while read -r state sha256 size kind name destination <&3; do
       # where it cannot be, it is sent to the others
       ln "$store/$sha256" "$shared/$sha256" 2> /dev/null || true
     fi
+    # should this run break off, the next one needs the host tools to pass on what is here
+    [ -z "$slow" ] || [ "$kind" != archive ] || install_archives
   fi
   rm -f "$store"/*.part
 done 3< "$store/index"
 # over a fast line the others get them as this host did
 if [ -n "$slow" ]; then echo "kept for others"; elif ! is_sharing; then rm -rf $shared; fi
-
-# The proxy begins anew with the HAProxy that came; its old process goes on with the sessions that it has.
-reload_proxy() {
-  if systemctl is-active -q mainstay-proxy.service; then
-    systemctl reload mainstay-proxy.service || echo "the local proxy goes on with its old program"
-  fi
-}
-install_archives() {
-  while read -r state sha256 size kind name destination; do
-    [ "$kind" = archive ] && [ -f "$store/$sha256" ] || continue
-    install_archive "$sha256" "$destination" reload_proxy
-  done < "$store/index"
-}
 
 install_binaries() {
   while read -r state sha256 size kind name destination; do

@@ -46,6 +46,7 @@ final class DeliverArtifactsTest {
   private final AtomicLong clock = new AtomicLong();
   private final Map<String, String> arrived = new ConcurrentHashMap<>();
   private final Map<String, NodeSpec> relayed = new HashMap<>();
+  private String silentAddress = "none";
   @TempDir private Path folder;
   private Bundle bundle;
 
@@ -67,6 +68,9 @@ final class DeliverArtifactsTest {
     hosts.answer(
         "provision/fetch",
         ran -> {
+          if (ran.arguments().contains(silentAddress)) {
+            return new Output(1, "", "TCP port 7446 does not answer");
+          }
           arrived.merge(
               ran.node(),
               ran.stdin()
@@ -176,5 +180,14 @@ final class DeliverArtifactsTest {
         .startsWith("m2 share", "m1 fetch")
         .contains("m1 stop-sharing", "m2 stop-sharing");
     assertThat(List.of(sentTo("m1"), sentTo("m2"), sentTo("m3"))).containsExactly(2L, 0L, 0L);
+  }
+
+  @Test
+  void whatAnInterruptedRunLeftAndIsGoneIsRelayedAnew() throws InterruptedException {
+    NodeSpec holder = SPEC.masters().getLast();
+    bundle.artifactsFor(Role.MASTER).forEach(artifact -> relayed.put(artifact.sha256(), holder));
+    silentAddress = holder.address().value();
+    deliver(1_000_000_000);
+    assertThat(List.of(sentTo("m1"), sentTo("m2"), sentTo("m3"))).containsExactly(5L, 0L, 0L);
   }
 }

@@ -199,4 +199,24 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
     assertThat(result.out()).isEqualTo("artifacts\ninstalled\nexit 1\n");
     assertThat(result.err()).isEqualTo("TCP port 7446 of 127.0.0.1 does not answer\n");
   }
+
+  @Test
+  void aHostThatRelaysHasItsToolsThoughTheRestNeverComes() throws Exception {
+    Result result =
+        sandbox(
+            """
+            mkdir -p /run/new/bin && touch /run/new/bin/socat
+            tar -cf /run/tools -C /run/new . && gzip -k /run/tools
+            {
+              echo "send $(sha256sum < /run/tools | cut -d' ' -f1) 10240 archive tools /usr/local/lib/tools"
+              echo '%s'
+              stat -c 'gzip %%s' /run/tools.gz
+              cat /run/tools.gz
+            } | %s - share; echo "exit $?"
+            ls /usr/local/lib/tools/bin
+            ls /var/lib/mainstay/shared | wc -l
+            """
+                .formatted(header("send", "one", "a", 3), script("provision/receive")));
+    assertThat(result.out()).as(result.err()).isEqualTo("exit 75\nsocat\n1\n");
+  }
 }
