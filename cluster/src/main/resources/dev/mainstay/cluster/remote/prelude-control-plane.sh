@@ -72,6 +72,8 @@ end_control_plane() {
   done
   static_containers kube-apiserver | xargs -r crictl stop -t "$(drain_seconds)" > /dev/null &
   wait
+  # etcd drops writes while it hands over. By now this master sends none, and the one that restarted before it has settled
+  yield_leadership || true
   remove_sandboxes component=kube-apiserver &
   static_containers etcd | xargs -r crictl stop -t 5 > /dev/null
   wait

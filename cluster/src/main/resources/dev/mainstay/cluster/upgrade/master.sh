@@ -51,7 +51,6 @@ lay_files() {
   done
 }
 if ! is_swapped; then
-  yield_leadership
   rest_kubelet
   end_control_plane
   touch $work/swapped
@@ -135,13 +134,14 @@ pod_is_new() {
     *) sleep 0.5; return 1 ;;
   esac
 }
-# Whether component $1 is healthy, asked where kubelet probes it. The API serves without it, so nothing else would stop the run before
-# all masters lack it.
+flag_of() { sed -n "s/^ *- '\{0,1\}--$2=\([^']*\).*/\1/p" "$manifests/$1.yaml" | tail -n 1; }
+# Whether component $1, by default on port $2, is healthy. The API serves without it, so nothing else would stop the run before all
+# masters lack it.
 component_serves() {
-  local at
-  at=$(awk 'BEGIN {host = "127.0.0.1"} $1 == "host:" {host = $2} /containerPort:/ {port = $NF}
-    END {gsub(/[^0-9a-fA-F.:]/, "", host); print (host ~ /:/ ? "[" host "]" : host) ":" port}' "$manifests/$1.yaml")
-  case $(printf 'GET /healthz HTTP/1.0\r\n\r\n' | timeout 10 socat -t 0 -,ignoreeof "OPENSSL:$at,verify=0" 2> /dev/null) in
+  local host port
+  host=$(flag_of "$1" bind-address) port=$(flag_of "$1" secure-port)
+  case $host in '' | 0.0.0.0 | ::) host=127.0.0.1 ;; *:*) host="[$host]" ;; esac
+  case $(printf 'GET /healthz HTTP/1.0\r\n\r\n' | timeout 10 socat -t 0 -,ignoreeof "OPENSSL:$host:${port:-$2},verify=0" 2> /dev/null) in
     HTTP/*' 200 '*) ;;
     *) return 1 ;;
   esac
@@ -151,10 +151,12 @@ watch_component kube-apiserver
 until_true "its apiserver is not ready" api_is_ready
 until_true "its kubelet does not report $version" node_is_new
 until_true "its apiserver's pod does not report $version" pod_is_new
-for component in kube-controller-manager kube-scheduler; do
-  watch_component $component
-  until_true "its $component is not healthy" component_serves $component
-done
+# they may have ended while the apiserver was away, and wait for their next start
+deadline=$((SECONDS + 180))
+watch_component kube-controller-manager
+until_true "its $watched is not healthy" component_serves "$watched" 10257
+watch_component kube-scheduler
+until_true "its $watched is not healthy" component_serves "$watched" 10259
 has=$(configuration_of_cluster | sed -n 's/^kubernetesVersion: //p')
 before=$(digest < $config)
 # the first master upgrades what the cluster has in common, too, and the last one its add-ons

@@ -2,7 +2,6 @@
 # Needs: control-plane upgrade/begin
 one_at_a_time
 touch /run/mainstay/reboots
-[ "$1" != master ] || yield_leadership
 rest_kubelet
 [ "$1" != master ] || end_control_plane
 # systemd may wait for a minute and a half for a container that does not end at once

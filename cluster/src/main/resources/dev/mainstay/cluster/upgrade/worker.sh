@@ -26,8 +26,12 @@ restart_replaced
 lay_kubelet_config $work/settings/config.yaml
 wake_kubelet
 deadline=$((SECONDS + 120)) restarts=$(kubelet_restarts)
-until [ "$(kubectl --kubeconfig /etc/kubernetes/kubelet.conf --request-timeout 3s get node "$name" \
-  -o 'jsonpath={.status.nodeInfo.kubeletVersion} {.status.conditions[?(@.type=="Ready")].status}' 2> /dev/null)" = "$version True" ]; do
+# a watch: one kubectl after the other would take the processor from kubelet
+becomes_ready() {
+  grep -qxF "$version True" <(exec 8>&- 2> /dev/null; exec kubectl --kubeconfig /etc/kubernetes/kubelet.conf --request-timeout 5s get nodes --watch \
+    --field-selector "metadata.name=$name" -o 'jsonpath={.status.nodeInfo.kubeletVersion} {.status.conditions[?(@.type=="Ready")].status}{"\n"}')
+}
+until becomes_ready; do
   if [ $SECONDS -ge $deadline ] || [ $(($(kubelet_restarts) - restarts)) -ge 3 ]; then
     why=$(kubelet_said)
     install -m 755 $work/kubelet /usr/local/bin/kubelet.mainstay-new
