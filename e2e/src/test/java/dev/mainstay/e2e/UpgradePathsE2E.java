@@ -9,29 +9,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each minor is a bundle of its own, and most of the time goes into building them. */
+/** Each version is a bundle of its own, and most of the time goes into building them. */
 @Tag("long")
-final class SeveralMinorsE2E {
-  private static final String FIRST = "1.35.4";
+final class UpgradePathsE2E {
+  private static final String FIRST = "1.34.4";
+  private static final String PATCH = "1.36.8";
   private static final Cluster CLUSTER = new Cluster("minors");
 
-  @BeforeAll
-  static void makeCluster() throws IOException {
-    for (String version : new String[] {FIRST, "1.36.8", UpgradeE2E.NEXT}) {
-      DefaultBundle.of(version, CLUSTER.program);
-    }
+  @BeforeEach
+  void makeHosts() {
     CLUSTER.down();
     CLUSTER.playground.up(PlaygroundSpec.DEFAULT.withWorkers(1), PlaygroundProgress.SILENT);
-    upgradeTo(FIRST);
   }
 
-  @AfterAll
-  static void removeHosts() {
+  @AfterEach
+  void removeHosts() {
     CLUSTER.down();
   }
 
@@ -51,15 +49,36 @@ final class SeveralMinorsE2E {
 
   @Test
   void oneApplyGoesThroughEveryMinor() throws IOException {
-    assertThat(CLUSTER.kubectl("get nodes").lines()).hasSize(5).anyMatch(l -> l.contains(FIRST));
+    for (String version : List.of(FIRST, "1.35.12", PATCH, UpgradeE2E.NEXT)) {
+      DefaultBundle.of(version, CLUSTER.program);
+    }
+    upgradeTo(FIRST);
+    assertThat(CLUSTER.kubectl("get nodes --no-headers").lines())
+        .hasSize(4)
+        .allMatch(line -> line.endsWith(FIRST));
+    upgradeInUse(UpgradeE2E.NEXT);
+  }
+
+  @Test
+  void threeMastersOfTheFirstReleaseGetAPatchVersion() throws IOException {
+    DefaultBundle.of(PATCH, CLUSTER.program);
+    Program first = FirstRelease.program(CLUSTER.program);
+    Result itsBundle = first.run("bundle", "build");
+    assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
+    Result made = first.run(CLUSTER.with("apply", "--yes"));
+    assertThat(made.exit()).as(made.toString()).isZero();
+    upgradeInUse(PATCH);
+  }
+
+  private static void upgradeInUse(String version) throws IOException {
     Load load = Load.start(CLUSTER, "w1");
-    upgradeTo(UpgradeE2E.NEXT);
+    upgradeTo(version);
     Load.Tally tally = load.stop();
     System.out.printf("e2e: %d requests, %d failed%n", tally.sent(), tally.failed());
     assertThat(tally.failed()).isZero();
     assertThat(
             CLUSTER.kubectl("get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}'"))
-        .isEqualTo("v%1$s v%1$s v%1$s v%1$s".formatted(UpgradeE2E.NEXT));
+        .isEqualTo("v%1$s v%1$s v%1$s v%1$s".formatted(version));
     CLUSTER.applyChangesNothing();
     CLUSTER.isHealthy();
   }
