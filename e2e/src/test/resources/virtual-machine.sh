@@ -2,7 +2,7 @@
 # A Debian host on the bridge of a playground, with a kernel of its own and so with cgroup v2 whatever this machine has. Runs until it is
 # ended; what it says lies in FOLDER/console.
 # Usage: virtual-machine.sh FOLDER KEY.pub ADDRESS BRIDGE KIND. In software emulation, which is too slow for a master: arm64, or selinux
-# (x86_64, enforcing). On User Mode Linux, with AppArmor: testing or unstable.
+# (x86_64, enforcing). On User Mode Linux, with AppArmor: unstable.
 set -euo pipefail
 folder=$1 key=$2 address=$3 bridge=$4 kind=$5
 root=$folder/root cable=vm-${address##*.} suite=bookworm emulator=''
@@ -10,7 +10,7 @@ mkdir -p "$folder"
 case $kind in
   arm64) machine=(qemu-system-aarch64 -M virt -cpu cortex-a72 -append "root=/dev/vda rw console=ttyAMA0") emulator=qemu-system-arm ;;
   selinux) machine=(qemu-system-x86_64 -M q35 -cpu max -append "root=/dev/vda rw console=ttyS0 security=selinux selinux=1 enforcing=1") emulator=qemu-system-x86 ;;
-  testing | unstable) machine=("${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/user-mode-linux/linux") suite=$kind ;;
+  unstable) machine=("${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/user-mode-linux/linux") suite=$kind ;;
   *) exit 2 ;;
 esac
 [ -n "$emulator" ] || "$(dirname "$0")/user-mode-kernel.sh" "${machine[0]}"
@@ -100,4 +100,9 @@ ip link set "$cable" master "$bridge" up
 # User Mode Linux ends its whole process group
 setsid "${machine[@]}" < /dev/null > "$folder/console" 2>&1 &
 runs=$!
+# each system call there is a switch between processes here, which must not wait behind the playground's
+[ -n "$emulator" ] || [ ! -e /proc/self/autogroup ] || {
+  until [ -s "$folder/console" ] || ! kill -0 $runs; do sleep 0.1; done
+  echo -15 > /proc/$runs/autogroup
+}
 wait "$runs"

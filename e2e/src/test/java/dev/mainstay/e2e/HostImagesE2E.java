@@ -66,6 +66,8 @@ final class HostImagesE2E {
         "kubeProxy: {mode: nftables}");
     onAll(
         "rm /usr/bin/{dpkg,apt}* /usr/sbin/*tables* && systemctl restart firewalld NetworkManager");
+    // on a playground host it times out, and holds up kubelet's first start for a minute
+    onAll("systemctl mask NetworkManager-wait-online.service");
     openFirewalls(
         "firewall-cmd", "--zone=trusted --add-source=10.244.0.0/16; firewall-cmd --reload");
     liveThrough(() -> {

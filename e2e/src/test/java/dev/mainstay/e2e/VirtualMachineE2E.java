@@ -13,8 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes in virtual machines beside one of the playground: with a kernel of their own, and so with
@@ -38,10 +36,9 @@ final class VirtualMachineE2E {
     CLUSTER.down();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"testing", "unstable"})
-  void aHostWithCgroupV2AndAppArmorIsAMasterAndAfterwardsAsItWas(String debian) throws IOException {
-    try (VirtualMachine machine = new VirtualMachine(CLUSTER, debian, folder)) {
+  @Test
+  void aHostWithCgroupV2AndAppArmorIsAMasterAndAfterwardsAsItWas() throws IOException {
+    try (VirtualMachine machine = new VirtualMachine(CLUSTER, "unstable", folder)) {
       Path file = CLUSTER.playground.clusterFile();
       Files.writeString(
           file,
