@@ -2,11 +2,13 @@
 # Upgrades three masters and a worker from 1.36.3 to 1.37.2, by `mainstay apply` and by kubeadm alone, in turn on fresh clusters that have
 # the new version's artifacts already. Meanwhile 30 requests a second go to the API through w1's local proxy, with a watch on what they
 # write, and each node has a pod that asks a web server in the cluster ten times a second.
-# Usage: bench/upgrade/run.sh [ROUNDS [ROUNDS_WITH_KUBEADM]]; prints the table that bench/upgrade/RESULTS.md keeps.
+# Usage: bench/upgrade/run.sh [ROUNDS [ROUNDS_WITH_KUBEADM [WORKERS]]]; prints the table that bench/upgrade/RESULTS.md keeps. Mainstay drains
+# workers only where there are several.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 rounds=${1:-3}
 with_kubeadm=${2:-$rounds}
+mapfile -t workers < <(seq -f w%g "${3:-1}")
 for tool in jq bc; do which $tool > /dev/null || apt-get install -y -qq $tool > /dev/null; done
 name=upgradebench new=1.37.2
 out=$(mktemp -d)
@@ -23,12 +25,12 @@ bundle=$(mainstay bundle list -o json | jq -r "map(select(.kubernetes == \"$new\
 binary() { jq -r --arg name "$1" '.artifacts[] | select(.name == $name and (.kind | ascii_downcase) == "binary") | .file' "$bundle/manifest.json"; }
 make() {
   mainstay playground down --name $name > /dev/null 2>&1 || true
-  mainstay playground up --name $name --workers 1 > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
+  mainstay playground up --name $name --workers ${#workers[@]} > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
   sed -i "s/^kubernetes: .*/kubernetes: $new/" "$file"
   delivery=$SECONDS
   mainstay apply --yes --only hosts/deliver --playground $name > "$out/deliver.log" 2>&1 || { cat "$out/deliver.log"; exit 1; }
   delivery=$((SECONDS - delivery))
-  for host in m1 m2 m3 w1; do
+  for host in m1 m2 m3 "${workers[@]}"; do
     on $host 'mkdir -p /run/bench/new; cat > /run/bench/web; chmod 755 /run/bench/web' < "$out/web"
     for tool in kubeadm kubelet kubectl; do on $host "cat > /run/bench/new/$tool" < "$bundle/$(binary $tool)"; done
   done
@@ -75,7 +77,7 @@ for round in $(seq "$rounds"); do
   make
   begin
   began=$(date +%s.%N)
-  bash "$root/bench/upgrade/by-hand.sh" v$new $name m1 m2 m3 -- w1 2> "$out/by-hand.log" || { cat "$out/by-hand.log"; exit 1; }
+  bash "$root/bench/upgrade/by-hand.sh" v$new $name m1 m2 m3 -- "${workers[@]}" 2> "$out/by-hand.log" || { cat "$out/by-hand.log"; exit 1; }
   row "kubeadm alone"
 done
 echo "Mainstay's steps (seconds):"
