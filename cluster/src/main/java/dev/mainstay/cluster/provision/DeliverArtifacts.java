@@ -173,7 +173,8 @@ final class DeliverArtifacts {
   private record Offer(Artifact artifact, NodeSpec from) {}
 
   private Stream<Offer> offer(Artifact artifact) {
-    return Stream.ofNullable(shared.get(artifact.sha256())).map(from -> new Offer(artifact, from));
+    NodeSpec from = shared.get(artifact.sha256());
+    return from == null ? Stream.empty() : Stream.of(new Offer(artifact, from));
   }
 
   /** What an earlier run left may be damaged or expired: it is relayed anew, by another host. */
