@@ -59,7 +59,7 @@ final class Load {
 
   Tally stop() {
     cluster.on(host, "touch /run/load/stop");
-    await()
+    await("every request is answered or closed by the local proxy")
         .atMost(Duration.ofSeconds(30))
         .until(() -> cluster.tryOn(host, "test -e /run/load/done").exit() == 0);
     Captured tally = cluster.tryOn(host, "cat /run/load/tally; rm -rf /run/load");

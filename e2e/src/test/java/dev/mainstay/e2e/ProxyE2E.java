@@ -169,6 +169,23 @@ final class ProxyE2E {
   }
 
   @Test
+  void aSessionThatIsShutDownWhileItConnectsIsClosed() {
+    String outcome =
+        CLUSTER.on(
+            "w1",
+            """
+            drop='OUTPUT -p tcp --syn --dport 6443 -j DROP'
+            iptables -w -I $drop
+            trap 'iptables -w -D $drop' EXIT
+            exec 3<> /dev/tcp/127.0.0.1/7443
+            # as when its master is marked down
+            echo 'shutdown sessions server masters/'{m1,m2,m3}';' | socat - UNIX-CONNECT:/run/mainstay-proxy/admin.sock
+            if read -r -t 10 -u 3 || [ $? -gt 128 ]; then echo open; else echo closed; fi
+            """);
+    assertThat(outcome.strip()).isEqualTo("closed");
+  }
+
+  @Test
   void aProxyThatAFirewallMakesBlindIsNamed() {
     String drop = " INPUT -p tcp --dport 7444 -s w1." + SharedCluster.NAME + ".internal -j DROP";
     CLUSTER.on("m2", "iptables -w -I" + drop);

@@ -308,6 +308,8 @@ public final class ProxyConfig {
             """
             backend masters
                 balance leastconn
+                # without a data filter, HAProxy 3.0 never closes a session that is shut down while it connects. This one does nothing
+                filter trace quiet
                 option httpchk
                 http-check connect port PORT
                 http-check send meth GET uri / ver HTTP/1.0
