@@ -17,10 +17,11 @@ import java.util.List;
  * <pre>
  * 1. gate: where there is a quorum, the other masters serve, and it stands without this one if its
  *    etcd has to begin anew
- * 2. on the host, in one script: kubelet rests, manifests are written, the containers end, the
- *    lease of the old address goes, kubelet starts
+ * 2. on the host, in one script: new flags are tried, kubelet rests, manifests are written, the
+ *    containers end, the lease of the old address goes, kubelet starts
  * 3. there as well: its apiserver is ready and lets people in, kubelet reports the new address, and
- *    the pods on the host's network begin anew
+ *    the pods on the host's network begin anew; one that does not serve with new settings gets its
+ *    old ones again
  * </pre>
  *
  * <p>It keeps: no certificate is touched; etcd's data is not touched; never two masters at a time

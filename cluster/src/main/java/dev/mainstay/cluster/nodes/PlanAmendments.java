@@ -11,7 +11,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +48,8 @@ public final class PlanAmendments {
     this.facts = facts;
     boolean allServe =
         facts.removals().isEmpty()
-            && spec.masters().stream().allMatch(master -> isFinished(master) && isReady(master))
+            && spec.masters().stream()
+                .allMatch(master -> isFinished(master) && facts.isReady(master))
             && facts
                 .api()
                 .filter(api -> api.members().size() == spec.masters().size())
@@ -115,8 +115,7 @@ public final class PlanAmendments {
   }
 
   /**
-   * Steps for the masters that need any: first those that do not serve as they are, because the
-   * others' turn comes only when they do; else in the file's order.
+   * Steps for the masters that need any, in {@link ClusterFacts#restartOrder}.
    *
    * @param prepared the ids of the steps that prepare a node's host
    */
@@ -127,7 +126,7 @@ public final class PlanAmendments {
     List<NodeSpec> members = facts.members(spec);
     members.forEach(master -> everyMaster.addAll(prepared.apply(master)));
     Set<String> previous = new HashSet<>(everyMaster);
-    for (NodeSpec master : members.stream().sorted(Comparator.comparing(this::isReady)).toList()) {
+    for (NodeSpec master : members.stream().sorted(facts.restartOrder(spec)).toList()) {
       NodeDrift amendment = amendments.get(master.name());
       if (amendment == null || !amendment.isNeeded()) {
         continue;
@@ -146,10 +145,6 @@ public final class PlanAmendments {
       previous = Set.of(step.id());
     }
     return steps;
-  }
-
-  private boolean isReady(NodeSpec master) {
-    return facts.host(master.name()).map(HostFacts::ready).orElse(false);
   }
 
   private static String restarts(NodeDrift amendment) {

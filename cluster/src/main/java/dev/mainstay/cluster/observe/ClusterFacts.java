@@ -7,6 +7,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +167,24 @@ public record ClusterFacts(
   /** Whether {@code node}'s host is one of the cluster's nodes, as far as it was observed. */
   public boolean isNode(NodeSpec node) {
     return host(node.name()).map(HostFacts::isNode).orElse(false);
+  }
+
+  /** Whether the apiserver of {@code master} was seen ready. */
+  public boolean isReady(NodeSpec master) {
+    return host(master.name()).map(HostFacts::ready).orElse(false);
+  }
+
+  /**
+   * The order in which masters restart: first those that do not serve, because the others' turn
+   * comes only when they do; etcd's leader last, because each change of leader costs writes.
+   */
+  public Comparator<NodeSpec> restartOrder(ClusterSpec spec) {
+    return Comparator.comparing(this::isReady)
+        .thenComparing(master ->
+            api.stream()
+                .flatMap(seen -> seen.members().stream())
+                .anyMatch(
+                    member -> member.leader() && member.name().equals(spec.fullName(master))));
   }
 
   /** Whether there is a cluster, as far as hosts that answer know. */

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.remote;
 
 import dev.mainstay.model.NodeSpec;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** What to do about failures that come from the tools on a host, by what these say. */
@@ -30,9 +31,9 @@ final class Advice {
     symptoms.put(
         "kubelet does not start with these settings",
         "mend kubelet: in the cluster file, then run the same command again");
-    symptoms.put(
-        "refuses these settings",
-        "change them in the cluster file, then run the same command again");
+    for (String wrong : List.of("refuses these settings", "does not serve with these settings")) {
+      symptoms.put(wrong, "change them in the cluster file, then run the same command again");
+    }
     symptoms.put(
         "x509: certificate has expired or is not yet valid",
         "mainstay certs list shows what has ended, mainstay certs renew renews it; if nothing has,"

@@ -23,7 +23,6 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -180,11 +179,11 @@ public final class PlanUpgrade {
     List<NodeSpec> masters =
         spec.masters().stream()
             .filter(master -> upgraded.contains(master.name()))
-            .sorted(Comparator.comparing(this::isReady).thenComparing(this::leads))
+            .sorted(facts.restartOrder(spec))
             .toList();
     // without any that answers there is one from before this upgrade began
     boolean answers =
-        spec.masters().stream().anyMatch(this::isReady)
+        spec.masters().stream().anyMatch(facts::isReady)
             || masters.stream()
                 .flatMap(master -> facts.host(master.name()).stream())
                 .noneMatch(HostFacts::isInUpgrade);
@@ -197,7 +196,7 @@ public final class PlanUpgrade {
         .flatMap(master -> facts.host(master.name()).stream())
         .noneMatch(HostFacts::isInUpgrade)) {
       masters.stream()
-          .filter(this::isReady)
+          .filter(facts::isReady)
           .forEach(master -> prepared.add(prepare(master, ready)));
     }
     previous = Set.copyOf(prepared);
@@ -264,8 +263,7 @@ public final class PlanUpgrade {
    */
   public void reboot(Set<NodeName> names, Set<String> ready) {
     Set<String> previous = ready;
-    for (NodeSpec master :
-        spec.masters().stream().sorted(Comparator.comparing(this::leads)).toList()) {
+    for (NodeSpec master : spec.masters().stream().sorted(facts.restartOrder(spec)).toList()) {
       if (names.contains(master.name())) {
         previous = Set.of(reboot(master, previous));
       }
@@ -383,7 +381,7 @@ public final class PlanUpgrade {
   private String snapshot(Set<String> after) {
     NodeSpec master =
         spec.masters().stream()
-            .filter(one -> facts.stage(one) == Stage.PROVISIONED && isReady(one))
+            .filter(one -> facts.stage(one) == Stage.PROVISIONED && facts.isReady(one))
             .findFirst()
             .orElseGet(() -> facts.founder(spec));
     return draft.add(
@@ -445,15 +443,5 @@ public final class PlanUpgrade {
                 .filter(artifact -> !host.artifacts().contains(artifact.sha256())))
         .filter(artifact -> artifact.kind() == Kind.BINARY)
         .toList();
-  }
-
-  private boolean isReady(NodeSpec master) {
-    return facts.host(master.name()).map(HostFacts::ready).orElse(false);
-  }
-
-  private boolean leads(NodeSpec master) {
-    return facts.api().stream()
-        .flatMap(api -> api.members().stream())
-        .anyMatch(member -> member.leader() && member.name().equals(spec.fullName(master)));
   }
 }

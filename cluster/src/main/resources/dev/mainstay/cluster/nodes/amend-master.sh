@@ -2,31 +2,68 @@
 # to take the old pod away. Standard input: MODE PATH BASE64 a line. $2: the node's full name. $3: its address. $4: the
 # address that it had, or -. $5: seconds that the apiserver gets to end, or -: until it has drained. $6: the containers to
 # restart, with commas, or -. Then the full names of the other masters.
-# Needs: control-plane
+#
+# A master that serves and has not moved loses nothing by a wrong setting: flags that a component refuses stop nothing, and one that
+# does not serve with them gets its old files again.
+# Needs: components control-plane images
 take_input "$1"
 one_at_a_time
 name=$2 address=$3 was=$4 grace=$5 containers=${6//,/ }
 [ "$grace" != - ] || grace=$(drain_seconds)
 shift 6
+others=("$@")
 amending=/var/lib/mainstay/amending
-[ "$containers" = - ] || for container in $containers; do echo "$container" >> $amending; done
-if [ "$was" = - ] && [ $# -gt 0 ] && [ -f $amending ] && grep -qx etcd $amending; then yield_leadership; fi
-trap 'rm -f "$input"; systemctl start kubelet.service' EXIT
-systemctl stop kubelet.service
+folder=$(mktemp -d /run/mainstay/amend.XXXXXX)
+trap 'rm -rf "$input" "$folder"' EXIT
+mkdir "$folder/old" "$folder/new"
+paths=()
 while read -r mode path data; do
-  # not beside it: kubelet takes whatever lies there for a manifest
-  printf '%s' "$data" | base64 -d > /etc/kubernetes/amended.mainstay-new
-  chmod "$mode" /etc/kubernetes/amended.mainstay-new
-  mkdir -p "${path%/*}"
-  replace_file "$path" /etc/kubernetes/amended.mainstay-new
+  paths+=("$path")
+  printf '%s' "$data" | base64 -d > "$folder/new/${path##*/}"
+  chmod "$mode" "$folder/new/${path##*/}"
 done < "$input"
-use_node_ip "$address"
-if [ -f $amending ]; then
-  # backwards: the apiserver ends well before its etcd does; kubelet starts both again
-  for container in $(sort -ru $amending); do
-    static_containers "$container" | xargs -r crictl stop -t "$([ "$container" = kube-apiserver ] && echo "$grace" || echo 5)" > /dev/null
-  done
+if [ "$was" = - ] && [ ! -e $amending ] && api_serves; then
+  refused=$(for manifest in "$folder"/new/kube-*.yaml; do [ ! -e "$manifest" ] || refused_flags "$manifest"; done)
+  [ -z "$refused" ] || die "Kubernetes refuses these settings; nothing was stopped. It said:
+$refused"
+  for path in "${paths[@]}"; do [ ! -e "$path" ] || cp -p "$path" "$folder/old/"; done
 fi
+[ "$containers" = - ] || for container in $containers; do echo "$container" >> $amending; done
+# backwards: controllers give up their leases while the apiserver serves, and that ends well before its etcd does
+restarted=$(sort -ru $amending 2> /dev/null) || restarted=
+# Stops kubelet and the containers that follow, and lays the files in folder $1 into their places. kubelet starts them again.
+swap() {
+  local from=$1 path container
+  shift
+  trap 'rm -rf "$input" "$folder"; systemctl start kubelet.service' EXIT
+  systemctl stop kubelet.service
+  for path in "${paths[@]}"; do
+    [ -e "$from/${path##*/}" ] || continue
+    # not beside it: kubelet takes whatever lies there for a manifest
+    cp -p "$from/${path##*/}" /etc/kubernetes/amended.mainstay-new
+    mkdir -p "${path%/*}"
+    replace_file "$path" /etc/kubernetes/amended.mainstay-new
+  done
+  for container; do
+    case $container in
+      kube-apiserver) static_containers kube-apiserver | xargs -r crictl stop -t "$grace" > /dev/null ;;
+      etcd)
+        # etcd drops writes while it hands over: by now this master sends none
+        if [ "$was" = - ] && [ ${#others[@]} -gt 0 ]; then yield_leadership; fi
+        static_containers etcd | xargs -r crictl stop -t 5 > /dev/null
+        ;;
+      *) end_component "$container" ;;
+    esac
+    [ ! -e "$from/$container.yaml" ] || [ "$was" != - ] || remove_sandboxes "component=$container"
+  done
+}
+start_kubelet() {
+  systemctl start kubelet.service
+  trap 'rm -rf "$input" "$folder"' EXIT
+}
+# shellcheck disable=SC2086  # words
+swap "$folder/new" $restarted
+use_node_ip "$address"
 lease=
 [ "$was" = - ] || lease=/registry/masterleases/$was
 # The lease of the old address would keep it in default/kubernetes for 15 s more. Any member that has a quorum takes it
@@ -34,42 +71,79 @@ lease=
 forget_lease() {
   [ -n "$lease" ] || return 0
   local member
-  for member in "$@" 127.0.0.1; do
-    if etcdctl --endpoints "https://$member:2379" --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt \
-      --key /etc/kubernetes/pki/etcd/server.key --dial-timeout 1s --command-timeout 1s del "$lease" > /dev/null 2>&1; then
+  for member in "${others[@]}" 127.0.0.1; do
+    if etcdctl_at "https://$member:2379" --dial-timeout 1s --command-timeout 1s del "$lease" > /dev/null 2>&1; then
       lease=
       return 0
     fi
   done
 }
-[ $# -eq 0 ] || forget_lease "$@"
-systemctl start kubelet.service
-trap 'rm -f "$input"' EXIT
-# Whether the apiserver ended twice since it has this manifest, though its etcd was there all the time: it never will serve.
-is_hopeless() {
-  [ "$was" = - ] && [ "$containers" = kube-apiserver ] || return 1
-  [ "$(restarts_of kube-apiserver $amending)" -ge 2 ]
+[ ${#others[@]} -eq 0 ] || forget_lease
+start_kubelet
+controllers=$(grep -xE 'kube-(controller-manager|scheduler)' <<< "$restarted") || controllers=
+# Ends with $1, once those that have no proof yet that they serve have their old files again.
+go_back() {
+  local why serves="and serves"
+  why=$(failed_component; echo "$1")
+  [ -n "$(ls "$folder/old")" ] || die "$why"
+  grace=1
+  # shellcheck disable=SC2086  # words
+  swap "$folder/old" $unproven
+  start_kubelet
+  deadline=$((SECONDS + 120))
+  until all_serve; do
+    [ $SECONDS -lt $deadline ] || { serves="but does not serve: mainstay status shows it"; break; }
+    sleep 0.5
+  done
+  [ "$unproven" = "$restarted" ] || remember_what_kubelet_reads
+  rm -f $amending
+  die "$why
+this master does not serve with these settings. It has its old ones again, $serves"
 }
-deadline=$((SECONDS + 180))
+all_serve() {
+  local controller
+  api_serves || return 1
+  for controller in $controllers; do controller_serves "$controller" || return 1; done
+}
+unproven=$restarted deadline=$((SECONDS + 180))
 until_true() {
-  local what=$1
+  local what=$1 looked=$SECONDS
   shift
   until "$@"; do
-    ! is_hopeless || die "$(failed_component; echo "the other masters are as they were")"
+    # that takes more of the processor than the question itself
+    if [ $SECONDS -gt "$looked" ]; then
+      ! component_ends || go_back "$what"
+      looked=$SECONDS
+    fi
     if [ $SECONDS -ge $deadline ]; then
       etcdctl_here endpoint health --cluster --command-timeout 3s 2>&1 | grep -v 'is healthy' | head -n 3 >&2 || true
-      die "$what: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 5)"
+      go_back "$what: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 5)"
     fi
     sleep 0.1
   done
 }
-lease_is_gone() { forget_lease "$@"; [ -z "$lease" ]; }
+lease_is_gone() { forget_lease; [ -z "$lease" ]; }
 # /readyz may be ok before the apiserver knows who may do what
 knows_roles() { kubectl --kubeconfig /etc/kubernetes/scheduler.conf --server https://127.0.0.1:6443 --request-timeout 3s get --raw '/api/v1/nodes?limit=1' > /dev/null 2>&1; }
 has_address() { ! is_local "$address" || has_node_address "$name" "$address" kubectl_here; }
-until_true "etcd has no quorum" lease_is_gone "$@"
+until_true "etcd has no quorum" lease_is_gone
+if [ "$was" = - ] && [ -e $amending ]; then
+  watch_component etcd $amending
+  until_true "the etcd member of this master is not healthy" etcd_serves
+  watch_component kube-apiserver $amending
+fi
 until_true "the apiserver of this master does not become ready" api_serves
 until_true "the apiserver of this master lets nobody in" knows_roles
+# an apiserver that serves keeps its settings: with the old ones it may not read what it has encrypted by now
+find "$folder/old" -type f ! -name kube-controller-manager.yaml ! -name kube-scheduler.yaml -delete
+# they may have ended while the apiserver was away, and wait for their next start
+unproven=$controllers deadline=$((SECONDS + 180))
+for controller in $controllers; do
+  watch_component "$controller" $amending
+  until_true "the $controller of this master is not healthy" controller_serves "$controller"
+done
+watched=
+rm -f "$folder"/old/*
 until_true "kubelet does not report $address" has_address
 if [ "$was" != - ]; then restart_host_network_pods "$name" kubectl_here; fi
 rm -f $amending

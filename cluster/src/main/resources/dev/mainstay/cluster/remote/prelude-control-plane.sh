@@ -10,14 +10,6 @@ drain_seconds() {
     *) echo $((${delay%s} + 2)) ;;
   esac
 }
-# How often static pod $1 was started anew since file $2 was written, with the manifest that it got then: a pod with another one has a
-# folder of its own, and kubelet numbers the logs in it from 0 on.
-restarts_of() {
-  {
-    echo 0
-    find /var/log/pods -maxdepth 1 -name "kube-system_$1-*" -newer "$2" -exec find {} -name '*.log' \; 2> /dev/null | sed 's/.*\///; s/[.]log$//'
-  } | sort -n | tail -n 1
-}
 # Ends static pod $1, which kubelet starts anew. If it led and has not given that up itself, its lease goes: nobody would
 # lead for 15 s more, and nodes that join wait for the one who signs their certificates.
 end_component() {

@@ -4,7 +4,7 @@
 #
 # kubeadm alone replaces one static pod after the other and waits for kubelet in between, for minutes. Here kubelet rests meanwhile, all
 # static pods change at once, and kubeadm finds them as it wants them. A kubelet of another minor would restart them all anyhow.
-# Needs: addons/kube-proxy control-plane images provision/artifacts upgrade/begin upgrade/kubelet upgrade/prepare upgrade/verify
+# Needs: addons/kube-proxy components control-plane images provision/artifacts upgrade/begin upgrade/kubelet upgrade/prepare upgrade/verify
 take_input "$1"
 one_at_a_time
 version=$2 name=$3
@@ -101,10 +101,6 @@ this master does not serve with $version. It has its old version again, $serves"
 }
 deadline=$((SECONDS + 180)) restarts=$(kubelet_restarts)
 kubelet_ends() { [ $(($(kubelet_restarts) - restarts)) -ge 3 ]; }
-# From now on component $1 has what it needs: where it still ends twice it will never serve. Until then it ends now and then.
-watched=''
-watch_component() { watched=$1 restarts_before=$(restarts_of "$1" $work/swapped); }
-component_ends() { [ -n "$watched" ] && [ "$(restarts_of "$watched" $work/swapped)" -ge $((restarts_before + 2)) ]; }
 until_true() {
   local what=$1 looked=$SECONDS
   shift
@@ -117,8 +113,6 @@ until_true() {
     sleep 0.2
   done
 }
-# in a loop etcdctl and kubectl would take the processor from those that they wait for
-etcd_serves() { case $(etcd_says /health) in *'"health":"true"'*) ;; *) return 1 ;; esac; }
 # Its proxy lets others come after two good answers, a second apart. kubeadm need not wait for the second.
 api_is_ready() {
   case $(printf 'GET /readyz HTTP/1.0\r\nHost: kubernetes\r\n\r\n' | socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/patient.sock 2> /dev/null) in
@@ -134,29 +128,17 @@ pod_is_new() {
     *) sleep 0.5; return 1 ;;
   esac
 }
-flag_of() { sed -n "s/^ *- '\{0,1\}--$2=\([^']*\).*/\1/p" "$manifests/$1.yaml" | tail -n 1; }
-# Whether component $1, by default on port $2, is healthy. The API serves without it, so nothing else would stop the run before all
-# masters lack it.
-component_serves() {
-  local host port
-  host=$(flag_of "$1" bind-address) port=$(flag_of "$1" secure-port)
-  case $host in '' | 0.0.0.0 | ::) host=127.0.0.1 ;; *:*) host="[$host]" ;; esac
-  case $(printf 'GET /healthz HTTP/1.0\r\n\r\n' | timeout 10 socat -t 0 -,ignoreeof "OPENSSL:$host:${port:-$2},verify=0" 2> /dev/null) in
-    HTTP/*' 200 '*) ;;
-    *) return 1 ;;
-  esac
-}
 until_true "its etcd is not healthy" etcd_serves
-watch_component kube-apiserver
+watch_component kube-apiserver $work/swapped
 until_true "its apiserver is not ready" api_is_ready
 until_true "its kubelet does not report $version" node_is_new
 until_true "its apiserver's pod does not report $version" pod_is_new
 # they may have ended while the apiserver was away, and wait for their next start
 deadline=$((SECONDS + 180))
-watch_component kube-controller-manager
-until_true "its $watched is not healthy" component_serves "$watched" 10257
-watch_component kube-scheduler
-until_true "its $watched is not healthy" component_serves "$watched" 10259
+for component in kube-controller-manager kube-scheduler; do
+  watch_component $component $work/swapped
+  until_true "its $component is not healthy" controller_serves $component
+done
 has=$(configuration_of_cluster | sed -n 's/^kubernetesVersion: //p')
 before=$(digest < $config)
 # the first master upgrades what the cluster has in common, too, and the last one its add-ons

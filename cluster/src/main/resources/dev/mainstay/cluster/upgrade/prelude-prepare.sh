@@ -36,7 +36,7 @@ prepare_master() {
     [ -z "$refused" ] || refuse_upgrade "$refused; nothing was stopped. Choose a version with the same or the next minor of etcd"
     refused=$(
       # the cluster file has no flags for the other two
-      refused_flags kube-apiserver &
+      refused_flags $work/new/kube-apiserver.yaml &
       [ ! -s $work/kube-proxy.yaml ] || refused_by_kube_proxy $work/kube-proxy.yaml
       wait
     )
@@ -63,15 +63,6 @@ make_manifests() {
     [ -s $work/new/$component.yaml ] || die "kubeadm wrote no manifest of $component; nothing was stopped: $(ls -R $work/new | tr '\n' ' ')"
     chmod 600 $work/new/$component.yaml
   done
-}
-# What the new version of component $1 says where it refuses the flags in its manifest, as those of a feature gate that is gone. An
-# apiserver that does not answer is no reason to say anything.
-refused_flags() {
-  local words
-  mapfile -t words < <(kubectl_here --request-timeout 5s create --dry-run=client --validate=false -f "$work/new/$1.yaml" \
-    -o go-template='{{range (index .spec.containers 0).command}}{{.}}{{"\n"}}{{end}}' 2> /dev/null)
-  [ ${#words[@]} -gt 1 ] || return 0
-  refusal_of "$(image_of "$1")" "$1" "${words[@]:1}" --version
 }
 # The version of etcd in manifest $1, as 3.6.
 etcd_minor() { sed -n 's/^ *image: [^@]*:v\{0,1\}\([0-9]*[.][0-9]*\).*/\1/p' "$1" 2> /dev/null || true; }
