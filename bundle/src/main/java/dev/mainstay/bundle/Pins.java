@@ -36,7 +36,7 @@ public record Pins(
    * Raised when the code puts other things into a bundle, or in another form, from the same pins:
    * bundles made before are then made anew.
    */
-  private static final String RECIPE = "6";
+  private static final String RECIPE = "7";
 
   /**
    * Debian's packages that host tools are made of, beside those which these depend on; patchelf

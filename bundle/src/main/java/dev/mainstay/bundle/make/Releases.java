@@ -86,7 +86,8 @@ final class Releases {
             "containerd",
             "containerd/containerd",
             "v" + containerd,
-            "containerd-" + containerd + "-linux-" + arch + ".tar.gz",
+            // the other one needs glibc 2.35, which Debian 11 and Red Hat 9 lack
+            "containerd-static-" + containerd + "-linux-" + arch + ".tar.gz",
             ".sha256sum",
             Map.of(
                 "containerd", "bin/containerd",

@@ -192,7 +192,7 @@ public class BundleFetchIT {
 
   @Test
   void refusesATruncatedFile() {
-    String path = upstream.path("containerd-");
+    String path = upstream.path("containerd-static-");
     byte[] whole = upstream.content(path);
     upstream.replace(path, Arrays.copyOf(whole, whole.length / 2));
 
