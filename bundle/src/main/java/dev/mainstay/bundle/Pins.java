@@ -49,6 +49,7 @@ public record Pins(
           "iproute2",
           "iptables",
           "mount",
+          "nftables",
           "socat",
           "util-linux",
           "patchelf");

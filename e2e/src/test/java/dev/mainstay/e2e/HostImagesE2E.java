@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class HostImagesE2E {
   private static final Cluster CLUSTER = new Cluster("images", Program.here());
 
+  /** Where the test keeps nft on hosts that are to have none. */
+  private static final String NFT = "/root/nft";
+
   @BeforeEach
   @AfterEach
   void removeHosts() {
@@ -36,7 +39,10 @@ final class HostImagesE2E {
 
   @Test
   void debian11WithoutPackageManagerAndNetworkTools() throws IOException {
-    makeHosts(HostOptions.DEFAULT.withDebian(DebianRelease.BULLSEYE), "delivery: relay");
+    makeHosts(
+        HostOptions.DEFAULT.withDebian(DebianRelease.BULLSEYE),
+        "delivery: relay\nkubeProxy: {mode: nftables}");
+    onAll("cp /usr/sbin/nft " + NFT);
     onAll("rm -f {/usr,}/{s,}bin/{dpkg*,apt*,ip,ss,losetup,nsenter,nft,*tables*}");
     liveThrough(() -> CLUSTER.on("m1", "systemctl start mainstay-etcd-backup.service"));
   }
@@ -128,9 +134,9 @@ final class HostImagesE2E {
             before,
             (is, was) -> assertThat(is.lines()).containsExactlyElementsOf(was.lines().toList()));
     assertThat(
-            onAll(
-                "ls /sys/class/net; nft list ruleset 2> /dev/null | grep -iE 'table|chain' ||"
-                    + " true"))
-        .allSatisfy(left -> assertThat(left).doesNotContainIgnoringCase("kube", "flannel", "cni"));
+            onAll("ls /sys/class/net && $(command -v nft || echo %s) list ruleset".formatted(NFT)))
+        .allSatisfy(left ->
+            assertThat(left)
+                .doesNotContainPattern("(?im)^(\\s*(table|chain) .*)?(kube|flannel|cni)"));
   }
 }

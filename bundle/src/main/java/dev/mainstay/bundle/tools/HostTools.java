@@ -47,6 +47,7 @@ public final class HostTools {
           "mount/usr/bin/mount",
           "mount/usr/bin/umount",
           "mount/usr/sbin/losetup",
+          "nftables/usr/sbin/nft",
           "socat/usr/bin/socat",
           "util-linux/usr/bin/nsenter");
 

@@ -77,6 +77,7 @@ final class HostToolsIT {
     }
     if (!isEmulated) { // which knows nothing of the kernel's packet filter
       assertThat(run(inside, "conntrack", "--version")).contains("conntrack v");
+      assertThat(run(inside, "nft", "--version")).contains("nftables v");
       assertThat(run(inside, "iptables", "--version")).contains("(nf_tables)");
       assertThat(run(inside, "iptables", "-m", "comment", "--help")).contains("--comment COMMENT");
     }

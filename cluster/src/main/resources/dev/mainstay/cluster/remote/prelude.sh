@@ -138,7 +138,7 @@ forget_pod_network() {
   for link in flannel.1 flannel-v6.1 cni0; do
     ip link del $link 2>/dev/null || true
   done
-  # of kube-proxy's nftables mode; on a host without nft they go with its next boot
+  # of kube-proxy's nftables mode
   for family in ip ip6; do
     nft delete table $family kube-proxy 2> /dev/null || true
   done
