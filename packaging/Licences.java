@@ -11,6 +11,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -82,11 +83,11 @@ final class Licences {
     ArrayNode packages = tools.put("type", "application").put("group", "dev.mainstay").put("name", TOOLS).putArray("components");
     for (String architecture : List.of("amd64", "arm64")) {
       InputStream archive =
-          Licences.class.getClassLoader().getResourceAsStream("dev/mainstay/bundle/tools/packed/" + architecture + ".tar");
+          Licences.class.getClassLoader().getResourceAsStream("dev/mainstay/bundle/tools/packed/" + architecture + ".tar.gz");
       if (archive == null) {
         return packages;
       }
-      try (TarArchiveInputStream tar = new TarArchiveInputStream(archive)) {
+      try (TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(archive))) {
         while (!tar.getNextEntry().getName().equals("share/doc/packages")) {}
         for (String line : new String(tar.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
           String[] words = line.split(" ");

@@ -135,7 +135,7 @@ final class Making {
     parts.run(
         HostTools.NAME,
         part -> {
-          String path = HostTools.NAME + ".tar";
+          String path = HostTools.NAME + ".tar.gz";
           HostTools.Archive made =
               writer.write(Files.createDirectories(work.resolve(HostTools.NAME)), file(path));
           add(

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * The programs that hosts need beside Kubernetes' own, made to run on any Linux: taken out of
@@ -115,9 +116,10 @@ public final class HostTools {
    */
   public record Archive(Path file, String version, String origin) {}
 
-  /** Writes their archive to {@code file}. */
+  /** Writes their archive, a gzipped tar, to {@code file}. */
   public Archive write(Path file) throws IOException, InterruptedException {
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+    try (OutputStream out =
+        new GZIPOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
       layer().write(out);
     }
     return new Archive(file, debian.get("haproxy").version(), origin());

@@ -50,7 +50,7 @@ public final class PackedTools {
                     architecture,
                     folder,
                     environment)
-                .write(work.resolve(architecture.word() + ".tar")));
+                .write(work.resolve(architecture.word() + ".tar.gz")));
       }
       write(jar, archives);
     } catch (BundleException failed) {
@@ -98,7 +98,7 @@ public final class PackedTools {
   }
 
   private static String name(Architecture architecture) {
-    return FOLDER + architecture.word() + ".tar";
+    return FOLDER + architecture.word() + ".tar.gz";
   }
 
   private InputStream open(String name) throws IOException {

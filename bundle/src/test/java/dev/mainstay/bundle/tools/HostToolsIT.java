@@ -31,9 +31,9 @@ final class HostToolsIT {
             new DebianPackages(architecture, ENVIRONMENT), architecture, work, ENVIRONMENT);
     Path root = work.resolve("root");
     Path folder = Files.createDirectories(root.resolve(HostTools.FOLDER.substring(1)));
-    Path archive = work.resolve("tools.tar");
+    Path archive = work.resolve("tools.tar.gz");
     HostTools.Archive made = tools.write(archive);
-    run("tar", "-xf", archive.toString(), "-C", folder.toString());
+    run("tar", "-xzf", archive.toString(), "-C", folder.toString());
     Files.createDirectories(root.resolve("bin"));
     new DebianPackages(architecture, ENVIRONMENT)
         .download(

@@ -17,7 +17,8 @@ final class PackedToolsTest {
 
   private HostTools.Archive archive(Architecture architecture) throws IOException {
     return new HostTools.Archive(
-        Files.writeString(folder.resolve(architecture.word() + ".tar"), "tools of " + architecture),
+        Files.writeString(
+            folder.resolve(architecture.word() + ".tar.gz"), "tools of " + architecture),
         "1:3.0~" + architecture,
         "Debian trixie: haproxy, with\nseveral lines");
   }
