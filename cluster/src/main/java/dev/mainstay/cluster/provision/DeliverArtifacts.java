@@ -79,6 +79,9 @@ final class DeliverArtifacts {
 
   void run(HostAction.Deliver delivery, Progress progress) throws InterruptedException {
     NodeSpec node = delivery.node();
+    if (mayRelay) {
+      line.isSharedBy(delivery.hosts());
+    }
     Set<String> arrived = new HashSet<>(arrived(node));
     arrived.addAll(download.run(node, lacking(delivery, arrived), progress));
     List<Artifact> lacking = lacking(delivery, arrived);

@@ -12,18 +12,25 @@ final class Line {
   /** Bytes a second: what one processor compresses and hosts unpack is not much more. */
   private static final long SLOW = 15_000_000;
 
+  /** Bytes a second for each host: with less, all that it needs takes longer than a relay. */
+  private static final long SLOW_SHARE = 8_000_000;
+
+  /** Beyond, the line is the hosts' own network, through which a relay would send as much. */
+  private static final long NEVER_SLOW = 50_000_000;
+
   /** What lies in buffers on the way says nothing of the line. */
   private static final long BUFFERED = 4_000_000;
 
   private static final long LONG_ENOUGH = Duration.ofMillis(500).toNanos();
 
-  /** What is not much faster may only seem so, for buffers may be larger. */
-  private static final long SURELY_FAST = 3 * SLOW;
+  /** What is not faster by so much may only seem so, for buffers may be larger. */
+  private static final long MARGIN = 30_000_000;
 
   private static final long SURE = Duration.ofSeconds(3).toNanos();
 
   private final LongSupplier nanos;
   private final boolean isMeasured;
+  private long slow = SLOW;
   private int senders;
   private long began;
   private long sent;
@@ -51,6 +58,11 @@ final class Line {
   /** It was slow in the run before, and counts so until it is measured. */
   synchronized void wasSlow() {
     isSlow = true;
+  }
+
+  /** It would have to carry the same to {@code hosts} hosts, which could get it from each other. */
+  synchronized void isSharedBy(int hosts) {
+    slow = Math.clamp(SLOW_SHARE * hosts, SLOW, NEVER_SLOW);
   }
 
   long nanos() {
@@ -88,8 +100,8 @@ final class Line {
     long took = nanos() - began;
     if (took >= LONG_ENOUGH) {
       double speed = (sent - buffered) * 1e9 / took;
-      isSlow = speed < SLOW;
-      isFast = speed >= SURELY_FAST || (took >= SURE && !isSlow);
+      isSlow = speed < slow;
+      isFast = speed >= slow + MARGIN || (took >= SURE && !isSlow);
     }
   }
 
