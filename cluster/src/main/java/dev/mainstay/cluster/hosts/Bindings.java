@@ -7,6 +7,8 @@ import java.util.Set;
  * What ties a host to names and addresses, as it was when it was looked at.
  *
  * @param local the host's own addresses, without those of loopback and of a single link
+ * @param second for each of them the address of the other IP family on its interface, or {@link
+ *     #NONE}; empty where pods have one family, or the host cannot say
  * @param settled the address at which the node was last finished; empty where it never was
  * @param advertises the address that the apiserver's manifest names; empty without one
  * @param kubeconfigs the server that each kubeconfig under /etc/kubernetes leads to, by its name
@@ -24,6 +26,7 @@ import java.util.Set;
  */
 public record Bindings(
     Set<String> local,
+    Map<String, String> second,
     String settled,
     String advertises,
     Map<String, String> kubeconfigs,
@@ -33,8 +36,11 @@ public record Bindings(
     boolean cloudInit,
     Map<String, String> backends,
     Map<String, String> fingerprints) {
+  public static final String NONE = "-";
+
   public Bindings {
     local = Set.copyOf(local);
+    second = Map.copyOf(second);
     kubeconfigs = Map.copyOf(kubeconfigs);
     manifests = Map.copyOf(manifests);
     amending = Set.copyOf(amending);

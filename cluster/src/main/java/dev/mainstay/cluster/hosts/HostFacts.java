@@ -314,6 +314,7 @@ public record HostFacts(
     keyed(all, "manifest").forEach((name, base64) -> manifests.put(name, text(base64)));
     return new Bindings(
         Set.copyOf(list(all, "local-address")),
+        keyed(all, "second-address"),
         decoded(all, "settled").strip(),
         one(all, "advertises"),
         keyed(all, "kubeconfig"),

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.provision;
 
+import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -99,9 +101,9 @@ public final class CheckPorts {
       }
     }
     try {
-      problems.addAll(
-          problems(
-              spec, reached, fresh, onAll(reached, node -> reach(spec, node, reached, listeners))));
+      List<Said> said = onAll(reached, node -> reach(spec, facts, node, reached, listeners));
+      problems.addAll(problems(spec, reached, fresh, said));
+      fresh.forEach(node -> closedToSecondFamily(facts, node, said).ifPresent(problems::add));
       return problems;
     } finally {
       onAll(
@@ -129,7 +131,11 @@ public final class CheckPorts {
   }
 
   private static RemoteCommand reach(
-      ClusterSpec spec, NodeSpec node, List<NodeSpec> all, Map<NodeName, Listener> listeners) {
+      ClusterSpec spec,
+      ClusterFacts facts,
+      NodeSpec node,
+      List<NodeSpec> all,
+      Map<NodeName, Listener> listeners) {
     List<String> targets = new ArrayList<>();
     for (NodeSpec other : all) {
       Listener listener = listeners.get(other.name());
@@ -146,9 +152,44 @@ public final class CheckPorts {
                       port.number(),
                       listens ? "listens" : "may"));
         }
+        if (listens && port.equals(PODS) && secondTunnel(facts, node).isPresent()) {
+          secondTunnel(facts, other).ifPresent(target -> targets.add(target + "/listens"));
+        }
       }
     }
     return RemoteCommand.of(Scripts.script("provision/reach"), targets.toArray(String[]::new));
+  }
+
+  private static Optional<String> secondAddress(ClusterFacts facts, NodeSpec node) {
+    return facts
+        .host(node.name())
+        .map(host -> host.bindings().second().get(node.address().value()))
+        .filter(address -> !address.equals(Bindings.NONE));
+  }
+
+  /** Where {@code node} takes the packets of pods' second IP family, as reach.sh writes it. */
+  private static Optional<String> secondTunnel(ClusterFacts facts, NodeSpec node) {
+    return secondAddress(facts, node)
+        .map(address -> "%s/%s/%d".formatted(PODS.protocol(), address, PODS.number()));
+  }
+
+  /** A warning only: a host with several addresses may answer from another than the one asked. */
+  static Optional<Problem> closedToSecondFamily(
+      ClusterFacts facts, NodeSpec target, List<Said> said) {
+    String line = "unreached " + secondTunnel(facts, target).orElse("");
+    String sources =
+        said.stream()
+            .filter(one -> one.text().lines().anyMatch(line::equals))
+            .map(one -> one.node().name().value())
+            .collect(Collectors.joining(", "));
+    return secondAddress(facts, target)
+        .filter(_ -> !sources.isEmpty())
+        .map(address ->
+            Problem.warning(
+                target.name() + " (" + target.address() + ")",
+                "%s cannot reach its UDP port %d at %s, which pods of that IP family need"
+                    .formatted(sources, PODS.number(), address),
+                "let them through its firewall, and the provider's if there is one"));
   }
 
   /** What the script printed on one host. */

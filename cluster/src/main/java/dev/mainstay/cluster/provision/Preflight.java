@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.provision;
 
+import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.NodeIdentity;
@@ -405,13 +406,16 @@ public final class Preflight {
       return;
     }
     boolean isIpv6 = node.address().isIpv6();
+    boolean hasNone =
+        seen.bindings().local().stream().noneMatch(own -> own.contains(":") != isIpv6);
     if (pods.isDualStack()
-        && seen.bindings().local().stream().noneMatch(own -> own.contains(":") != isIpv6)) {
+        && (hasNone
+            || Bindings.NONE.equals(seen.bindings().second().get(node.address().value())))) {
       problems.add(
           Problem.error(
               where,
-              "has no %s address, and pods are to have both IP families"
-                  .formatted(isIpv6 ? "IPv4" : "IPv6"),
+              "has no %s address%s, and pods are to have both IP families"
+                  .formatted(isIpv6 ? "IPv4" : "IPv6", hasNone ? "" : " on the node's interface"),
               "give it one on the interface that has " + node.address()));
     }
   }

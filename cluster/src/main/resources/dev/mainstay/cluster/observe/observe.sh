@@ -271,6 +271,7 @@ fi
 
 # what ties the node to names and addresses
 all_addresses 2> /dev/null | awk '!/^(127\.|::1$|fe80:)/ {print "local-address " $0}'
+[[ $pods != *,* ]] || second_addresses | sed 's/^/second-address /'
 [ -d /etc/cloud/cloud.cfg.d ] && say cloud-init 1
 content settled /etc/mainstay/address
 [ -f /var/lib/mainstay/amending ] && sed 's/^/amending /' /var/lib/mainstay/amending

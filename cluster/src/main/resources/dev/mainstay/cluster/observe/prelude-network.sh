@@ -9,6 +9,14 @@ all_addresses() {
     getent ahostsv6 "$address" | awk '{print $1; exit}'
   done
 }
+# ADDRESS SECOND for each of its addresses: that of the other IP family on the same interface, which a node with both takes; - where there
+# is none. Nothing on a host without ip.
+second_addresses() {
+  ip -o address show scope global 2> /dev/null | awk '
+    {split($4, at, "/"); other[at[1]] = $2 " " ($3 == "inet" ? "inet6" : "inet")}
+    !/temporary|deprecated|dadfailed/ && !(($2 " " $3) in first) {first[$2 " " $3] = at[1]}
+    END {for (address in other) print address, (other[address] in first ? first[other[address]] : "-")}'
+}
 # Whether it has a default route for IP version $1.
 has_default_route() {
   if command -v ip > /dev/null; then

@@ -37,4 +37,28 @@ final class ObserveNetworkIT extends ScriptSandbox {
             0
             """);
   }
+
+  @Test
+  void aNodesSecondAddressIsOneOnItsOwnInterface() throws Exception {
+    Result result =
+        sandbox(
+            """
+            ip link add public up type veth peer name private
+            ip link set private up
+            ip address add 192.0.2.11/24 dev public
+            ip address add 2001:db8::11/64 dev public nodad
+            ip address add 10.0.0.2/24 dev private
+            %1$s 0 pods=ipv4,ipv6 | grep ^second-address | sort
+            %1$s 0 pods=ipv4 | grep ^second-address
+            """
+                .formatted(script("observe/observe")));
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo(
+            """
+            second-address 10.0.0.2 -
+            second-address 192.0.2.11 2001:db8::11
+            second-address 2001:db8::11 192.0.2.11
+            """);
+  }
 }

@@ -4,11 +4,15 @@ import static dev.mainstay.cluster.fixture.Fixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.mainstay.cluster.fixture.FakeHost;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class CheckPortsTest {
@@ -89,5 +93,21 @@ final class CheckPortsTest {
             List.of(closed("w1", "m1", 6443), closed("m1", "w1", 10250)));
     assertThat(problems.getFirst().advice()).contains("10.244.0.0/16").contains("TCP port 6443");
     assertThat(problems.getLast().advice()).doesNotContain("10.244.0.0/16");
+  }
+
+  @Test
+  void theTunnelOfPodsSecondIpFamilyIsNamedWhereItIsClosed() {
+    FakeHost host = FakeHost.of(SPEC, "w1");
+    host.second.put(node("w1").address().value(), "2001:db8::21");
+    ClusterFacts facts = Fixture.facts(List.of(host.facts()), Optional.empty());
+    List<CheckPorts.Said> said =
+        List.of(
+            new CheckPorts.Said(node("m1"), "unreached udp/2001:db8::21/8472\n"),
+            new CheckPorts.Said(node("m2"), "unreached udp/2001:db8::22/8472\n"));
+    assertThat(CheckPorts.closedToSecondFamily(facts, node("w1"), said).map(Problem::what))
+        .hasValue(
+            "m1 cannot reach its UDP port 8472 at 2001:db8::21, which pods of that IP family need");
+    assertThat(CheckPorts.closedToSecondFamily(facts, node("w1"), said.subList(1, 2))).isEmpty();
+    assertThat(CheckPorts.closedToSecondFamily(facts, node("w2"), said)).isEmpty();
   }
 }

@@ -10,6 +10,8 @@ import dev.mainstay.cluster.hosts.RoundTrips;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.Networks;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class PreflightTest {
@@ -52,7 +55,33 @@ final class PreflightTest {
   }
 
   @Test
-  void debian13IsFit() {}
+  void bothIpFamiliesNeedASecondAddressOnTheNodesInterface() {
+    ClusterSpec dual =
+        new ClusterSpec(
+            SPEC.name(),
+            SPEC.domain(),
+            SPEC.kubernetes(),
+            SPEC.nodes(),
+            new NetworkSpec(
+                Networks.parse("10.244.0.0/16,fd00:10:244::/56").orElseThrow(),
+                Networks.parse("10.96.0.0/12,fd00:10:96::/112").orElseThrow(),
+                NetworkSpec.Plugin.FLANNEL,
+                List.of()),
+            SPEC.settings(),
+            SPEC.certificates());
+    FakeHost host = FakeHost.of(dual, "m1");
+    Supplier<List<String>> problems =
+        () ->
+            Preflight.check(dual, Fixture.facts(List.of(host.facts()), Optional.empty())).stream()
+                .map(Problem::what)
+                .toList();
+    assertThat(problems.get()).singleElement().asString().startsWith("has no IPv6 address, and");
+    host.local.add("2001:db8::11");
+    host.second.put("10.77.0.11", "-");
+    assertThat(problems.get()).singleElement().asString().contains("on the node's interface");
+    host.second.put("10.77.0.11", "2001:db8::11");
+    assertThat(problems.get()).isEmpty();
+  }
 
   @Test
   void findsSwap() {
