@@ -23,6 +23,7 @@ final class ApplyRun {
   // in the journal, for who resumes it
   private static final String REPLACED = "replaced";
   private static final String REBOOTED = "rebooted";
+  private static final String REBOOT_REQUIRED = "rebootRequired";
   private static final String REMOVABLE = "removable";
   private static final String DRAIN_TIMEOUT = "drainTimeout";
   private static final String ONLY = "only";
@@ -78,9 +79,10 @@ final class ApplyRun {
         session,
         options,
         new PlanChanges.Wishes(
-            names("--replace", facts.getOrDefault(REPLACED, "")),
-            Duration.parse(facts.get(DRAIN_TIMEOUT)),
-            names("--reboot", facts.getOrDefault(REBOOTED, ""))),
+                names("--replace", facts.getOrDefault(REPLACED, "")),
+                Duration.parse(facts.get(DRAIN_TIMEOUT)),
+                names("--reboot", facts.getOrDefault(REBOOTED, "")))
+            .rebooting(Boolean.parseBoolean(facts.get(REBOOT_REQUIRED))),
         names("--remove", facts.getOrDefault(REMOVABLE, "")),
         WishOptions.phases(parts(facts.getOrDefault(ONLY, ""))));
   }
@@ -103,6 +105,8 @@ final class ApplyRun {
         words(wishes.replaced()),
         REBOOTED,
         words(wishes.rebooted()),
+        REBOOT_REQUIRED,
+        String.valueOf(wishes.rebootsRequired()),
         REMOVABLE,
         words(removable),
         DRAIN_TIMEOUT,
@@ -116,6 +120,9 @@ final class ApplyRun {
     StringBuilder line = new StringBuilder("mainstay apply");
     wishes.replaced().stream().sorted().forEach(name -> line.append(" --replace ").append(name));
     wishes.rebooted().stream().sorted().forEach(name -> line.append(" --reboot ").append(name));
+    if (wishes.rebootsRequired()) {
+      line.append(" --reboot-required");
+    }
     removable.stream().sorted().forEach(name -> line.append(" --remove ").append(name));
     only.forEach(phase -> line.append(" --only ").append(phase));
     if (!wishes.drainTimeout().equals(PlanChanges.Wishes.NONE.drainTimeout())) {
@@ -154,7 +161,8 @@ final class ApplyRun {
           new ApplyRun(
               session,
               options,
-              new PlanChanges.Wishes(Set.of(), wishes.drainTimeout(), wishes.rebooted()),
+              new PlanChanges.Wishes(Set.of(), wishes.drainTimeout(), wishes.rebooted())
+                  .rebooting(wishes.rebootsRequired()),
               Set.of(),
               only);
       boolean stays = false;

@@ -32,6 +32,11 @@ final class WishOptions {
   List<String> reboot = List.of();
 
   @Option(
+      names = "--reboot-required",
+      description = "Reboot in the same way all hosts whose updated packages want a reboot.")
+  boolean rebootRequired;
+
+  @Option(
       names = "--drain-timeout",
       paramLabel = "DURATION",
       defaultValue = "5m",
@@ -65,7 +70,8 @@ final class WishOptions {
                 new Failure.Usage(
                     "--drain-timeout: \"" + drainTimeout + "\" is not a duration",
                     "for example 90s, 5m or 1h"));
-    return new Wishes(names("--replace", replace), timeout, names("--reboot", reboot));
+    return new Wishes(names("--replace", replace), timeout, names("--reboot", reboot))
+        .rebooting(rebootRequired);
   }
 
   /**

@@ -144,7 +144,10 @@ final class UpgradeE2E {
   void hostsRebootOneAfterTheOther() {
     CLUSTER.on("w1", "touch /run/reboot-required");
     assertThat(CLUSTER.mainstay("status").out()).contains("mainstay apply --reboot w1");
-    Result reboot = CLUSTER.mainstay("apply", "--yes", "--reboot", "w1", "--reboot", "m2");
+    Result unasked = CLUSTER.mainstay("plan");
+    assertThat(unasked.exit()).as(unasked.toString()).isZero();
+    assertThat(unasked.err()).contains("w1", "--reboot-required");
+    Result reboot = CLUSTER.mainstay("apply", "--yes", "--reboot-required", "--reboot", "m2");
     assertThat(reboot.exit()).as(reboot.toString()).isZero();
     assertThat(CLUSTER.on("w1", "ls /run")).doesNotContain("reboot-required");
     assertThat(CLUSTER.kubectl("get nodes")).doesNotContain("SchedulingDisabled", "NotReady");

@@ -145,7 +145,7 @@ public final class ApplyChanges {
   /** Reboots come last, and a part of a plan does not go on with the next version. */
   private static void refuseEarlyReboot(ClusterSpec spec, Changes changes, Request request) {
     if (!request.only().isEmpty()
-        && !request.wishes().rebooted().isEmpty()
+        && (!request.wishes().rebooted().isEmpty() || request.wishes().rebootsRequired())
         && !changes.spec().kubernetes().equals(spec.kubernetes())) {
       throw new Failure.Refused(
           "--reboot comes after the upgrade to " + spec.kubernetes() + ", which --only leaves out",

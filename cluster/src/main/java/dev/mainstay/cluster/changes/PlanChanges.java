@@ -20,6 +20,7 @@ import dev.mainstay.cluster.plan.FindLonePods;
 import dev.mainstay.cluster.provision.CheckPorts;
 import dev.mainstay.cluster.provision.Preflight;
 import dev.mainstay.cluster.upgrade.FindRemovedApis;
+import dev.mainstay.cluster.upgrade.Reboots;
 import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.Architecture;
@@ -80,23 +81,30 @@ public final class PlanChanges {
    * @param replaced the names that get another machine, or the same one anew
    * @param drainTimeout how long the pods of a node may take to go
    * @param rebooted the nodes whose hosts are rebooted
+   * @param rebootsRequired whether all nodes are rebooted whose packages want that
    * @param backup what the cluster is made anew from, where none of its masters is left
    */
   public record Wishes(
       Set<NodeName> replaced,
       Duration drainTimeout,
       Set<NodeName> rebooted,
+      boolean rebootsRequired,
       Optional<ClusterBackup> backup) {
     /** Nobody is replaced, pods have five minutes. */
     public static final Wishes NONE = new Wishes(Set.of(), Duration.ofMinutes(5), Set.of());
 
     public Wishes(Set<NodeName> replaced, Duration drainTimeout, Set<NodeName> rebooted) {
-      this(replaced, drainTimeout, rebooted, Optional.empty());
+      this(replaced, drainTimeout, rebooted, false, Optional.empty());
+    }
+
+    /** The same, and with {@code required} all nodes are rebooted whose packages want that. */
+    public Wishes rebooting(boolean required) {
+      return new Wishes(replaced, drainTimeout, rebooted, required, backup);
     }
 
     /** To make the cluster anew. */
     public static Wishes rebuilding(ClusterBackup backup) {
-      return new Wishes(Set.of(), NONE.drainTimeout(), Set.of(), Optional.of(backup));
+      return new Wishes(Set.of(), NONE.drainTimeout(), Set.of(), false, Optional.of(backup));
     }
 
     public Wishes {
@@ -271,13 +279,8 @@ public final class PlanChanges {
         .map(api -> new Quorum(api.members()))
         .ifPresent(quorum ->
             Peers.of(facts).problems(quorum).forEach(problem -> warnings.add(problem.asWarning())));
-    for (NodeName name : wishes.rebooted()) {
-      if (facts.host(name).isEmpty()) {
-        throw new Failure.Refused(
-            "--reboot " + name + ": its host cannot be reached",
-            "nothing was changed. Bring it back");
-      }
-    }
+    Reboots reboots = Reboots.of(spec, facts, wishes.rebooted(), wishes.rebootsRequired());
+    reboots.warning().ifPresent(warnings::add);
     Plan<Action> plan =
         new Planner(
                 spec,
@@ -289,7 +292,7 @@ public final class PlanChanges {
             .renewing(renewal)
             .rebuilding(rebuild)
             // once is enough, however many versions the way has
-            .rebooting(spec.equals(wanted) ? wishes.rebooted() : Set.of())
+            .rebooting(spec.equals(wanted) ? reboots.nodes() : Set.of())
             .plan();
     warnings.addAll(new FindLonePods(hosts).find(spec, facts, plan));
     return new Changes(spec, facts, bundle, plan, warnings);

@@ -125,12 +125,6 @@ public final class Planner {
 
   /** Lets the hosts of {@code names} reboot once all else has changed on nodes in use. */
   Planner rebooting(Set<NodeName> names) {
-    for (NodeName name : names) {
-      if (facts.host(name).filter(host -> !host.isProvisioned()).isPresent()) {
-        throw new Failure.Refused(
-            "--reboot " + name + ": its host is no node yet", "reboot it yourself, then apply");
-      }
-    }
     this.rebooted = Set.copyOf(names);
     return this;
   }

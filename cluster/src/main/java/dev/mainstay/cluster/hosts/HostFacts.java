@@ -41,7 +41,7 @@ import java.util.TreeMap;
  * @param peers whom its member of etcd does not reach; empty where it says nothing of that
  * @param ready whether the host's own apiserver is ready to serve
  * @param upgradesTo the version that an upgrade which did not end was to give it
- * @param wantsReboot whether its packages want the host rebooted, as those of Debian and Ubuntu say
+ * @param wantsReboot whether its packages want the host rebooted
  * @param roundTrips how far it is from the other masters
  * @param settings what its owner has set
  */

@@ -320,7 +320,9 @@ public final class AssessStatus {
                 Problem.warning(
                     where,
                     "its packages want a reboot of the host",
-                    "mainstay apply --reboot " + where)));
+                    "mainstay apply --reboot "
+                        + where
+                        + ", or --reboot-required for all such hosts")));
     host.filter(HostFacts::hasLostItsMember)
         .ifPresent(_ ->
             problems.add(

@@ -190,7 +190,15 @@ systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.servic
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
-[ -e /run/reboot-required ] && say wants-reboot 1
+# Debian and Ubuntu say so by the first file, SUSE by the second. Red Hat and its kin do not: dnf needs-restarting, which takes seconds,
+# looks whether one of these was installed since the boot
+wants_reboot() {
+  [ ! -e /run/reboot-required ] && [ ! -e /run/reboot-needed ] || return 0
+  [ -d /etc/dnf ] || return 1
+  timeout 5 rpm -q --qf '%{INSTALLTIME}\n' kernel{,-core,-rt} glibc linux-firmware systemd dbus{,-broker,-daemon} microcode_ctl 2> /dev/null |
+    awk -v boot="$(sed -n 's/^btime //p' /proc/stat)" '/^[0-9]+$/ && $0 > boot + 0 {found = 1} END {exit !found}'
+}
+wants_reboot && say wants-reboot 1
 
 # what Mainstay put here and is still as it was put
 if [ -f /var/lib/mainstay/installed ]; then

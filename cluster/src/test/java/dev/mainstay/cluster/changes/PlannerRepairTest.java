@@ -4,7 +4,6 @@ import static dev.mainstay.cluster.fixture.Plans.ids;
 import static dev.mainstay.cluster.fixture.Plans.step;
 import static dev.mainstay.cluster.fixture.Plans.waits;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
@@ -25,8 +24,6 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
-import dev.mainstay.model.Failure;
-import dev.mainstay.model.NodeName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,14 +99,6 @@ final class PlannerRepairTest extends PlannerCase {
     Plan<Action> plan = Plans.planner(SPEC, facts(without, Stage.PROVISIONED), bundle).plan();
     assertThat(step(plan, "cluster/settings/kubeadm-config").what())
         .isEqualTo("make coredns anew, which somebody deleted");
-  }
-
-  @Test
-  void whatIsNoNodeYetIsNotRebooted() {
-    Planner planner = Plans.planner(SPEC, facts(Fixture.api(SPEC, bundle), Stage.EMPTY), bundle);
-    assertThatThrownBy(() -> planner.rebooting(Set.of(new NodeName("w2"))))
-        .isInstanceOf(Failure.Refused.class)
-        .hasMessageStartingWith("--reboot w2: its host is no node yet");
   }
 
   private static RoundTrips far(int millis) {

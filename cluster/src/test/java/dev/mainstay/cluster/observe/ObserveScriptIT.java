@@ -100,6 +100,20 @@ final class ObserveScriptIT extends ScriptSandbox {
         .isPresent();
   }
 
+  @Test
+  void eachFamilyOfDistributionsSaysInItsOwnWayThatItWantsAReboot() throws Exception {
+    String installed =
+        """
+        mkdir /etc/dnf
+        printf '#!/bin/sh\\necho package kernel-rt is not installed; echo 1000; echo %s\\n' > /usr/local/bin/rpm
+        chmod 755 /usr/local/bin/rpm
+        """;
+    assertThat(observed("touch /run/reboot-required\n").wantsReboot()).isTrue();
+    assertThat(observed("touch /run/reboot-needed\n").wantsReboot()).isTrue();
+    assertThat(observed(installed.formatted("$(date +%%s)")).wantsReboot()).isTrue();
+    assertThat(observed(installed.formatted("2000")).wantsReboot()).isFalse();
+  }
+
   /** What {@code observe.sh} says of a host that {@code lines} of bash have made. */
   private HostFacts observed(String lines) throws Exception {
     return parsed(sandbox(lines + script("observe/observe") + " 0"));
