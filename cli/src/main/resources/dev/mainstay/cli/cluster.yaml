@@ -29,6 +29,7 @@ workers:
 # apiserver names lies beside this one.
 # kubelet: {maxPods: 200}
 # apiServer: {audit-policy-file: audit.yaml}
+# controllerManager: {bind-address: 0.0.0.0}
 # containerd: {registryMirrors: {docker.io: [https://mirror.example.com]}}
 
 # How long certificates live from their next renewal on, and the authorities of a new cluster; these are kubeadm's own.

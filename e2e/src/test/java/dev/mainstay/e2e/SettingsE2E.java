@@ -15,8 +15,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Settings of the cluster file that change on a cluster in use. Those of the apiserver stay for the
- * classes that follow, and UpgradeE2E takes them back.
+ * Settings of the cluster file that change on a cluster in use. Those of the control plane stay for
+ * the classes that follow, and UpgradeE2E takes them back.
  */
 @Order(SharedCluster.ORDER + 4)
 @ExtendWith(SharedCluster.class)
@@ -32,6 +32,8 @@ final class SettingsE2E {
             "  w1: {address: $1, labels: {zone: a}, taints: ['gpu=yes:PreferNoSchedule']}")
         + """
         apiServer: {audit-policy-file: audit.yaml, audit-log-path: /var/log/kubernetes/audit.log}
+        controllerManager: {bind-address: 0.0.0.0, terminated-pod-gc-threshold: 100}
+        scheduler: {bind-address: "::"}
         kubelet: {maxPods: 77, evictionHard: {memory.available: 5%}, cpuManagerPolicy: static, reservedSystemCPUs: '0'}
         kubeProxy: {iptables: {minSyncPeriod: 2s}}
         certificates: {certSANs: [k8s.example.com, 203.0.113.7]}
@@ -87,6 +89,7 @@ final class SettingsE2E {
       assertThat(
               CLUSTER.on(master, "openssl x509 -noout -text -in /etc/kubernetes/pki/apiserver.crt"))
           .contains("DNS:k8s.example.com", "IP Address:203.0.113.7", "DNS:api.shared.internal");
+      assertThat(CLUSTER.on(master, "ss -Hltn")).contains("*:10257", "*:10259");
     }
     assertThat(CLUSTER.kubectl("-n kube-system get configmap kube-proxy kubeadm-config -o yaml"))
         .contains("minSyncPeriod: 2s", "audit-policy-file", "k8s.example.com");
@@ -127,12 +130,35 @@ final class SettingsE2E {
         .doesNotContain("NoSuchGate");
   }
 
+  private static String controlPlane() {
+    return CLUSTER.kubectl(
+        "get pods -n kube-system -l tier=control-plane -o jsonpath='{..containerID}'");
+  }
+
   @Test
-  @Order(4)
-  void aFlagThatTheApiserverRefusesStopsAtTheFirstMasterAndOthersAreTakenBack() throws IOException {
+  @Order(3)
+  void aFlagThatAComponentRefusesStopsNothing() throws IOException {
+    String running = controlPlane();
     Result refused = applyWith("apiServer: {", "apiServer: {no-such-flag: x, ");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(1);
-    assertThat(refused.err()).contains("unknown flag: --no-such-flag");
+    assertThat(refused.err()).contains("nothing was stopped", "unknown flag: --no-such-flag");
+    refused = applyWith("scheduler: {", "scheduler: {feature-gates: NoSuchGate=true, ");
+    assertThat(refused.err()).containsPattern("kube-scheduler: .*feature gate: NoSuchGate");
+    assertThat(controlPlane()).isEqualTo(running);
+  }
+
+  @Test
+  @Order(4)
+  void aMasterThatDoesNotServeWithASettingGetsItsOldOnesAndOthersAreTakenBack() throws IOException {
+    Files.writeString(FILE.resolveSibling("wrong.yaml"), "kind: NoPolicy\n");
+    Result failed = applyWith("audit.yaml", "wrong.yaml");
+    assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
+    assertThat(failed.err()).contains("audit-policy-file", "It has its old ones again, and serves");
+    for (String master : SharedCluster.MASTERS) {
+      assertThat(CLUSTER.kubectlOn(master, "--server https://127.0.0.1:6443 get --raw /readyz"))
+          .startsWith("ok");
+      assertThat(CLUSTER.on(master, "cat /etc/mainstay/apiserver/*")).doesNotContain("NoPolicy");
+    }
     Files.writeString(
         FILE,
         without("kubelet|kubeProxy|containerd", Files.readString(FILE))

@@ -98,7 +98,7 @@ final class UpgradeE2E {
     // and settings are taken back in the same run
     Files.writeString(
         file,
-        SettingsE2E.without("apiServer|certificates", Files.readString(file))
+        SettingsE2E.without("apiServer|scheduler|certificates", Files.readString(file))
             .replaceFirst("(?m)^kubernetes: .*$", "kubernetes: " + NEXT));
     CLUSTER.serve("served", 2, "");
     List<String> pods = served();
@@ -131,7 +131,8 @@ final class UpgradeE2E {
         .isEqualTo("2");
     assertThat(CLUSTER.kubectl("-n kube-system get poddisruptionbudgets")).contains("coredns");
     assertThat(CLUSTER.on("m2", "cat /etc/kubernetes/manifests/*.yaml"))
-        .doesNotContain("audit-policy-file");
+        .doesNotContain("audit-policy-file", "--bind-address=::")
+        .contains("--terminated-pod-gc-threshold=100");
     CLUSTER.applyChangesNothing();
     for (JsonNode node : CLUSTER.status().path("nodes")) {
       assertThat(CLUSTER.on(node.path("name").asString(""), "ls /var/lib/mainstay /etc/kubernetes"))

@@ -36,6 +36,8 @@ public final class ClusterFile {
           "network",
           "kubelet",
           "apiServer",
+          "controllerManager",
+          "scheduler",
           "kubeProxy",
           "containerd",
           "certificates",

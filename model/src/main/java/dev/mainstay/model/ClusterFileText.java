@@ -85,6 +85,9 @@ public final class ClusterFileText {
     apiServer.replaceAll(
         (flag, value) -> value.equals(ApiServerFlags.path(flag)) ? apiServerFile(flag) : value);
     put(top, "apiServer", apiServer);
+    for (Controller controller : Controller.values()) {
+      put(top, controller.key(), new TreeMap<>(spec.settings().of(controller)));
+    }
     put(top, "kubeProxy", new TreeMap<>(spec.settings().kubeProxy()));
     put(top, "containerd", containerd(spec.settings().containerd()));
     put(top, "certificates", certificates(spec.certificates()));

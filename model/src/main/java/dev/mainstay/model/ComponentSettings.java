@@ -3,6 +3,7 @@ package dev.mainstay.model;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Settings that the file passes through to a component's own configuration, as plain YAML values
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param containerd {@code registryMirrors}: registry host to mirror URLs; {@code settings}: raw
  *     TOML appended to the configuration
  * @param etcd flags of etcd, without the leading dashes
+ * @param controllers the flags of those that have any, without the leading dashes
  */
 public record ComponentSettings(
     Map<String, Object> kubelet,
@@ -22,7 +24,8 @@ public record ComponentSettings(
     Map<String, String> apiServerFiles,
     Map<String, Object> kubeProxy,
     ContainerdSettings containerd,
-    Map<String, String> etcd) {
+    Map<String, String> etcd,
+    Map<Controller, Map<String, String>> controllers) {
   public static final ComponentSettings NONE =
       new ComponentSettings(Map.of(), Map.of(), ContainerdSettings.NONE);
 
@@ -32,22 +35,32 @@ public record ComponentSettings(
     apiServerFiles = Map.copyOf(apiServerFiles);
     kubeProxy = Map.copyOf(kubeProxy);
     etcd = Map.copyOf(etcd);
+    controllers =
+        controllers.entrySet().stream()
+            .filter(its -> !its.getValue().isEmpty())
+            .collect(
+                Collectors.toUnmodifiableMap(Map.Entry::getKey, its -> Map.copyOf(its.getValue())));
   }
 
-  /** Settings with etcd's own flags. */
+  /** Settings without flags of etcd and of controllers. */
   public ComponentSettings(
       Map<String, Object> kubelet,
       Map<String, String> apiServer,
       Map<String, String> apiServerFiles,
       Map<String, Object> kubeProxy,
       ContainerdSettings containerd) {
-    this(kubelet, apiServer, apiServerFiles, kubeProxy, containerd, Map.of());
+    this(kubelet, apiServer, apiServerFiles, kubeProxy, containerd, Map.of(), Map.of());
   }
 
   /** Settings whose flags name no files. */
   public ComponentSettings(
       Map<String, Object> kubelet, Map<String, String> apiServer, ContainerdSettings containerd) {
     this(kubelet, apiServer, Map.of(), Map.of(), containerd);
+  }
+
+  /** The flags of {@code controller}; empty where it has none. */
+  public Map<String, String> of(Controller controller) {
+    return controllers.getOrDefault(controller, Map.of());
   }
 
   /** The file that pods' nameservers come from, where the cluster file names one. */

@@ -7,6 +7,7 @@ import dev.mainstay.model.ConfigurationFields.Component;
 import dev.mainstay.model.YamlFile.Value;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,13 +72,19 @@ final class SettingsReader {
             .forEach((registry, urls) -> mirrors.put(registry, mirrors(registry, urls)));
       }
     }
+    Map<Controller, Map<String, String>> controllers = new EnumMap<>(Controller.class);
+    for (Controller controller : Controller.values()) {
+      optional(entries, controller.key())
+          .ifPresent(value -> controllers.put(controller, ControllerFlags.read(yaml, value)));
+    }
     return new ComponentSettings(
         kubelet,
         apiServer.flags(),
         apiServer.files(),
         kubeProxy,
         new ContainerdSettings(mirrors, proxy),
-        etcd);
+        etcd,
+        controllers);
   }
 
   private Map<String, Object> kubeProxy(Value value, Optional<KubernetesVersion> version) {

@@ -51,6 +51,8 @@ final class ClusterFileTextTest {
             network: {pods: 10.1.0.0/16, services: 10.2.0.0/16}
             kubelet: {maxPods: 77, evictionHard: {memory.available: 100Mi}, featureGates: {X: true}}
             apiServer: {audit-log-maxage: "7"}
+            controllerManager: {bind-address: "::", profiling: false}
+            scheduler: {v: 2}
             containerd: {registryMirrors: {docker.io: ["https://mirror.example.org"]}}
             certificates: {validity: 90d}
             etcd: {backup: {every: never, keep: 9}}

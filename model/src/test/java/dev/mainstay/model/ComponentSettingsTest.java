@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Settings that the cluster file has for the cluster's components. */
 final class ComponentSettingsTest {
@@ -30,6 +32,33 @@ final class ComponentSettingsTest {
 
   private List<String> problems(String settings) throws IOException {
     return read(settings).problems().stream().map(Problem::what).toList();
+  }
+
+  @Test
+  void readsFlagsOfControllers() throws IOException {
+    ComponentSettings settings =
+        spec("controllerManager: {bind-address: 0.0.0.0, profiling: false}\nscheduler: {}")
+            .settings();
+    assertThat(settings.controllers())
+        .isEqualTo(
+            Map.of(Controller.MANAGER, Map.of("bind-address", "0.0.0.0", "profiling", "false")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "scheduler: {--v: 2} | without dashes",
+        "scheduler: {bindAddress: 0.0.0.0} | not the name of a flag",
+        "scheduler: {leader-elect: false} | set by Mainstay itself",
+        "scheduler: {config: scheduler.yaml} | only kube-apiserver gets files",
+        "scheduler: {v: [2]} | must be text",
+        "controllerManager: {cluster-cidr: 10.0.0.0/8} | set by Mainstay itself",
+        "controllerManager: {node-cidr-mask-size-ipv4: 23} | each node has a /24",
+        "controllerManager: {bind-address: 192.0.2.11} | an address that all masters have"
+      })
+  void refusesFlagsThatAControllerMustNotHave(String line, String problem) throws IOException {
+    assertThat(problems(line)).singleElement().asString().contains(problem);
   }
 
   @Test

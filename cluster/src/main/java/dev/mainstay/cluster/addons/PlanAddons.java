@@ -186,7 +186,7 @@ public final class PlanAddons {
                 phase + "/settings",
                 "",
                 StepReason.SETTINGS_DIFFER,
-                "store the settings of kube-apiserver and etcd in ConfigMap kubeadm-config",
+                "store the settings of the control plane in ConfigMap kubeadm-config",
                 Disruption.NONE,
                 after,
                 new AddonAction.UploadConfig(AddonAction.Settings.CONTROL_PLANE, List.of()))));
@@ -194,6 +194,7 @@ public final class PlanAddons {
 
   private boolean hasSameFlags(ClusterSpec before) {
     return before.settings().apiServer().equals(spec.settings().apiServer())
+        && before.settings().controllers().equals(spec.settings().controllers())
         && before.settings().etcd().equals(spec.settings().etcd())
         && before.certificates().certSANs().equals(spec.certificates().certSANs());
   }

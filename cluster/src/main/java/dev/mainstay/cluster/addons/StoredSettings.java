@@ -19,14 +19,16 @@ final class StoredSettings {
   /** Those of {@code spec}. */
   static Stored of(ClusterSpec spec) {
     ComponentSettings settings = spec.settings();
+    Map<String, Object> controlPlane = new TreeMap<>();
+    controlPlane.put("apiServer", new TreeMap<>(settings.apiServer()));
+    controlPlane.put("certSANs", new TreeSet<>(spec.certificates().certSANs()).stream().toList());
+    controlPlane.put("etcd", new TreeMap<>(settings.etcd()));
+    // only those that have flags: the digests that clusters have stored know of none
+    settings
+        .controllers()
+        .forEach((controller, flags) -> controlPlane.put(controller.key(), new TreeMap<>(flags)));
     return new Stored(
-        digest(
-            Map.of(
-                "apiServer", new TreeMap<>(settings.apiServer()),
-                "certSANs", new TreeSet<>(spec.certificates().certSANs()).stream().toList(),
-                "etcd", new TreeMap<>(settings.etcd()))),
-        digest(settings.kubelet()),
-        digest(settings.kubeProxy()));
+        digest(controlPlane), digest(settings.kubelet()), digest(settings.kubeProxy()));
   }
 
   private static String digest(Map<String, ?> settings) {

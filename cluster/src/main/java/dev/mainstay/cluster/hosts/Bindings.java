@@ -13,8 +13,7 @@ import java.util.Set;
  * @param advertises the address that the apiserver's manifest names; empty without one
  * @param kubeconfigs the server that each kubeconfig under /etc/kubernetes leads to, by its name
  *     without {@code .conf}
- * @param manifests the text of the static pods whose address or mounts matter, by component: {@code
- *     kube-apiserver}, {@code etcd}
+ * @param manifests the text of the control plane's static pods, by component: {@code etcd}
  * @param amending the containers that an earlier run wanted to restart and may not have
  * @param etcdSeesOtherHosts whether the running etcd has another file as its /etc/hosts than the
  *     host has

@@ -27,6 +27,8 @@ public final class HostPaths {
           "/etc/mainstay/ca.crt",
           "/etc/mainstay/patches/etcd0+strategic.yaml",
           "/etc/mainstay/patches/kube-apiserver0+strategic.yaml",
+          "/etc/mainstay/patches/kube-controller-manager0+strategic.yaml",
+          "/etc/mainstay/patches/kube-scheduler0+strategic.yaml",
           "/etc/mainstay/patches/kubeletconfiguration0+strategic.yaml",
           KUBELET_SETTINGS,
           KUBELET_BEFORE,

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.kubeadm;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Controller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,17 @@ public record ComponentFlags(
     Map<String, String> flags, Set<String> dropped, Map<String, String> defaults) {
   public static final ComponentFlags NONE = new ComponentFlags(Map.of(), Set.of(), Map.of());
 
+  private static final String BIND_ADDRESS = "bind-address";
   private static final Map<String, String> ETCD_DEFAULTS = Map.of("snapshot-count", "10000");
+  private static final Map<String, String> SCHEDULER_DEFAULTS = Map.of(BIND_ADDRESS, "127.0.0.1");
+  private static final Map<String, String> MANAGER_DEFAULTS =
+      Map.of(
+          BIND_ADDRESS,
+          "127.0.0.1",
+          "controllers",
+          "*,bootstrapsigner,tokencleaner",
+          "use-service-account-credentials",
+          "true");
 
   public ComponentFlags {
     flags = Map.copyOf(flags);
@@ -33,9 +44,29 @@ public record ComponentFlags(
    * @param before flags that the cluster was given before
    */
   public static ComponentFlags ofEtcd(ClusterSpec spec, Set<String> before) {
+    return of(spec.settings().etcd(), before, ETCD_DEFAULTS);
+  }
+
+  /**
+   * Those of {@code controller}.
+   *
+   * @param before flags that the cluster was given before
+   */
+  public static ComponentFlags of(Controller controller, ClusterSpec spec, Set<String> before) {
+    return of(
+        spec.settings().of(controller),
+        before,
+        switch (controller) {
+          case MANAGER -> MANAGER_DEFAULTS;
+          case SCHEDULER -> SCHEDULER_DEFAULTS;
+        });
+  }
+
+  private static ComponentFlags of(
+      Map<String, String> flags, Set<String> before, Map<String, String> defaults) {
     Set<String> dropped = new TreeSet<>(before);
-    dropped.removeAll(spec.settings().etcd().keySet());
-    return new ComponentFlags(spec.settings().etcd(), dropped, ETCD_DEFAULTS);
+    dropped.removeAll(flags.keySet());
+    return new ComponentFlags(flags, dropped, defaults);
   }
 
   /** Their names, sorted, with commas. */

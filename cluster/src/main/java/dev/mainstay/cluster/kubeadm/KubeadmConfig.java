@@ -3,6 +3,7 @@ package dev.mainstay.cluster.kubeadm;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Controller;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.KubernetesYaml;
 import dev.mainstay.model.NodeSpec;
@@ -228,7 +229,36 @@ public final class KubeadmConfig {
     }
     return List.of(
         new HostFile(PATCHES + "/etcd0+strategic.yaml", "644", etcd),
-        new HostFile(PATCHES + "/kube-apiserver0+strategic.yaml", "644", apiserver));
+        new HostFile(PATCHES + "/kube-apiserver0+strategic.yaml", "644", apiserver),
+        patch(spec, Controller.MANAGER),
+        patch(spec, Controller.SCHEDULER));
+  }
+
+  /** Notes which flags the cluster file set, and keeps the probes on loopback whatever is bound. */
+  private static HostFile patch(ClusterSpec spec, Controller controller) {
+    String path = PATCHES + "/" + controller.component() + "0+strategic.yaml";
+    String flags = ComponentFlags.of(controller, spec, Set.of()).names();
+    if (flags.isEmpty()) {
+      return HostFile.absent(path);
+    }
+    String patch =
+        """
+        metadata:
+          annotations:
+            %s: "%s"
+        spec:
+          containers:
+          - name: %s
+            livenessProbe: {httpGet: {host: 127.0.0.1}}
+            startupProbe: {httpGet: {host: 127.0.0.1}}
+        """
+            .formatted(StaticPod.FLAGS, flags, controller.component());
+    return new HostFile(
+        path,
+        "644",
+        controller == Controller.SCHEDULER
+            ? patch + "    readinessProbe: {httpGet: {host: 127.0.0.1}}\n"
+            : patch);
   }
 
   private static Map<String, Object> clusterConfiguration(ClusterSpec spec) {
@@ -272,6 +302,9 @@ public final class KubeadmConfig {
           "extraVolumes", volumes.stream().map(ApiServerSettings.Volume::forKubeadm).toList());
     }
     cluster.put("apiServer", apiServer);
+    new TreeMap<>(spec.settings().controllers())
+        .forEach((controller, its) ->
+            cluster.put(controller.key(), Map.of("extraArgs", arguments(new TreeMap<>(its)))));
 
     Map<String, String> etcdFlags = new TreeMap<>(spec.settings().etcd());
     etcdFlags.put("listen-peer-urls", "https://0.0.0.0:2380");

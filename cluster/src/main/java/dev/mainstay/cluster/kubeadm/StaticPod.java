@@ -29,6 +29,8 @@ public final class StaticPod {
   private static final String CLIENT_URLS = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
   private static final String VOLUME = "host-hosts";
   private static final String STATE = "--initial-cluster-state=";
+  private static final Set<Object> ON_LOOPBACK =
+      Set.of("--bind-address=127.0.0.1", "--bind-address=0.0.0.0", "--bind-address=::");
 
   /** The annotation that has the names of the flags that a cluster file set. */
   static final String FLAGS = "mainstay.dev/flags";
@@ -66,14 +68,40 @@ public final class StaticPod {
               }
               container.put("command", settings.applyTo(amended, flagsSetBefore(pod)));
             }
-            for (String probe : List.of("livenessProbe", "readinessProbe", "startupProbe")) {
-              map(container, probe)
-                  .flatMap(found -> map(found, "httpGet"))
-                  .ifPresent(get -> get.put("host", PROBE_HOST));
-            }
+            probeOnLoopback(container);
           }
         },
         Optional.of(settings.names()));
+  }
+
+  /**
+   * The manifest of kube-controller-manager or kube-scheduler with {@code flags}; empty where
+   * {@code text} is so already, or is no manifest.
+   */
+  public static Optional<String> controller(String text, ComponentFlags flags) {
+    return amended(
+        text,
+        pod -> {
+          for (Map<String, Object> container : containers(pod)) {
+            if (container.get("command") instanceof List<?> command) {
+              List<Object> amended = flags.applyTo(command, flagsSetBefore(pod));
+              container.put("command", amended);
+              // an owner's own address, with probes to match, stays
+              if (!amended.equals(command) && amended.stream().anyMatch(ON_LOOPBACK::contains)) {
+                probeOnLoopback(container);
+              }
+            }
+          }
+        },
+        Optional.of(flags.names()));
+  }
+
+  private static void probeOnLoopback(Map<String, Object> container) {
+    for (String probe : List.of("livenessProbe", "readinessProbe", "startupProbe")) {
+      map(container, probe)
+          .flatMap(found -> map(found, "httpGet"))
+          .ifPresent(get -> get.put("host", PROBE_HOST));
+    }
   }
 
   /**
@@ -156,9 +184,7 @@ public final class StaticPod {
 
   /** The digest of the files that the apiserver of the manifest {@code text} has read. */
   public static String filesOf(String text) {
-    return String.valueOf(
-        annotations(new LinkedHashMap<>(tree(text)))
-            .getOrDefault(ApiServerSettings.ANNOTATION, ""));
+    return annotation(tree(text), ApiServerSettings.ANNOTATION);
   }
 
   private static List<Object> words(String text) {
@@ -173,7 +199,16 @@ public final class StaticPod {
 
   /** Flags that an earlier amendment set: one that broke the apiserver is in no recorded file. */
   private static Set<String> flagsSetBefore(Map<String, Object> pod) {
-    return Set.of(String.valueOf(annotations(pod).getOrDefault(FLAGS, "")).split(",", -1));
+    return Set.of(annotation(pod, FLAGS).split(",", -1));
+  }
+
+  /** Empty where {@code pod} lacks it; the pod stays as it is. */
+  private static String annotation(Map<String, Object> pod, String name) {
+    return map(pod, "metadata")
+        .flatMap(metadata -> map(metadata, "annotations"))
+        .map(annotations -> annotations.get(name))
+        .map(String::valueOf)
+        .orElse("");
   }
 
   /** Mounts {@code volume} as kubeadm does it. */

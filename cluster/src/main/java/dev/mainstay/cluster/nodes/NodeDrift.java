@@ -10,6 +10,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.Controller;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,10 +107,20 @@ public record NodeDrift(
                   flags.isEmpty()
                       ? "kube-apiserver's manifest has another address or other probes, or its"
                           + " files changed"
-                      : "kube-apiserver runs with other settings than the file has: "
-                          + String.join(", ", flags));
+                      : otherSettings("kube-apiserver", flags));
             }
           });
+      for (Controller controller : Controller.values()) {
+        String component = controller.component();
+        String manifest = bindings.manifests().getOrDefault(component, "");
+        StaticPod.controller(
+                manifest, ComponentFlags.of(controller, spec, before.of(controller).keySet()))
+            .ifPresent(text -> {
+              manifests.add(new HostFile(StaticPod.path(component), "600", text));
+              containers.add(component);
+              differs.add(otherSettings(component, StaticPod.changedFlags(manifest, text)));
+            });
+      }
       String etcd = bindings.manifests().getOrDefault("etcd", "");
       Optional<String> named =
           StaticPod.etcd(
@@ -119,7 +130,7 @@ public record NodeDrift(
         differs.add(
             flags.isEmpty()
                 ? "etcd's manifest lacks the host's /etc/hosts or its name"
-                : "etcd runs with other settings than the file has: " + String.join(", ", flags));
+                : otherSettings("etcd", flags));
       });
       Optional<String> joining = StaticPod.etcdThatFoundsNothing(named.orElse(etcd));
       joining.ifPresent(_ -> differs.add(FOUNDS));
@@ -135,8 +146,7 @@ public record NodeDrift(
       }
       if (containers.contains("etcd")) {
         // without its etcd the apiserver answers nobody and refuses nobody: kubelet would wait for
-        // it
-        // for two minutes before it starts etcd
+        // it for two minutes before it starts etcd
         containers.add("kube-apiserver");
       }
       if (!bindings.amending().isEmpty()) {
@@ -151,6 +161,10 @@ public record NodeDrift(
         differs,
         move.isEmpty() && differs.equals(List.of(FOUNDS)),
         move.isEmpty() && bindings.amending().isEmpty() && !bindings.etcdSeesOtherHosts());
+  }
+
+  private static String otherSettings(String component, List<String> flags) {
+    return component + " runs with other settings than the file has: " + String.join(", ", flags);
   }
 
   /**

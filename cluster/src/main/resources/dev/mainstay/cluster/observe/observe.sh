@@ -246,7 +246,7 @@ for file in /etc/kubernetes/*.conf; do [ -f "$file" ] && kubeconfigs+=("$file");
     for (i = 1; i < ARGC; i++) {name = ARGV[i]; gsub(/.*\/|[.]conf$/, "", name); leads[name] = server[ARGV[i]]; print "kubeconfig " name " " leads[name]}
     if ("kubelet" in leads) print "cluster-endpoint " (leads["admin"] != "" ? leads["admin"] : leads["kubelet"])
   }' "${kubeconfigs[@]}"
-for component in kube-apiserver kube-controller-manager etcd; do
+for component in kube-apiserver kube-controller-manager kube-scheduler etcd; do
   manifest=/etc/kubernetes/manifests/$component.yaml
   [ -f $manifest ] && say manifest "$component $(base64 -w0 < $manifest)"
 done

@@ -35,8 +35,11 @@ prepare_master() {
     refused=$(refused_by_etcd)
     [ -z "$refused" ] || refuse_upgrade "$refused; nothing was stopped. Choose a version with the same or the next minor of etcd"
     refused=$(
-      # the cluster file has no flags for the other two
       refused_flags $work/new/kube-apiserver.yaml &
+      # the other two have a patch where the cluster file has flags for them
+      for component in kube-controller-manager kube-scheduler; do
+        [ ! -e $work/patches/${component}0+strategic.yaml ] || refused_flags $work/new/$component.yaml &
+      done
       [ ! -s $work/kube-proxy.yaml ] || refused_by_kube_proxy $work/kube-proxy.yaml
       wait
     )

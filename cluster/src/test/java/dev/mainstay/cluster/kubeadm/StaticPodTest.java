@@ -2,7 +2,9 @@ package dev.mainstay.cluster.kubeadm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.Address;
+import dev.mainstay.model.Controller;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +76,51 @@ public final class StaticPodTest {
             type: File
           name: host-hosts
       """;
+
+  public static final String SCHEDULER =
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata:
+        name: kube-scheduler
+      spec:
+        containers:
+        - command:
+          - kube-scheduler
+          - --bind-address=127.0.0.1
+          - --leader-elect=true
+          livenessProbe:
+            httpGet:
+              host: 127.0.0.1
+          name: kube-scheduler
+      """;
+
+  private static ComponentFlags ofScheduler(Map<String, String> flags) {
+    return ComponentFlags.of(Controller.SCHEDULER, Fixture.withScheduler(flags), Set.of());
+  }
+
+  @Test
+  void aControllerGetsFlagsAndKubeadmsOwnAgainWhenTheyGo() {
+    ComponentFlags open = ofScheduler(Map.of("bind-address", "0.0.0.0", "v", "2"));
+    String amended = StaticPod.controller(SCHEDULER, open).orElseThrow();
+    assertThat(amended).contains("--bind-address=0.0.0.0", "--v=2", "--leader-elect=true");
+    assertThat(StaticPod.controller(amended, open)).isEmpty();
+    // kubeadm probes such a one at the node's address, where nobody would listen any more
+    String back =
+        StaticPod.controller(
+                amended.replace("host: 127.0.0.1", "path: /livez"), ofScheduler(Map.of()))
+            .orElseThrow();
+    assertThat(back).contains("--bind-address=127.0.0.1", "host: 127.0.0.1").doesNotContain("--v=");
+  }
+
+  @Test
+  void aControllerKeepsTheAddressThatItsOwnerGaveIt() {
+    String own = SCHEDULER.replace("127.0.0.1", "10.77.0.11");
+    assertThat(StaticPod.controller(own, ofScheduler(Map.of()))).isEmpty();
+    assertThat(StaticPod.controller(own, ofScheduler(Map.of("v", "2"))).orElseThrow())
+        .contains("--v=2")
+        .doesNotContain("127.0.0.1");
+  }
 
   private static Optional<String> apiserver(String text, Address address) {
     return StaticPod.apiserver(text, address, ApiServerSettings.NONE);

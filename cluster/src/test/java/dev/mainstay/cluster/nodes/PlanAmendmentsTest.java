@@ -101,6 +101,26 @@ final class PlanAmendmentsTest {
   }
 
   @Test
+  void aSchedulersFlagRestartsItAloneAndEtcdsLeaderHasTheLastTurn() {
+    List.of("m1", "m2", "m3")
+        .forEach(name -> host(name).manifests.put("kube-scheduler", StaticPodTest.SCHEDULER));
+    assertThat(alive(BEFORE).isEmpty()).isTrue();
+    Plan<Action> plan = alive(Fixture.withScheduler(Map.of("profiling", "false")));
+    assertThat(ids(plan))
+        .containsSubsequence(
+            "masters/amend/m2",
+            "masters/amend/m3",
+            "masters/amend/m1",
+            "cluster/settings/kubeadm-config");
+    Step<Action> last = step(plan, "masters/amend/m1");
+    assertThat(last.after()).containsExactly("masters/amend/m3");
+    assertThat(last.what())
+        .startsWith("kube-scheduler runs with other settings than the file has: profiling");
+    assertThat(((NodeAction.AmendMaster) last.action()).containers())
+        .containsExactly("kube-scheduler");
+  }
+
+  @Test
   void settingsThatComeWithANewVersionAreNotGivenToTheOldOne() {
     ClusterSpec spec =
         Fixture.spec(

@@ -1,0 +1,28 @@
+package dev.mainstay.model;
+
+/**
+ * The components of the control plane that run on every master and work on one: the one that holds
+ * their lease.
+ */
+public enum Controller {
+  MANAGER("controllerManager", "kube-controller-manager"),
+  SCHEDULER("scheduler", "kube-scheduler");
+
+  private final String key;
+  private final String component;
+
+  Controller(String key, String component) {
+    this.key = key;
+    this.component = component;
+  }
+
+  /** What its settings are called, in a cluster file and in kubeadm's configuration. */
+  public String key() {
+    return key;
+  }
+
+  /** What its program and its static pod are called. */
+  public String component() {
+    return component;
+  }
+}
