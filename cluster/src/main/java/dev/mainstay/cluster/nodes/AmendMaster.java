@@ -47,7 +47,7 @@ final class AmendMaster {
       progress.at("waiting until the other masters serve");
       serving = others.await(node, amendment.containers().contains("etcd"));
     }
-    progress.at("restarting with " + node.address());
+    progress.at("restarting its static pods");
     StringBuilder files = new StringBuilder();
     amendment.manifests().forEach(file -> files.append(file.line()));
     List<String> arguments = new ArrayList<>();

@@ -84,7 +84,7 @@ controllers=$(grep -xE 'kube-(controller-manager|scheduler)' <<< "$restarted") |
 # Ends with $1, once those that have no proof yet that they serve have their old files again.
 go_back() {
   local why serves="and serves"
-  why=$(failed_component; echo "$1")
+  why=$(failed_component "$watched"; echo "$1")
   [ -n "$(ls "$folder/old")" ] || die "$why"
   grace=1
   # shellcheck disable=SC2086  # words

@@ -167,10 +167,10 @@ kubelet_journal() { journalctl -u kubelet.service -n 60 --no-pager -o cat 2> /de
 # The last error in what it wrote, from standard input.
 kubelet_error() { sed -n 's/.*err=//p' | tail -n 1; }
 # The last lines of the first component of the control plane that does not run, or was started again and again; the others end
-# because of it. Nothing where all run.
+# because of it. Nothing where all run. $1, where it is given: the only one that is looked at.
 failed_component() {
   local component logs log pid
-  for component in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+  for component in ${1:-etcd kube-apiserver kube-controller-manager kube-scheduler}; do
     [ -e /etc/kubernetes/manifests/$component.yaml ] || continue
     logs=$(ls -t /var/log/pods/kube-system_$component-*/$component/*.log 2> /dev/null) || true
     pid=$(static_process $component)

@@ -74,7 +74,7 @@ opens_in_old_etcd() {
 # Ends with $1, once this master has its old version again.
 go_back() {
   local why component binary serves="and serves"
-  why=$(failed_component; ! kubelet_ends || echo "kubelet ends by itself: $(kubelet_said)"; echo "$1")
+  why=$(failed_component "$watched"; ! kubelet_ends || echo "kubelet ends by itself: $(kubelet_said)"; echo "$1")
   echo "going back to the old version: $why" >> $log
   rest_kubelet
   end_control_plane
