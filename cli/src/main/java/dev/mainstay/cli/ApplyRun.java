@@ -227,7 +227,7 @@ final class ApplyRun {
   private PlanRun.Words words(String command, Changes changes) {
     return new PlanRun.Words(
         command,
-        PlanText.nothing(only, true),
+        PlanText.nothing(changes, only),
         "Apply this plan?",
         only.isEmpty()
             ? "the cluster is what the file says. Its endpoint on every node: https://"

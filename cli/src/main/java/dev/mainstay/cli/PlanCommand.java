@@ -48,7 +48,7 @@ final class PlanCommand implements Callable<Integer> {
               options.json()
                   ? Json.text(document(changes, usual)) + "\n"
                   : changes.plan().isEmpty()
-                      ? PlanText.nothing(only, changes.unreachable().isEmpty()) + "\n"
+                      ? PlanText.nothing(changes, only) + "\n"
                       : PlanText.of(changes.plan(), usual));
       changes.warnings().forEach(session.terminal().err()::println);
       changes

@@ -1,5 +1,6 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
@@ -14,19 +15,22 @@ import java.util.Map;
 final class PlanText {
   private PlanText() {}
 
-  /** What is said of an empty plan; {@code allReached} where it is made of all hosts. */
-  static String nothing(boolean allReached) {
-    return nothing(List.of(), allReached);
-  }
-
-  /** The same of the part that stands in some phases; none: of all of it. */
-  static String nothing(List<String> only, boolean allReached) {
+  /** What is said where {@code changes} have no steps in the phases {@code only}; none: in all. */
+  static String nothing(Changes changes, List<String> only) {
+    boolean allReached = changes.unreachable().isEmpty();
     if (!only.isEmpty()) {
       return "nothing to do in "
           + String.join(", ", only)
           + (allReached ? "" : " on the hosts that answer")
           + "; mainstay plan shows all of it";
     }
+    return allReached && changes.leavesChangesByHand()
+        ? "no steps, but nodes differ from the file: apply leaves what was changed by hand"
+        : nothing(allReached);
+  }
+
+  /** What is said of an empty plan; {@code allReached} where it is made of all hosts. */
+  static String nothing(boolean allReached) {
     return allReached
         ? "nothing to do: the cluster is what the file says"
         : "nothing to do on the hosts that answer; what the others need is not known\n"

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Settings that the file passes through to a component's own configuration, as plain YAML values
@@ -61,6 +62,22 @@ public record ComponentSettings(
   /** The flags of {@code controller}; empty where it has none. */
   public Map<String, String> of(Controller controller) {
     return controllers.getOrDefault(controller, Map.of());
+  }
+
+  /**
+   * The flags of the static pod {@code component}; none of what is no part of the control plane.
+   */
+  public Map<String, String> flagsOf(String component) {
+    return switch (component) {
+      case "etcd" -> etcd;
+      case "kube-apiserver" -> apiServer;
+      default ->
+          Stream.of(Controller.values())
+              .filter(controller -> controller.component().equals(component))
+              .findAny()
+              .map(this::of)
+              .orElse(Map.of());
+    };
   }
 
   /** The file that pods' nameservers come from, where the cluster file names one. */

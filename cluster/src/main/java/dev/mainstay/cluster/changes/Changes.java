@@ -74,6 +74,11 @@ public final class Changes {
             plan.steps().stream().anyMatch(step -> step.reason() == StepReason.ADDRESS_CHANGED));
   }
 
+  /** Whether nodes have files that somebody changed by hand, as the warnings say. */
+  public boolean leavesChangesByHand() {
+    return facts.hosts().values().stream().anyMatch(host -> !host.changedByHand(spec).isEmpty());
+  }
+
   /** Whether nothing is to be done but to wait until a cluster is well that was not. */
   boolean onlyWaits() {
     return !plan.isEmpty()

@@ -262,7 +262,7 @@ public final class PlanChanges {
     warnings.addAll(renewal.problems());
     warnings.addAll(found.notes());
     for (NodeSpec node : spec.nodes()) {
-      facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand()));
+      facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand(spec)));
     }
     warnings.addAll(new FindRemovedApis(hosts).find(wanted, facts));
     if (!spec.kubernetes().equals(wanted.kubernetes())) {

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.hosts;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +36,26 @@ public record ChangedFile(String path, List<String> removed, List<String> added)
         // an item of a list is told by what it says
         .map(line -> line.substring(mark.length()).strip().replaceFirst("^- ", ""))
         .toList();
+  }
+
+  /**
+   * Whether it is a static pod in which nothing was changed but flags, to what {@code flags} say.
+   */
+  boolean onlySets(Map<String, String> flags) {
+    List<String> wanted =
+        flags.entrySet().stream()
+            .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
+            .toList();
+    return !added.isEmpty()
+        && wanted.containsAll(added)
+        && removed.stream()
+            .allMatch(line ->
+                flags.keySet().stream().anyMatch(flag -> line.startsWith("--" + flag + "=")));
+  }
+
+  /** The component whose static pod it is, if it is one. */
+  String component() {
+    return path.replaceFirst(".*/(.*)[.]yaml", "$1");
   }
 
   /** {@code FILE was changed by hand: removed "--v=2", added "--v=4"}. */

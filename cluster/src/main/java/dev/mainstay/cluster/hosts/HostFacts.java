@@ -182,11 +182,15 @@ public record HostFacts(
         settings);
   }
 
-  /** A warning for each file that kubelet reads and that somebody else changed on this node. */
-  public List<Problem> changedByHand() {
+  /**
+   * A warning for each file that kubelet reads and that somebody else changed on this node, unless
+   * {@code spec} says the same by now.
+   */
+  public List<Problem> changedByHand(ClusterSpec spec) {
     return !isProvisioned() || isInRestore() || isInUpgrade()
         ? List.of()
         : settings.changed().stream()
+            .filter(file -> !file.onlySets(spec.settings().flagsOf(file.component())))
             .map(file ->
                 Problem.warning(
                     node.value(),

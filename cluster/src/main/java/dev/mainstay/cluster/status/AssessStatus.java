@@ -309,7 +309,7 @@ public final class AssessStatus {
     stray(spec, where, health).ifPresent(problems::add);
     host.filter(seen -> seen.isProvisioned() && !inDrill)
         .ifPresent(seen -> problems.addAll(drift(spec, node, seen, block, facts)));
-    host.ifPresent(seen -> problems.addAll(seen.changedByHand()));
+    host.ifPresent(seen -> problems.addAll(seen.changedByHand(spec)));
     String toVersion =
         host.flatMap(seen -> UpgradePath.adviceIfAhead(seen, spec.kubernetes())).orElse(ADVICE);
     host.flatMap(seen -> UpgradePath.difference(seen, spec.kubernetes()))

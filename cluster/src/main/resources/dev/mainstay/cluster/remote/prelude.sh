@@ -81,9 +81,15 @@ remember() {
 # whenever it has changed something there, so that a change of somebody else shows.
 kubelet_reads() { sha256sum /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml /var/lib/kubelet/config.yaml 2> /dev/null || true; }
 kubelet_read=/var/lib/mainstay/kubelet-read
+# $1, where it is given: the one file that Mainstay changed; what somebody did to the others still shows.
 remember_what_kubelet_reads() {
   local reads
   reads=$(kubelet_reads)
+  if [ $# -gt 0 ] && [ -s /etc/mainstay/kubelet-reads ] && [ -d $kubelet_read ]; then
+    remember kubelet-reads "$(grep -vF "  $1" /etc/mainstay/kubelet-reads || true; sha256sum "$1")"
+    cp "$1" $kubelet_read/
+    return
+  fi
   remember kubelet-reads "$reads"
   rm -rf $kubelet_read
   mkdir -p -m 700 $kubelet_read
@@ -154,7 +160,7 @@ kubeadm_error() {
   local errors
   errors=$(sed -e 's/\x1b\[[0-9;]*m//g' -e '/^To see the stack trace/d' "$1" | grep -A 8 -E '^error|\[ERROR' | head -n 8) || true
   [ -n "$errors" ] || errors=$(tail -n 8 "$1")
-  die "$(failed_component; failed_kubelet; echo "$errors")"
+  die "$(failed_component ""; failed_kubelet; echo "$errors")"
 }
 # What kubelet said last where it ends by itself, again and again.
 failed_kubelet() {
@@ -167,7 +173,7 @@ kubelet_journal() { journalctl -u kubelet.service -n 60 --no-pager -o cat 2> /de
 # The last error in what it wrote, from standard input.
 kubelet_error() { sed -n 's/.*err=//p' | tail -n 1; }
 # The last lines of the first component of the control plane that does not run, or was started again and again; the others end
-# because of it. Nothing where all run. $1, where it is given: the only one that is looked at.
+# because of it. Nothing where all run. $1, unless it is empty: the only one that is looked at.
 failed_component() {
   local component logs log pid
   for component in ${1:-etcd kube-apiserver kube-controller-manager kube-scheduler}; do

@@ -94,7 +94,7 @@ go_back() {
     [ $SECONDS -lt $deadline ] || { serves="but does not serve: mainstay status shows it"; break; }
     sleep 0.5
   done
-  remember_what_kubelet_reads
+  remember_what_kubelet_reads $manifests/etcd.yaml
   rm -rf $work
   die "$why
 this master does not serve with $version. It has its old version again, $serves"
@@ -155,6 +155,7 @@ rm -rf /etc/kubernetes/tmp
 [ -z "$failed" ] || kubeadm_error $log
 ! grep -q 'addon: kube-proxy' $log || hasten_kube_proxy
 remember_kubelet_settings $work/settings
+remember_what_kubelet_reads
 rm -rf $work
 # a backup that began while etcd was away failed, and the next may be a day off
 if systemctl is-failed -q mainstay-etcd-backup.service; then systemctl start --no-block mainstay-etcd-backup.service; fi

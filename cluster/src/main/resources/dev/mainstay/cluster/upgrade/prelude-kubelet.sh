@@ -31,7 +31,7 @@ remember_kubelet_settings() {
   install -m 644 "$1/settings.yaml" /etc/mainstay/kubelet-settings.yaml.mainstay-new
   replace_file /etc/mainstay/kubelet-settings.yaml
   rm -f $old
-  remember_what_kubelet_reads
+  remember_what_kubelet_reads $config
 }
 # How often systemd has started kubelet again because it ended by itself.
 kubelet_restarts() { systemctl show -p NRestarts --value kubelet.service; }

@@ -124,7 +124,7 @@ public final class HostFactsTest {
                 List.of(
                     new HostSettings.Mount("/usr/local/bin", "/", 812, false, false),
                     new HostSettings.Mount("/var/lib/etcd", "/var", 9000, true, false))));
-    assertThat(facts.changedByHand()).isEmpty();
+    assertThat(facts.changedByHand(Fixture.spec(1, 0))).isEmpty();
     assertThat(facts.peers()).contains(new UnreachedPeers("a1", Set.of("b2")));
     assertThat(facts.listeners()).containsEntry(7443, "haproxy").containsEntry(22, "sshd");
     assertThat(facts.hostsFile()).isEqualTo("127.0.0.1 localhost\n");
@@ -232,7 +232,7 @@ public final class HostFactsTest {
             MASTER + "\nchanged /etc/kubernetes/manifests/kube-scheduler.yaml\n",
             0,
             0);
-    assertThat(facts.changedByHand())
+    assertThat(facts.changedByHand(Fixture.spec(1, 0)))
         .extracting(Problem::what)
         .containsExactly("/etc/kubernetes/manifests/kube-scheduler.yaml was changed by hand");
   }

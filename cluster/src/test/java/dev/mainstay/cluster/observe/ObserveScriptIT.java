@@ -11,6 +11,7 @@ import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -440,6 +441,26 @@ final class ObserveScriptIT extends ScriptSandbox {
             "/etc/kubernetes/manifests/kube-scheduler.yaml was changed by hand: removed \"--v=2\","
                 + " added \"--v=4\"",
             "/var/lib/kubelet/config.yaml was changed by hand");
+  }
+
+  @Test
+  void aChangeByHandStillShowsAfterMainstayChangedAnotherFile() throws Exception {
+    HostFacts host =
+        observed(
+            """
+            mkdir -p /etc/kubernetes/manifests
+            cd /etc/kubernetes/manifests
+            echo old | tee etcd.yaml > kube-scheduler.yaml
+            (. %1$s; remember_what_kubelet_reads)
+            echo new | tee etcd.yaml > kube-scheduler.yaml
+            (. %1$s; remember_what_kubelet_reads "$PWD/etcd.yaml")
+            """
+                .formatted(
+                    Path.of("src/main/resources/dev/mainstay/cluster/remote/prelude.sh")
+                        .toAbsolutePath()));
+    assertThat(host.settings().changed())
+        .extracting(ChangedFile::path)
+        .containsExactly("/etc/kubernetes/manifests/kube-scheduler.yaml");
   }
 
   /**
