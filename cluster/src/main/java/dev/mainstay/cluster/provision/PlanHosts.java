@@ -48,6 +48,7 @@ public final class PlanHosts {
   private final int lackingHosts;
   private final Map<String, NodeSpec> relayed;
   private final WorkerTurns workers;
+  private final WorkerTurns replacing;
   private Set<String> disturbed = Set.of();
 
   /** What keeps the disk of the master in use before this one busy. */
@@ -79,6 +80,7 @@ public final class PlanHosts {
     this.lackingHosts = lackingHosts();
     this.relayed = relayed();
     this.workers = new WorkerTurns(spec, facts, _ -> false);
+    this.replacing = new WorkerTurns(spec, facts, _ -> false);
   }
 
   private int nextGeneration() {
@@ -114,7 +116,7 @@ public final class PlanHosts {
             || !upgraded.contains(node.name());
     boolean inTurn = node.isMaster() && host.isNode() && writes;
     if (!lacking.isEmpty()) {
-      before.add(deliver(node, host, lacking, fresh, inTurn ? busy : served(node)));
+      before.add(deliver(node, host, lacking, fresh, inTurn ? busy : turn(node, host, lacking)));
     }
     List<Artifact> images =
         lacking.stream().filter(artifact -> artifact.kind() == Kind.IMAGE).toList();
@@ -132,6 +134,22 @@ public final class PlanHosts {
     if (!images.isEmpty() && !imagesFirst) {
       importImages(IMAGES, node, images, configured.map(Set::of).orElse(before));
     }
+  }
+
+  /**
+   * What the delivery to any host but a master in use waits for. A worker whose programs are
+   * replaced at once has a turn: what does not start on one would start nowhere.
+   */
+  private Set<String> turn(NodeSpec node, HostFacts host, List<Artifact> lacking) {
+    if (!host.isNode()
+        || !host.isActive("containerd")
+        || upgraded.contains(node.name())
+        || lacking.stream().noneMatch(artifact -> artifact.kind() == Kind.BINARY)) {
+      return served(node);
+    }
+    Set<String> before = replacing.before();
+    replacing.add(PlanDraft.id(DELIVER, node));
+    return before;
   }
 
   private List<Artifact> lacking(NodeSpec node, HostFacts host) {

@@ -106,6 +106,18 @@ final class PlanUpgradeTest {
   }
 
   @Test
+  void programsOfTheSameVersionAreReplacedOnOneWorkerAfterTheOther() {
+    List<FakeHost> hosts = hosts(List.of());
+    hosts.forEach(host -> host.artifacts.remove("a".repeat(64)));
+    Plan<Action> plan = plan(SPEC, hosts);
+    assertThat(waits(plan, "hosts/deliver/w2", "hosts/deliver/w1")).isTrue();
+    assertThat(waits(plan, "hosts/deliver/w4", "hosts/deliver/w3")).isTrue();
+    // those of another version only lie ready
+    Plan<Action> upgrade = plan(SPEC, hosts(List.of("w1", "w2")));
+    assertThat(waits(upgrade, "hosts/deliver/w2", "hosts/deliver/w1")).isFalse();
+  }
+
+  @Test
   void eachMasterIsLookedAtBeforeTheFirstOneStops() {
     Plan<Action> plan = plan(SPEC, hosts(List.of("m1", "m2", "m3")));
     for (String master : List.of("m1", "m2", "m3")) {
