@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
 
 /** The rules by which a difference between the file and the cluster must not be planned. */
 final class ChangeGuard {
+  private static final String WAY =
+      "To change it, make a second cluster and move the workloads there; if nothing runs yet,"
+          + " mainstay reset and apply make this one anew";
+
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final ClusterDescription description;
@@ -81,9 +85,11 @@ final class ChangeGuard {
           throw new Failure.Refused(
               "%s is a node of the cluster in the domain %s; the file says %s"
                   .formatted(host.node(), domain, spec.domain()),
-              "nothing was changed. A cluster keeps its domain: put \"domain: "
+              "nothing was changed. A cluster keeps its domain, which is in its certificates: put"
+                  + " \"domain: "
                   + domain
-                  + "\" into the file");
+                  + "\" into the file. "
+                  + WAY);
         });
   }
 
@@ -98,9 +104,9 @@ final class ChangeGuard {
       throw new Failure.Refused(
           "the file asks for what counts only when a cluster is made: "
               + String.join("; ", differences),
-          "nothing was changed. Put the file back as it was: Mainstay does not change that on a"
-              + " cluster that is there. If nothing runs in it yet, mainstay reset and apply make"
-              + " it anew");
+          "nothing was changed. Put the file back as it was: pods, Services and their tokens keep"
+              + " what they were made with. "
+              + WAY);
     }
   }
 
