@@ -253,7 +253,10 @@ final class EtcdE2E {
     CLUSTER.on("m3", "systemctl is-enabled mainstay-etcd-backup.timer");
     Path file = CLUSTER.playground.clusterFile();
     String text = Files.readString(file);
-    Files.writeString(file, text + "etcd: {backup: {every: never}}\n");
+    String never = "etcd: {backup: {every: never}";
+    Files.writeString(
+        file,
+        text.contains("etcd: {") ? text.replace("etcd: {", never + ", ") : text + never + "}\n");
     assertThat(CLUSTER.mainstay("apply", "--yes").exit()).isZero();
     assertThat(CLUSTER.tryOn("m1", "systemctl is-active mainstay-etcd-backup.timer").exit())
         .isNotZero();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -34,6 +35,7 @@ final class SettingsE2E {
         apiServer: {audit-policy-file: audit.yaml, audit-log-path: /var/log/kubernetes/audit.log}
         controllerManager: {bind-address: 0.0.0.0, terminated-pod-gc-threshold: 100}
         scheduler: {bind-address: "::"}
+        etcd: {flags: {snapshot-count: 9000}}
         kubelet: {maxPods: 77, evictionHard: {memory.available: 5%}, cpuManagerPolicy: static, reservedSystemCPUs: '0'}
         kubeProxy: {iptables: {minSyncPeriod: 2s}}
         certificates: {certSANs: [k8s.example.com, 203.0.113.7]}
@@ -90,6 +92,7 @@ final class SettingsE2E {
               CLUSTER.on(master, "openssl x509 -noout -text -in /etc/kubernetes/pki/apiserver.crt"))
           .contains("DNS:k8s.example.com", "IP Address:203.0.113.7", "DNS:api.shared.internal");
       assertThat(CLUSTER.on(master, "ss -Hltn")).contains("*:10257", "*:10259");
+      assertThat(CLUSTER.on(master, "ps -o args= -C etcd")).contains("--snapshot-count=9000");
     }
     assertThat(CLUSTER.kubectl("-n kube-system get configmap kube-proxy kubeadm-config -o yaml"))
         .contains("minSyncPeriod: 2s", "audit-policy-file", "k8s.example.com");
@@ -148,6 +151,25 @@ final class SettingsE2E {
   }
 
   @Test
+  @Order(3)
+  @Tag("long")
+  void aControllerManagerThatFailsGetsItsOldFlagsAlsoIfOnlyItsLeaderDoes() throws IOException {
+    Result failed =
+        applyWith("controllerManager: {", "controllerManager: {controllers: none-such, ");
+    assertThat(failed.err()).contains("none-such", "It has its old ones again, and serves");
+    failed =
+        applyWith(
+            "controllerManager: {",
+            "controllerManager: {pv-recycler-pod-template-filepath-nfs: /none, ");
+    assertThat(failed.err())
+        .contains("no kube-controller-manager stays up", "It has its old ones again, and serves");
+    // the controllers work
+    CLUSTER.kubectl("create namespace led");
+    CLUSTER.kubectl("-n led wait --for create serviceaccount/default --timeout 90s");
+    CLUSTER.applyTwice();
+  }
+
+  @Test
   @Order(4)
   void aMasterThatDoesNotServeWithASettingGetsItsOldOnesAndOthersAreTakenBack() throws IOException {
     Files.writeString(FILE.resolveSibling("wrong.yaml"), "kind: NoPolicy\n");
@@ -184,7 +206,9 @@ final class SettingsE2E {
             + manifest);
     assertThat(CLUSTER.mainstay("status").out())
         .contains(manifest + " was changed by hand: added \"--v=2\"");
-    assertThat(CLUSTER.mainstay("plan").err()).contains(manifest + " was changed by hand");
+    Result plan = CLUSTER.mainstay("plan");
+    assertThat(plan.out()).contains("nodes differ from the file");
+    assertThat(plan.err()).contains(manifest + " was changed by hand");
     CLUSTER.on("m3", "mv /root/kept " + manifest);
     CLUSTER.isHealthy(Duration.ofMinutes(1));
     assertThat(CLUSTER.mainstay("status").out()).doesNotContain("by hand");

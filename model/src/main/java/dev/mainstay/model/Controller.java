@@ -1,5 +1,7 @@
 package dev.mainstay.model;
 
+import java.util.List;
+
 /**
  * The components of the control plane that run on every master and work on one: the one that holds
  * their lease.
@@ -7,6 +9,9 @@ package dev.mainstay.model;
 public enum Controller {
   MANAGER("controllerManager", "kube-controller-manager"),
   SCHEDULER("scheduler", "kube-scheduler");
+
+  /** The addresses that it may listen on: all masters have them, and loopback is among them. */
+  public static final List<String> BIND_ADDRESSES = List.of("127.0.0.1", "0.0.0.0", "::");
 
   private final String key;
   private final String component;

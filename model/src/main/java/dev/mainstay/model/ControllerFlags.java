@@ -2,7 +2,6 @@ package dev.mainstay.model;
 
 import dev.mainstay.model.YamlFile.Value;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -31,9 +30,6 @@ final class ControllerFlags {
           "service-account-private-key-file",
           "service-cluster-ip-range");
 
-  /** Those that every master has, and at which its probes on loopback are answered. */
-  private static final List<String> BIND_ADDRESSES = List.of("127.0.0.1", "0.0.0.0", "::");
-
   private ControllerFlags() {}
 
   /** The flags under {@code value}, without dashes. */
@@ -55,7 +51,7 @@ final class ControllerFlags {
             yaml.text(entry).ifPresent(text -> flags.put(flag, text));
           }
           if (flag.equals("bind-address")
-              && !BIND_ADDRESSES.contains(flags.getOrDefault(flag, "127.0.0.1"))) {
+              && !Controller.BIND_ADDRESSES.contains(flags.getOrDefault(flag, "127.0.0.1"))) {
             yaml.error(
                 entry,
                 "must be an address that all masters have",

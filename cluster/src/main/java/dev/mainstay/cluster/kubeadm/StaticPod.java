@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.kubeadm;
 
 import dev.mainstay.model.Address;
+import dev.mainstay.model.Controller;
 import dev.mainstay.model.KubernetesYaml;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,8 +30,6 @@ public final class StaticPod {
   private static final String CLIENT_URLS = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
   private static final String VOLUME = "host-hosts";
   private static final String STATE = "--initial-cluster-state=";
-  private static final Set<Object> ON_LOOPBACK =
-      Set.of("--bind-address=127.0.0.1", "--bind-address=0.0.0.0", "--bind-address=::");
 
   /** The annotation that has the names of the flags that a cluster file set. */
   static final String FLAGS = "mainstay.dev/flags";
@@ -87,7 +86,9 @@ public final class StaticPod {
               List<Object> amended = flags.applyTo(command, flagsSetBefore(pod));
               container.put("command", amended);
               // an owner's own address, with probes to match, stays
-              if (!amended.equals(command) && amended.stream().anyMatch(ON_LOOPBACK::contains)) {
+              if (!amended.equals(command)
+                  && Controller.BIND_ADDRESSES.stream()
+                      .anyMatch(address -> amended.contains("--bind-address=" + address))) {
                 probeOnLoopback(container);
               }
             }

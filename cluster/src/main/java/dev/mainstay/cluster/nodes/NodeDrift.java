@@ -232,6 +232,11 @@ public record NodeDrift(
     return isMoved() || !containers.isEmpty();
   }
 
+  /** Whether its apiserver goes on meanwhile. */
+  boolean leavesApiUp() {
+    return !isMoved() && !containers.contains("kube-apiserver");
+  }
+
   /** The address that the node had before it moved. */
   Optional<String> from() {
     return move.map(Move::from);

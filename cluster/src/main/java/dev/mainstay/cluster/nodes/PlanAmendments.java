@@ -137,7 +137,9 @@ public final class PlanAmendments {
               master.name().value(),
               amendment.isMoved() ? StepReason.ADDRESS_CHANGED : StepReason.STATIC_POD_DIFFERS,
               String.join("; ", amendment.why()) + ": restart " + restarts(amendment),
-              lost || members.size() <= 2 ? Disruption.CONTROL_PLANE : Disruption.NODE,
+              lost || (members.size() <= 2 && !amendment.leavesApiUp())
+                  ? Disruption.CONTROL_PLANE
+                  : Disruption.NODE,
               lost ? prepared.apply(master) : previous,
               new NodeAction.AmendMaster(
                   master, amendment.manifests(), amendment.containers(), amendment.from(), lost));

@@ -3,8 +3,8 @@
 # address that it had, or -. $5: seconds that the apiserver gets to end, or -: until it has drained. $6: the containers to
 # restart, with commas, or -. Then the full names of the other masters.
 #
-# A master that serves and has not moved loses nothing by a wrong setting: flags that a component refuses stop nothing, and one that
-# does not serve with them gets its old files again.
+# Flags that a component refuses stop nothing. A master that served, has not moved, and does not serve with its new files gets the old
+# ones again.
 # Needs: components control-plane images
 take_input "$1"
 one_at_a_time
@@ -12,7 +12,7 @@ name=$2 address=$3 was=$4 grace=$5 containers=${6//,/ }
 [ "$grace" != - ] || grace=$(drain_seconds)
 shift 6
 others=("$@")
-amending=/var/lib/mainstay/amending
+amending=/var/lib/mainstay/amending manifests=/etc/kubernetes/manifests
 folder=$(mktemp -d /run/mainstay/amend.XXXXXX)
 trap 'rm -rf "$input" "$folder"' EXIT
 mkdir "$folder/old" "$folder/new"
@@ -22,13 +22,19 @@ while read -r mode path data; do
   printf '%s' "$data" | base64 -d > "$folder/new/${path##*/}"
   chmod "$mode" "$folder/new/${path##*/}"
 done < "$input"
-if [ "$was" = - ] && [ ! -e $amending ] && api_serves; then
-  refused=$(for manifest in "$folder"/new/kube-*.yaml; do [ ! -e "$manifest" ] || refused_flags "$manifest"; done)
-  [ -z "$refused" ] || die "Kubernetes refuses these settings; nothing was stopped. It said:
+flags_in() { sed -n "/--advertise-address=/d; s/^ *- ['\"]\{0,1\}--/--/p" "$1" 2> /dev/null; }
+refused=$(
+  for manifest in "$folder"/new/kube-*.yaml; do
+    [ "$(flags_in "$manifest")" = "$(flags_in "$manifests/${manifest##*/}")" ] || refused_flags "$manifest"
+  done
+)
+[ -z "$refused" ] || die "Kubernetes refuses these settings; nothing was stopped. It said:
 $refused"
+if [ "$was" = - ] && [ ! -e $amending ] && api_serves; then
   for path in "${paths[@]}"; do [ ! -e "$path" ] || cp -p "$path" "$folder/old/"; done
 fi
-[ "$containers" = - ] || for container in $containers; do echo "$container" >> $amending; done
+# it keeps its time where nothing is new: restarts count from then
+[ "$containers" = - ] || for container in $containers; do grep -qsx "$container" $amending || echo "$container" >> $amending; done
 # backwards: controllers give up their leases while the apiserver serves, and that ends well before its etcd does
 restarted=$(sort -ru $amending 2> /dev/null) || restarted=
 # Stops kubelet and the containers that follow, and lays the files in folder $1 into their places. kubelet starts them again.
@@ -95,10 +101,15 @@ go_back() {
     [ $SECONDS -lt $deadline ] || { serves="but does not serve: mainstay status shows it"; break; }
     sleep 0.5
   done
-  [ "$unproven" = "$restarted" ] || remember_what_kubelet_reads
+  # shellcheck disable=SC2046  # words
+  remember_manifests $(grep -vxF "$unproven" <<< "$restarted")
   rm -f $amending
   die "$why
 this master does not serve with these settings. It has its old ones again, $serves"
+}
+remember_manifests() {
+  local component
+  for component; do remember_what_kubelet_reads "$manifests/$component.yaml"; done
 }
 all_serve() {
   local controller
@@ -126,6 +137,16 @@ lease_is_gone() { forget_lease; [ -z "$lease" ]; }
 # /readyz may be ok before the apiserver knows who may do what
 knows_roles() { kubectl --kubeconfig /etc/kubernetes/scheduler.conf --server https://127.0.0.1:6443 --request-timeout 3s get --raw '/api/v1/nodes?limit=1' > /dev/null 2>&1; }
 has_address() { ! is_local "$address" || has_node_address "$name" "$address" kubectl_here; }
+# A controller-manager opens most of what its flags name only when it leads. So one must be seen to keep the lease: where none with the
+# new flags does, the last master keeps its old ones, and the cluster a controller-manager.
+lease_before=
+manager_leads() {
+  local now acquired renewed before=$lease_before
+  [ -z "$before" ] || sleep 0.4
+  now=$(kubectl_here --request-timeout 5s -n kube-system get lease kube-controller-manager -o 'jsonpath={.spec.acquireTime} {.spec.renewTime}' 2> /dev/null) || return 1
+  lease_before=$now acquired=${now% *} renewed=${now#* }
+  [ "${before% *}" = "$acquired" ] && [ "$before" != "$now" ] && [ $(($(date -d "$renewed" +%s) - $(date -d "$acquired" +%s))) -ge 5 ]
+}
 until_true "etcd has no quorum" lease_is_gone
 if [ "$was" = - ] && [ -e $amending ]; then
   watch_component etcd $amending
@@ -141,11 +162,13 @@ unproven=$controllers deadline=$((SECONDS + 180))
 for controller in $controllers; do
   watch_component "$controller" $amending
   until_true "the $controller of this master is not healthy" controller_serves "$controller"
+  [ "$controller" != kube-controller-manager ] || until_true "no $controller stays up once it leads" manager_leads
 done
 watched=
 rm -f "$folder"/old/*
 until_true "kubelet does not report $address" has_address
 if [ "$was" != - ]; then restart_host_network_pods "$name" kubectl_here; fi
+# shellcheck disable=SC2086  # words
+remember_manifests $restarted
 rm -f $amending
-remember_what_kubelet_reads
 remember address "$address"

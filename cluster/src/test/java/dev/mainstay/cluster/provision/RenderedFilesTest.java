@@ -152,6 +152,15 @@ final class RenderedFilesTest {
   }
 
   @Test
+  void kubeadmGivesAControllerItsFlagsAndProbesItOnLoopback() {
+    ClusterSpec spec = Fixture.withScheduler(Map.of("bind-address", "::", "v", "2"));
+    yaml("kubeadm/scheduler.yaml", KubeadmConfig.ofCluster(spec, node("m2")));
+    yaml(
+        "kubeadm/scheduler-patch.yaml",
+        KubeadmConfig.patches(spec, node("m2")).getLast().content());
+  }
+
+  @Test
   void kubeadmRenewal() {
     yaml("kubeadm/renewal.yaml", KubeadmConfig.ofCluster(SPEC, node("m2")));
     yaml(
