@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.provision;
 
-import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.NodeIdentity;
@@ -10,7 +9,6 @@ import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.model.ApiServerFlags;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,7 +28,6 @@ import java.util.stream.Stream;
  */
 public final class Preflight {
   // kubeadm's own limits for a control plane: 1700 MB and 2 processors
-  private static final String IPV6 = "net.ipv6.conf.all.forwarding";
   private static final long MASTER_MEMORY_MIB = 1700;
   private static final long WORKER_MEMORY_MIB = 700;
   private static final int MASTER_CPUS = 2;
@@ -117,8 +113,7 @@ public final class Preflight {
       ofMachine.forEach(problem -> problems.add(seen.isNode() ? problem.asWarning() : problem));
       checkWay(node, seen, where, problems);
       if (seen.stage() == Stage.EMPTY) {
-        checkAddress(node, seen, where, problems);
-        checkFamilies(spec, node, seen, where, problems);
+        HostAddresses.check(spec, node, seen, where, problems);
         checkRoom(node, seen, where, problems);
         HostHazards.check(spec, seen, where, problems);
         if (seen.wantsReboot()) {
@@ -373,50 +368,6 @@ public final class Preflight {
               "etcd's members are made for up to %d ms between them: beyond, leaders may change"
                       .formatted(BETWEEN_MEMBERS.toMillis())
                   + " without need; put the masters nearer to each other"));
-    }
-  }
-
-  /** Clouds show hosts by public addresses that the hosts do not have themselves. */
-  private static void checkAddress(
-      NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
-    Set<String> own = new TreeSet<>(seen.bindings().local());
-    own.removeIf(address -> address.contains(":") != node.address().isIpv6());
-    if (!own.isEmpty() && !own.contains(node.address().value())) {
-      problems.add(
-          Problem.warning(
-              where,
-              "does not have that address itself, but " + String.join(", ", own),
-              "nodes talk to each other at the addresses of the file: name those of their own"
-                  + " network. Where this machine does not reach them: ssh: {jump: {address:"
-                  + " ...}}"));
-    }
-  }
-
-  /** What pods' second IP family needs, and IPv6 at all. */
-  private static void checkFamilies(
-      ClusterSpec spec, NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
-    Networks pods = spec.network().pods();
-    if (pods.of(true).isPresent()
-        && seen.settings().kernel().getOrDefault(IPV6, "").equals("missing")) {
-      problems.add(
-          Problem.error(
-              where,
-              "its kernel has IPv6 switched off, which the pods' network " + pods + " needs",
-              "take ipv6.disable=1 out of the kernel's command line, and reboot it"));
-      return;
-    }
-    boolean isIpv6 = node.address().isIpv6();
-    boolean hasNone =
-        seen.bindings().local().stream().noneMatch(own -> own.contains(":") != isIpv6);
-    if (pods.isDualStack()
-        && (hasNone
-            || Bindings.NONE.equals(seen.bindings().second().get(node.address().value())))) {
-      problems.add(
-          Problem.error(
-              where,
-              "has no %s address%s, and pods are to have both IP families"
-                  .formatted(isIpv6 ? "IPv4" : "IPv6", hasNone ? "" : " on the node's interface"),
-              "give it one on the interface that has " + node.address()));
     }
   }
 

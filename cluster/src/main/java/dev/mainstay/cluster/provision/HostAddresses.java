@@ -1,0 +1,69 @@
+package dev.mainstay.cluster.provision;
+
+import dev.mainstay.cluster.hosts.Bindings;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Networks;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Whether an empty host has the addresses that its node and its pods need. */
+final class HostAddresses {
+  private static final String IPV6 = "net.ipv6.conf.all.forwarding";
+
+  private HostAddresses() {}
+
+  /** Adds what is wrong with those of {@code seen} to {@code problems}, as at {@code where}. */
+  static void check(
+      ClusterSpec spec, NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
+    checkAddress(node, seen, where, problems);
+    checkFamilies(spec, node, seen, where, problems);
+  }
+
+  /** Clouds show hosts by public addresses that the hosts do not have themselves. */
+  private static void checkAddress(
+      NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
+    Set<String> own = new TreeSet<>(seen.bindings().local());
+    own.removeIf(address -> address.contains(":") != node.address().isIpv6());
+    if (!own.isEmpty() && !own.contains(node.address().value())) {
+      problems.add(
+          Problem.warning(
+              where,
+              "does not have that address itself, but " + String.join(", ", own),
+              "nodes talk to each other at the addresses of the file: name those of their own"
+                  + " network. Where this machine does not reach them: ssh: {jump: {address:"
+                  + " ...}}"));
+    }
+  }
+
+  /** What pods' second IP family needs, and IPv6 at all. */
+  private static void checkFamilies(
+      ClusterSpec spec, NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
+    Networks pods = spec.network().pods();
+    if (pods.of(true).isPresent()
+        && seen.settings().kernel().getOrDefault(IPV6, "").equals("missing")) {
+      problems.add(
+          Problem.error(
+              where,
+              "its kernel has IPv6 switched off, which the pods' network " + pods + " needs",
+              "take ipv6.disable=1 out of the kernel's command line, and reboot it"));
+      return;
+    }
+    boolean isIpv6 = node.address().isIpv6();
+    boolean hasNone =
+        seen.bindings().local().stream().noneMatch(own -> own.contains(":") != isIpv6);
+    if (pods.isDualStack()
+        && (hasNone
+            || Bindings.NONE.equals(seen.bindings().second().get(node.address().value())))) {
+      problems.add(
+          Problem.error(
+              where,
+              "has no %s address%s, and pods are to have both IP families"
+                  .formatted(isIpv6 ? "IPv4" : "IPv6", hasNone ? "" : " on the node's interface"),
+              "give it one on the interface that has " + node.address()));
+    }
+  }
+}
