@@ -33,8 +33,7 @@ $refused"
 if [ "$was" = - ] && [ ! -e $amending ] && api_serves; then
   for path in "${paths[@]}"; do [ ! -e "$path" ] || cp -p "$path" "$folder/old/"; done
 fi
-# it keeps its time where nothing is new: restarts count from then
-[ "$containers" = - ] || for container in $containers; do grep -qsx "$container" $amending || echo "$container" >> $amending; done
+[ "$containers" = - ] || for container in $containers; do echo "$container" >> $amending; done
 # backwards: controllers give up their leases while the apiserver serves, and that ends well before its etcd does
 restarted=$(sort -ru $amending 2> /dev/null) || restarted=
 # Stops kubelet and the containers that follow, and lays the files in folder $1 into their places. kubelet starts them again.
@@ -69,6 +68,7 @@ start_kubelet() {
 }
 # shellcheck disable=SC2086  # words
 swap "$folder/new" $restarted
+touch "$folder/swapped"
 use_node_ip "$address"
 lease=
 [ "$was" = - ] || lease=/registry/masterleases/$was
@@ -149,9 +149,9 @@ manager_leads() {
 }
 until_true "etcd has no quorum" lease_is_gone
 if [ "$was" = - ] && [ -e $amending ]; then
-  watch_component etcd $amending
+  watch_component etcd "$folder/swapped"
   until_true "the etcd member of this master is not healthy" etcd_serves
-  watch_component kube-apiserver $amending
+  watch_component kube-apiserver "$folder/swapped"
 fi
 until_true "the apiserver of this master does not become ready" api_serves
 until_true "the apiserver of this master lets nobody in" knows_roles
@@ -160,7 +160,7 @@ find "$folder/old" -type f ! -name kube-controller-manager.yaml ! -name kube-sch
 # they may have ended while the apiserver was away, and wait for their next start
 unproven=$controllers deadline=$((SECONDS + 180))
 for controller in $controllers; do
-  watch_component "$controller" $amending
+  watch_component "$controller" "$folder/swapped"
   until_true "the $controller of this master is not healthy" controller_serves "$controller"
   [ "$controller" != kube-controller-manager ] || until_true "no $controller stays up once it leads" manager_leads
 done

@@ -8,19 +8,20 @@ refused_flags() {
   [ ${#words[@]} -gt 2 ] || return 0
   refusal_of "${words[@]}" --version
 }
-# How often static pod $1 was started anew since file $2 was written, with the manifest that it got then: a pod with another one has a
-# folder of its own, and kubelet numbers the logs in it from 0 on.
-restarts_of() {
-  {
-    echo 0
-    find /var/log/pods -maxdepth 1 -name "kube-system_$1-*" -newer "$2" -exec find {} -name '*.log' \; 2> /dev/null | sed 's/.*\///; s/[.]log$//'
-  } | sort -n | tail -n 1
-}
-# From now on component $1, whose manifest is newer than file $2, has what it needs: where it still ends twice it will never serve.
-# Until then it ends now and then.
+# From now on component $1, which got its manifest when file $2 was written, has what it needs: where it still ends twice it will never
+# serve. Until then it ends now and then.
 watched=''
-watch_component() { watched=$1 watched_since=$2 restarts_before=$(restarts_of "$1" "$2"); }
-component_ends() { [ -n "$watched" ] && [ "$(restarts_of "$watched" "$watched_since")" -ge $((restarts_before + 2)) ]; }
+watch_component() {
+  watched=$1 watched_since=$2 watched_logs=''
+  count_starts
+  starts_before=$((starts > 0 ? starts : 1))
+}
+component_ends() { [ -n "$watched" ] && count_starts && [ "$starts" -ge $((starts_before + 2)) ]; }
+# Each start has a log of its own, of which kubelet keeps two. Their numbers say nothing: they go on where the same manifest ran before.
+count_starts() {
+  watched_logs=$({ echo "$watched_logs"; find /var/log/pods/kube-system_"$watched"-* -name '*.log' -newer "$watched_since" 2> /dev/null; } | sort -u)
+  starts=$(grep -c . <<< "$watched_logs") || true
+}
 # In a loop etcdctl would take the processor from the one that it waits for. A full etcd serves: a larger quota may be what it gets.
 etcd_serves() { case $(etcd_says '/health?exclude=NOSPACE') in *'"health":"true"'*) ;; *) return 1 ;; esac; }
 flag_of() { sed -n "s/^ *- ['\"]\{0,1\}--$2=\([^'\"]*\).*/\1/p" "/etc/kubernetes/manifests/$1.yaml" | tail -n 1; }
