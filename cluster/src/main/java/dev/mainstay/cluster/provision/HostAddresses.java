@@ -10,22 +10,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Whether an empty host has the addresses that its node and its pods need. */
+/** Whether a host has the addresses that its node and its pods need. */
 final class HostAddresses {
   private static final String IPV6 = "net.ipv6.conf.all.forwarding";
 
   private HostAddresses() {}
 
-  /** Adds what is wrong with those of {@code seen} to {@code problems}, as at {@code where}. */
-  static void check(
-      ClusterSpec spec, NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
-    checkAddress(node, seen, where, problems);
-    checkFamilies(spec, node, seen, where, problems);
-  }
-
   /** Clouds show hosts by public addresses that the hosts do not have themselves. */
-  private static void checkAddress(
-      NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
+  static void checkAddress(NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
     Set<String> own = new TreeSet<>(seen.bindings().local());
     own.removeIf(address -> address.contains(":") != node.address().isIpv6());
     if (!own.isEmpty() && !own.contains(node.address().value())) {
@@ -40,7 +32,7 @@ final class HostAddresses {
   }
 
   /** What pods' second IP family needs, and IPv6 at all. */
-  private static void checkFamilies(
+  static void checkFamilies(
       ClusterSpec spec, NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
     Networks pods = spec.network().pods();
     if (pods.of(true).isPresent()

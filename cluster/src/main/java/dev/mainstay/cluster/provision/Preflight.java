@@ -91,6 +91,7 @@ public final class Preflight {
       }
       List<Problem> ofMachine = new ArrayList<>();
       checkMachine(spec, node, seen, where, ofMachine);
+      HostAddresses.checkFamilies(spec, node, seen, where, ofMachine);
       seen.settings()
           .nameserversGone()
           .filter(seen.settings().resolvConf()::equals)
@@ -113,7 +114,7 @@ public final class Preflight {
       ofMachine.forEach(problem -> problems.add(seen.isNode() ? problem.asWarning() : problem));
       checkWay(node, seen, where, problems);
       if (seen.stage() == Stage.EMPTY) {
-        HostAddresses.check(spec, node, seen, where, problems);
+        HostAddresses.checkAddress(node, seen, where, problems);
         checkRoom(node, seen, where, problems);
         HostHazards.check(spec, seen, where, problems);
         if (seen.wantsReboot()) {

@@ -81,6 +81,11 @@ final class PreflightTest {
     assertThat(problems.get()).singleElement().asString().contains("on the node's interface");
     host.second.put("10.77.0.11", "2001:db8::11");
     assertThat(problems.get()).isEmpty();
+    // a node that has lost it
+    host.identity = Optional.of(new NodeIdentity(Fixture.ID, "demo", "m1", "master", ""));
+    host.stage = Stage.PROVISIONED;
+    host.second.put("10.77.0.11", "-");
+    assertThat(problems.get()).singleElement().asString().contains("on the node's interface");
   }
 
   @Test
