@@ -195,8 +195,8 @@ public record HostFacts(
                 Problem.warning(
                     node.value(),
                     file.toString(),
-                    "write what it is to say into the cluster file: an upgrade makes this file"
-                        + " anew"))
+                    "to keep it, write it into the cluster file: apply sets the flags that stand"
+                        + " there, and an upgrade makes this file anew"))
             .toList();
   }
 

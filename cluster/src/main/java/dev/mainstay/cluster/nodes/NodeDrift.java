@@ -96,7 +96,8 @@ public record NodeDrift(
           keepsFiles ? wanted.withFiles(StaticPod.filesOf(apiserver)) : wanted;
       StaticPod.apiserver(apiserver, node.address(), settings)
           .ifPresent(text -> {
-            if (!StaticPod.filesOf(apiserver).equals(settings.digest())) {
+            boolean hasOtherFiles = !StaticPod.filesOf(apiserver).equals(settings.digest());
+            if (hasOtherFiles) {
               manifests.addAll(ApiServerSettings.files(spec));
             }
             manifests.add(new HostFile(StaticPod.path("kube-apiserver"), "600", text));
@@ -104,10 +105,11 @@ public record NodeDrift(
             List<String> flags = StaticPod.changedFlags(apiserver, text);
             if (move.isEmpty()) {
               differs.add(
-                  flags.isEmpty()
-                      ? "kube-apiserver's manifest has another address or other probes, or its"
-                          + " files changed"
-                      : otherSettings("kube-apiserver", flags));
+                  !flags.isEmpty()
+                      ? otherSettings("kube-apiserver", flags)
+                      : hasOtherFiles
+                          ? "a file that a flag of kube-apiserver names has changed"
+                          : "kube-apiserver's manifest has another address or other probes");
             }
           });
       for (Controller controller : Controller.values()) {
