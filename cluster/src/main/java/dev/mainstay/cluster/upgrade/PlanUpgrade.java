@@ -146,18 +146,24 @@ public final class PlanUpgrade {
             .filter(NodeSpec::isMaster)
             .map(master -> master.name().value())
             .collect(Collectors.joining(", "));
-    boolean isBegun =
-        hasBegun()
-            || spec.masters().stream()
-                .flatMap(master -> facts.host(master.name()).stream())
-                .anyMatch(HostFacts::isInUpgrade);
-    if (changesMasters() && !isBegun && !replaced.isEmpty() && facts.members(spec).size() == 2) {
+    if (changesMasters()
+        && !isUnderWay()
+        && !replaced.isEmpty()
+        && facts.members(spec).size() == 2) {
       throw new Failure.Refused(
           "%s is to be replaced, and an upgrade would restart the other two masters without it"
               .formatted(replaced),
           "nothing was changed. One after the other: put the old version back into the file and"
               + " apply, then upgrade");
     }
+  }
+
+  /** Whether a master has its new version, or was about to get it when a run broke off. */
+  private boolean isUnderWay() {
+    return hasBegun()
+        || spec.masters().stream()
+            .flatMap(master -> facts.host(master.name()).stream())
+            .anyMatch(HostFacts::isInUpgrade);
   }
 
   /** Whether the cluster knows {@code node} with the new version. */
@@ -394,7 +400,7 @@ public final class PlanUpgrade {
             "keep a verified snapshot of etcd under /var/lib/mainstay/backup",
             Disruption.NONE,
             after,
-            new Action.SnapshotEtcd(master, "before-upgrade")));
+            new Action.SnapshotEtcd(master, isUnderWay() ? "during-upgrade" : "before-upgrade")));
   }
 
   private String prepare(NodeSpec master, Set<String> after) {

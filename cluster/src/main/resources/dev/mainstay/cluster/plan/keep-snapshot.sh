@@ -12,9 +12,9 @@ sync "$scratch/snapshot.db"
 mv "$scratch/snapshot.db" "$kept/before.db"
 mv "$scratch/snapshot.db.json" "$kept/before.db.json"
 sync -f "$kept"
-case $1 in before-upgrade*)
-  # each upgrade leaves one
-  find /var/lib/mainstay/backup -maxdepth 1 -name 'etcd-before-upgrade-*' -printf '%T@ %p\n' | sort -rn | tail -n +4 | cut -d' ' -f2 | xargs -r rm -rf
+case $1 in before-upgrade* | during-upgrade*)
+  # each upgrade leaves one, and each run that goes on with it another, which must not push out the first
+  find /var/lib/mainstay/backup -maxdepth 1 -name "etcd-${1%%-*}-upgrade-*" -printf '%T@ %p\n' | sort -rn | tail -n +4 | cut -d' ' -f2 | xargs -r rm -rf
   ;;
 esac
 echo "$kept/before.db"

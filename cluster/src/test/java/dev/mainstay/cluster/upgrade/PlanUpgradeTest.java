@@ -118,6 +118,15 @@ final class PlanUpgradeTest {
   }
 
   @Test
+  void onlyASnapshotOfOldMastersIsCalledOneFromBeforeTheUpgrade() {
+    String id = "masters/upgrade/snapshot/m1";
+    assertThat(step(plan(SPEC, hosts(List.of("m1", "m2", "m3"))), id).action())
+        .isEqualTo(new Action.SnapshotEtcd(Fixture.node(SPEC, "m1"), "before-upgrade"));
+    assertThat(step(plan(SPEC, hosts(List.of("m1", "m3"))), id).action())
+        .isEqualTo(new Action.SnapshotEtcd(Fixture.node(SPEC, "m1"), "during-upgrade"));
+  }
+
+  @Test
   void eachMasterIsLookedAtBeforeTheFirstOneStops() {
     Plan<Action> plan = plan(SPEC, hosts(List.of("m1", "m2", "m3")));
     for (String master : List.of("m1", "m2", "m3")) {
