@@ -167,6 +167,7 @@ public final class ClusterFileText {
     if (!network.manifests().isEmpty()) {
       its.put("manifests", manifestNames(network.manifests().size()));
     }
+    network.mtu().ifPresent(mtu -> its.put("mtu", mtu));
     return its;
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +19,13 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * Reads the networks of a cluster file, which must not clash with each other or with the hosts'.
  */
 final class NetworkReader {
-  static final List<String> KEYS = List.of("pods", "services", "dnsDomain", "plugin", "manifests");
+  static final List<String> KEYS =
+      List.of("pods", "services", "dnsDomain", "plugin", "manifests", "mtu");
+
+  private static final int SMALLEST_MTU = 576;
+  // IPv6 requires 1280 bytes inside the tunnel, and VXLAN over IPv6 adds 70
+  private static final int SMALLEST_IPV6_MTU = 1350;
+  private static final int LARGEST_MTU = 65_535;
 
   /**
    * The prefix lengths that a network may have, by kubeadm's PodSubnetNodeMaskMaxDiff,
@@ -110,7 +117,12 @@ final class NetworkReader {
       }
       dnsDomain = text;
     }
-    return new NetworkSpec(pods, services, dnsDomain, plugin, manifests);
+    int smallestMtu = pods.of(true).isPresent() ? SMALLEST_IPV6_MTU : SMALLEST_MTU;
+    OptionalInt mtu =
+        optional(its, "mtu").flatMap(value -> yaml.number(value, smallestMtu, LARGEST_MTU)).stream()
+            .mapToInt(Integer::intValue)
+            .findFirst();
+    return new NetworkSpec(pods, services, dnsDomain, plugin, manifests, mtu);
   }
 
   private static Networks usual(String key, Networks like) {

@@ -2,15 +2,23 @@ package dev.mainstay.model;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The cluster's own networks.
  *
  * @param dnsDomain where the names of services are
  * @param manifests the user's own CNI manifests, applied in order, where the plugin is {@code NONE}
+ * @param mtu the largest IP packet that passes between nodes, in bytes; empty where the MTU of the
+ *     nodes' interfaces applies
  */
 public record NetworkSpec(
-    Networks pods, Networks services, String dnsDomain, Plugin plugin, List<Path> manifests) {
+    Networks pods,
+    Networks services,
+    String dnsDomain,
+    Plugin plugin,
+    List<Path> manifests,
+    OptionalInt mtu) {
   public static final String DEFAULT_DNS_DOMAIN = "cluster.local";
   public static final Networks DEFAULT_PODS = Networks.parse("10.244.0.0/16").orElseThrow();
   public static final Networks DEFAULT_SERVICES = Networks.parse("10.96.0.0/12").orElseThrow();
@@ -22,6 +30,12 @@ public record NetworkSpec(
 
   public NetworkSpec {
     manifests = List.copyOf(manifests);
+  }
+
+  /** Networks that use the MTU of the nodes' interfaces. */
+  public NetworkSpec(
+      Networks pods, Networks services, String dnsDomain, Plugin plugin, List<Path> manifests) {
+    this(pods, services, dnsDomain, plugin, manifests, OptionalInt.empty());
   }
 
   /** Networks whose services are in cluster.local. */
