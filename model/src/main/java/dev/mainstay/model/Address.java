@@ -53,7 +53,7 @@ public record Address(String value) implements Comparable<Address> {
    * Whether one host can have it, and others can send to it: not "this network", multicast,
    * reserved or broadcast (RFC 6890, RFC 5771, RFC 4291), nor one that counts on a single link.
    */
-  boolean isOfAHost() {
+  public boolean isOfAHost() {
     byte[] bytes = bytes();
     int first = bytes[0] & 0xff;
     return isIpv6()
@@ -64,7 +64,7 @@ public record Address(String value) implements Comparable<Address> {
   }
 
   /** Whether it is one at which every machine finds itself. */
-  boolean isLoopback() {
+  public boolean isLoopback() {
     return isIpv6() ? value.equals("::1") : (bytes()[0] & 0xff) == 127;
   }
 

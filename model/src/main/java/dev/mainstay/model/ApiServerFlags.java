@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -80,29 +79,6 @@ public final class ApiServerFlags {
 
   private static final long MOST_BYTES = 256 * 1024;
 
-  // what proxies, probes and certificates are made to match
-  private static final Set<String> OWN =
-      Set.of(
-          "advertise-address",
-          "bind-address",
-          "client-ca-file",
-          "etcd-cafile",
-          "etcd-certfile",
-          "etcd-keyfile",
-          "etcd-prefix",
-          "etcd-servers",
-          "kubelet-client-certificate",
-          "kubelet-client-key",
-          "proxy-client-cert-file",
-          "proxy-client-key-file",
-          "requestheader-client-ca-file",
-          "secure-port",
-          "service-account-key-file",
-          "service-account-signing-key-file",
-          "service-cluster-ip-range",
-          "tls-cert-file",
-          "tls-private-key-file");
-
   private final YamlFile yaml;
   private final Function<String, Path> path;
   private final boolean readsFiles;
@@ -145,7 +121,7 @@ public final class ApiServerFlags {
   /** What the file says: flags as the apiserver gets them, and the contents of files by flag. */
   record Flags(Map<String, String> flags, Map<String, String> files) {}
 
-  Flags read(Value value) {
+  Flags read(Value value, ManagedSettings.Values managed) {
     Map<String, String> flags = new HashMap<>();
     Map<String, String> files = new HashMap<>();
     yaml.entries(value)
@@ -154,8 +130,8 @@ public final class ApiServerFlags {
             yaml.error(entry, "a flag is written without dashes", "");
             return;
           }
-          if (OWN.contains(key)) {
-            yaml.refuseOwn(entry, key);
+          if (managed.handle(key, entry, yaml)) {
+            return;
           }
           if (key.equals("anonymous-auth")
               && yaml.text(entry).filter("false"::equals).isPresent()) {

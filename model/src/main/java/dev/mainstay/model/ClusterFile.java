@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +50,9 @@ public final class ClusterFile {
   // a /24, which kubeadm gives each node, without its own two addresses and that of the bridge
   private static final int ADDRESSES_OF_NODE = 253;
 
+  private static final Pattern VERSION_WITH_SUFFIX =
+      Pattern.compile("v?(\\d+\\.\\d+\\.\\d+)([-+].+)");
+
   static final List<String> CERTIFICATE_KEYS = List.of("validity", "caValidity", "certSANs");
   static final List<String> UPGRADE_KEYS = List.of("maxUnavailable");
 
@@ -66,29 +71,55 @@ public final class ClusterFile {
   private final YamlFile yaml;
   // where the problems of kubelet's settings go
   private final YamlFile componentYaml;
-  private final Path folder;
-  private final Path home;
-  private final boolean isOnDisk;
+  private final Source source;
+  private final NamedAddresses named;
   private final Map<NodeName, Value> nodeValues = new LinkedHashMap<>();
 
-  private ClusterFile(
-      YamlFile yaml, YamlFile componentYaml, Path folder, Path home, boolean isOnDisk) {
+  /**
+   * The text of a cluster file and where it comes from.
+   *
+   * @param isOnDisk whether the files that it names are checked
+   */
+  private record Source(String text, Path file, Path home, boolean isOnDisk) {}
+
+  private ClusterFile(YamlFile yaml, YamlFile componentYaml, Source source, NamedAddresses named) {
     this.yaml = yaml;
     this.componentYaml = componentYaml;
-    this.folder = folder;
-    this.home = home;
-    this.isOnDisk = isOnDisk;
+    this.source = source;
+    this.named = named;
   }
 
   /**
-   * Reads {@code file}.
+   * Reads {@code file}. Nodes that are specified by name are resolved through DNS.
    *
    * @param home the user's home, which {@code ~} in paths stands for
    * @throws Failure.InvalidFile if the file cannot be read at all
    */
   public static Decoded read(Path file, Path home) {
+    return read(file, home, NameResolver.SYSTEM);
+  }
+
+  /** The same with {@code resolver}, which is only called if the file has no other errors. */
+  public static Decoded read(Path file, Path home, NameResolver resolver) {
+    return read(file, home, resolver, true);
+  }
+
+  /**
+   * The same for validation only. A name that cannot be resolved is a warning, and its node gets a
+   * placeholder address.
+   */
+  public static Decoded validate(Path file, Path home, NameResolver resolver) {
+    return read(file, home, resolver, false);
+  }
+
+  private static Decoded read(Path file, Path home, NameResolver resolver, boolean mustResolve) {
     try {
-      return decode(YamlText.read(file), file, home, true);
+      return YamlText.read(file, FileLimits.MAX_BYTES)
+          .map(text -> decode(new Source(text, file, home, true), resolver, mustResolve))
+          .orElseGet(() ->
+              new Decoded(
+                  Optional.empty(),
+                  List.of(Problem.error(file.toString(), FileLimits.TOO_LARGE, ""))));
     } catch (NoSuchFileException missing) {
       throw new Failure.InvalidFile(
           file + " does not exist",
@@ -104,27 +135,45 @@ public final class ClusterFile {
 
   /** Reads {@code text} as the content of {@code file}; files that it names are not looked at. */
   public static Decoded decode(String text, Path file, Path home) {
-    return decode(text, file, home, false);
+    return decode(new Source(text, file, home, false), NameResolver.SYSTEM, true);
   }
 
-  private static Decoded decode(String text, Path file, Path home, boolean isOnDisk) {
-    Decoded written = decodeAsWritten(text, file, home, isOnDisk);
-    if (written.problems().stream().noneMatch(Problem::isError)) {
+  private static Decoded decode(Source source, NameResolver resolver, boolean mustResolve) {
+    Decoded written = decode(source, NamedAddresses.UNRESOLVED);
+    if (written.spec().isEmpty()) {
+      return withStrayCharacters(source, written);
+    }
+    List<NameResolver.Query> queries = NamedAddresses.queries(written.spec().get());
+    return queries.isEmpty()
+        ? written
+        : decode(
+            source,
+            new NamedAddresses(
+                resolver.resolve(written.spec().get().name(), queries), mustResolve));
+  }
+
+  /** The problems of a file with errors, explained by its stray characters where those matter. */
+  private static Decoded withStrayCharacters(Source source, Decoded written) {
+    if (source.text().chars().allMatch(character -> character < 0x80)) {
       return written;
     }
-    StrayCharacters stray = StrayCharacters.in(file.toString(), text);
-    Decoded meant = decodeAsWritten(stray.meant(), file, home, isOnDisk);
+    StrayCharacters stray = StrayCharacters.in(source.file().toString(), source.text());
+    Decoded meant =
+        decode(
+            new Source(stray.meant(), source.file(), source.home(), source.isOnDisk()),
+            NamedAddresses.UNRESOLVED);
     if (meant.problems().equals(written.problems())) {
       return written;
     }
     return new Decoded(
         Optional.empty(),
-        Stream.concat(stray.problems().stream(), meant.problems().stream()).toList());
+        YamlFile.inLineOrder(
+            Stream.concat(stray.problems().stream(), meant.problems().stream()).toList()));
   }
 
-  private static Decoded decodeAsWritten(String text, Path file, Path home, boolean isOnDisk) {
-    YamlFile yaml = new YamlFile(file.toString());
-    return decode(yaml, yaml, text, file, home, isOnDisk);
+  private static Decoded decode(Source source, NamedAddresses named) {
+    YamlFile yaml = new YamlFile(source.file().toString());
+    return new ClusterFile(yaml, yaml, source, named).decode();
   }
 
   /**
@@ -134,21 +183,19 @@ public final class ClusterFile {
    */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
     YamlFile components = new YamlFile(file.toString());
-    return decode(new YamlFile(file.toString()), components, text, file, home, false).spec();
+    Source source = new Source(text, file, home, false);
+    return new ClusterFile(
+            new YamlFile(file.toString()), components, source, NamedAddresses.UNRESOLVED)
+        .decode()
+        .spec()
+        // it stores IP addresses only
+        .filter(spec -> NamedAddresses.queries(spec).isEmpty());
   }
 
-  private static Decoded decode(
-      YamlFile yaml, YamlFile components, String text, Path file, Path home, boolean isOnDisk) {
-    ClusterFile reader =
-        new ClusterFile(
-            yaml,
-            components,
-            file.toAbsolutePath().normalize().resolveSibling("."),
-            home,
-            isOnDisk);
-    Optional<ClusterSpec> spec = yaml.parse(text).flatMap(reader::cluster);
+  private Decoded decode() {
+    Optional<ClusterSpec> spec = yaml.parse(source.text()).flatMap(this::cluster);
     boolean sound = yaml.problems().stream().noneMatch(Problem::isError);
-    return new Decoded(sound ? spec : Optional.empty(), yaml.problems());
+    return new Decoded(sound ? spec : Optional.empty(), YamlFile.inLineOrder(yaml.problems()));
   }
 
   private Optional<ClusterSpec> cluster(Value top) {
@@ -163,17 +210,15 @@ public final class ClusterFile {
             : name.map(ClusterName::defaultDomain);
     Optional<KubernetesVersion> version =
         required(top, entries, "kubernetes").flatMap(this::version);
-    NodesReader nodesReader = new NodesReader(yaml, this::path, nodeValues);
-    SshSpec ssh =
-        optional(entries, "ssh")
-            .map(value -> nodesReader.ssh(value, SshSpec.DEFAULT))
-            .orElse(SshSpec.DEFAULT);
+    NodesReader nodesReader = new NodesReader(yaml, this::path, named, nodeValues);
     required(top, entries, "masters");
-    List<NodeSpec> nodes = nodesReader.read(entries, ssh);
-    NetworkSpec network = new NetworkReader(yaml, this::path, nodeValues).read(entries, nodes);
-    EtcdReader.Etcd etcd = new EtcdReader(yaml).read(entries);
+    List<NodeSpec> nodes = nodesReader.read(entries);
+    NetworkSpec network =
+        new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues).read(entries, nodes);
+    ManagedSettings managed = new ManagedSettings(name.map(ClusterName::value).orElse(""), network);
+    EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd()).read(entries);
     ComponentSettings settings =
-        new SettingsReader(yaml, componentYaml, this::path, isOnDisk)
+        new SettingsReader(yaml, componentYaml, this::path, source.isOnDisk(), managed)
             .read(entries, version, etcd.flags());
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
@@ -257,7 +302,14 @@ public final class ClusterFile {
       return Optional.empty();
     }
     Optional<KubernetesVersion> version = KubernetesVersion.parse(text.get());
-    if (version.isEmpty()) {
+    Matcher suffixed = VERSION_WITH_SUFFIX.matcher(text.get());
+    if (suffixed.matches()) {
+      yaml.error(
+          value,
+          "\"%s\" has the suffix \"%s\"; Mainstay installs only final upstream releases"
+              .formatted(text.get(), suffixed.group(2)),
+          "remove the suffix: " + suffixed.group(1));
+    } else if (version.isEmpty()) {
       yaml.error(
           value,
           "\"" + text.get() + "\" is not a Kubernetes version",
@@ -276,7 +328,8 @@ public final class ClusterFile {
   }
 
   private Path path(String text) {
-    return folder.resolve(UserPath.of(text, home)).normalize();
+    Path folder = source.file().toAbsolutePath().normalize().resolveSibling(".");
+    return folder.resolve(UserPath.of(text, source.home())).normalize();
   }
 
   private void warnOfTooManyPods(
@@ -317,7 +370,7 @@ public final class ClusterFile {
         yaml.text(item)
             .ifPresent(text -> {
               if (Address.parse(text).isEmpty()
-                  && !Domain.isValid(text.replaceFirst("^\\*\\.", ""))) {
+                  && !HostNames.isDnsName(text.replaceFirst("^\\*\\.", ""))) {
                 yaml.error(
                     item,
                     "\"" + text + "\" is neither a name nor an IP address",
@@ -358,9 +411,7 @@ public final class ClusterFile {
     Optional<Duration> duration = GoDuration.parse(text.get());
     if (duration.isEmpty()) {
       yaml.error(
-          value.get(),
-          "\"" + text.get() + "\" is not a duration",
-          "write hours or days: 8760h or 365d");
+          value.get(), GoDuration.whyInvalid(text.get()), "write hours or days: 8760h or 365d");
     } else if (duration.get().compareTo(CertificateSpec.SHORTEST) < 0) {
       yaml.error(
           value.get(),

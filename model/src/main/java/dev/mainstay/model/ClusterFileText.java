@@ -127,8 +127,14 @@ public final class ClusterFileText {
   private static Map<String, Object> jump(SshSpec.Jump jump, Optional<Path> key) {
     Map<String, Object> its = new LinkedHashMap<>();
     its.put("address", jump.address());
-    its.put("user", jump.user());
-    its.put("port", jump.port());
+    // an alias gets these from ssh_config, which a written default would override
+    boolean isAlias = Address.parse(jump.address()).isEmpty();
+    if (!(isAlias && jump.defaults().user())) {
+      its.put("user", jump.user());
+    }
+    if (!(isAlias && jump.defaults().port())) {
+      its.put("port", jump.port());
+    }
     key.ifPresent(path -> its.put("key", path.toString()));
     return its;
   }
@@ -138,6 +144,7 @@ public final class ClusterFileText {
     Map<String, Object> entries = new LinkedHashMap<>();
     for (NodeSpec node : nodes) {
       Map<String, Object> login = login(node.ssh(), defaults, key);
+      node.ssh().destination().ifPresent(host -> login.put("address", host));
       Map<String, Object> entry = new LinkedHashMap<>();
       entry.put("address", node.address().value());
       put(entry, "ssh", login);

@@ -43,6 +43,11 @@ public record ClusterHome(Path directory) {
     return directory.resolve("known_hosts");
   }
 
+  /** The addresses that the names in the cluster file last resolved to. */
+  public Path addresses() {
+    return directory.resolve("addresses");
+  }
+
   /** How nodes are logged into, for when the file has them no more; JSON by node name. */
   public Path logins() {
     return directory.resolve("logins.json");

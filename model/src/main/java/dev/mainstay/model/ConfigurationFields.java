@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
@@ -35,25 +34,10 @@ final class ConfigurationFields {
    * Whose configuration it is.
    *
    * @param reference the page of Kubernetes' reference that has its fields
-   * @param own the keys that Mainstay sets
    */
-  record Component(String program, String reference, Set<String> own) {
-    // what proxies, certificates and the control groups of containerd are made to match
-    static final Component KUBELET =
-        new Component(
-            "kubelet",
-            "kubelet-config.v1beta1",
-            Set.of("apiVersion", "kind", "cgroupDriver", "staticPodPath", "clusterDomain"));
-    // what proxies, probes and certificates are made to match
-    static final Component KUBE_PROXY =
-        new Component(
-            "kube-proxy",
-            "kube-proxy-config.v1alpha1",
-            Set.of("apiVersion", "kind", "clientConnection", "clusterCIDR", "hostnameOverride"));
-
-    Component {
-      own = Set.copyOf(own);
-    }
+  record Component(String program, String reference) {
+    static final Component KUBELET = new Component("kubelet", "kubelet-config.v1beta1");
+    static final Component KUBE_PROXY = new Component("kube-proxy", "kube-proxy-config.v1alpha1");
 
     private String file() {
       return program + "-fields.txt";
@@ -84,6 +68,7 @@ final class ConfigurationFields {
   private final YamlFile yaml;
   private final Optional<KubernetesVersion> version;
   private final Map<String, Field> fields;
+  private final ManagedSettings.Values managed;
 
   /**
    * Reads nothing yet.
@@ -91,7 +76,12 @@ final class ConfigurationFields {
    * @param yaml gets the problems
    * @param version the cluster's; where it is unknown, the fields of all versions are known
    */
-  ConfigurationFields(Component component, YamlFile yaml, Optional<KubernetesVersion> version) {
+  ConfigurationFields(
+      Component component,
+      YamlFile yaml,
+      Optional<KubernetesVersion> version,
+      ManagedSettings.Values managed) {
+    this.managed = managed;
     this.component = component;
     this.fields = fields(component.file());
     this.yaml = yaml;
@@ -143,9 +133,8 @@ final class ConfigurationFields {
             : yaml.entries(value, known);
     entries.forEach((key, entry) -> {
       Field field = fields.get(prefix + key);
-      if (path.isEmpty() && component.own().contains(key)) {
-        yaml.refuseOwn(entry, key);
-      } else if (field != null && isThere(field, entry) && !isUnset(entry)) {
+      boolean isManaged = path.isEmpty() && managed.handle(key, entry, yaml);
+      if (!isManaged && field != null && isThere(field, entry) && !isUnset(entry)) {
         value(entry, prefix + key, field.type()).ifPresent(its -> settings.put(key, its));
       }
     });

@@ -4,11 +4,13 @@ import static dev.mainstay.model.YamlFile.optional;
 
 import dev.mainstay.model.YamlFile.Value;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Reads what a cluster file says about etcd. */
@@ -51,8 +53,11 @@ final class EtcdReader {
 
   private final YamlFile yaml;
 
+  private final ManagedSettings.Values managed;
+
   /** Reads nothing yet. */
-  EtcdReader(YamlFile yaml) {
+  EtcdReader(YamlFile yaml, ManagedSettings.Values managed) {
+    this.managed = managed;
     this.yaml = yaml;
   }
 
@@ -68,19 +73,30 @@ final class EtcdReader {
 
   private Map<String, String> flags(Value value) {
     Map<String, String> flags = new HashMap<>();
-    yaml.entries(value, List.copyOf(FLAGS.keySet()))
-        .forEach((flag, entry) ->
-            yaml.text(entry)
-                .ifPresent(text -> {
-                  Pattern pattern = FLAGS.get(flag);
-                  if (pattern != null && !pattern.matcher(text).matches()) {
-                    yaml.error(entry, "\"" + text + "\" is no value for " + flag, advice(pattern));
-                  }
-                  flags.put(flag, text);
-                }));
+    List<String> settable = new ArrayList<>(FLAGS.keySet());
+    settable.add(EtcdMetricsUrls.FLAG);
+    List<String> known = new ArrayList<>(settable);
+    known.addAll(new TreeSet<>(managed.keys()));
+    yaml.entries(value, known, "known are " + String.join(", ", settable))
+        .forEach((flag, entry) -> {
+          if (!managed.handle(flag, entry, yaml)) {
+            yaml.text(entry).ifPresent(text -> flags.put(flag, checked(flag, entry, text)));
+          }
+        });
     refuseSmallQuota(value, flags);
     refuseHastyElections(value, flags);
     return flags;
+  }
+
+  private String checked(String flag, Value entry, String text) {
+    if (flag.equals(EtcdMetricsUrls.FLAG)) {
+      return EtcdMetricsUrls.read(text, entry, yaml);
+    }
+    Pattern pattern = FLAGS.get(flag);
+    if (pattern != null && !pattern.matcher(text).matches()) {
+      yaml.error(entry, "\"" + text + "\" is no value for " + flag, advice(pattern));
+    }
+    return text;
   }
 
   private static String advice(Pattern pattern) {
@@ -136,8 +152,7 @@ final class EtcdReader {
     }
     Optional<Duration> every = GoDuration.parse(text.get());
     if (every.isEmpty()) {
-      yaml.error(
-          value.get(), "\"" + text.get() + "\" is not a duration", "write 6h or 1d, or never");
+      yaml.error(value.get(), GoDuration.whyInvalid(text.get()), "write 6h or 1d, or never");
     } else if (every.get().compareTo(EtcdBackupSpec.SHORTEST) < 0) {
       yaml.error(
           value.get(),

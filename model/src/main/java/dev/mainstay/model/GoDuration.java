@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 public final class GoDuration {
   private static final Pattern PARTS =
-      Pattern.compile("(?:(\\d{1,6})d)?(?:(\\d{1,8})h)?(?:(\\d{1,9})m)?(?:(\\d{1,9})s)?");
+      Pattern.compile("(?:(\\d{1,6})d)?(?:(\\d{1,8})h)?(?:(\\d{1,9})m)?(?:(\\d{1,10})s)?");
 
   // Go counts nanoseconds in 64 bits, which hold 292 years
   private static final Duration LONGEST = Duration.ofDays(36_500);
@@ -30,6 +30,13 @@ public final class GoDuration {
                 .plusMinutes(number(parts, 3))
                 .plusSeconds(number(parts, 4)))
         .filter(duration -> duration.compareTo(LONGEST) <= 0);
+  }
+
+  /** Why {@link #parse} refuses {@code text}, for a message. */
+  public static String whyInvalid(String text) {
+    return !text.isEmpty() && text.matches("(\\d+d)?(\\d+h)?(\\d+m)?(\\d+s)?")
+        ? text + " is longer than the limit of 100 years (" + text(LONGEST) + ")"
+        : "\"" + text + "\" is not a duration";
   }
 
   private static long number(Matcher parts, int group) {

@@ -3,6 +3,7 @@ package dev.mainstay.model;
 import static dev.mainstay.model.YamlFile.optional;
 
 import dev.mainstay.model.YamlFile.Value;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,15 +49,22 @@ final class NetworkReader {
 
   private final YamlFile yaml;
   private final Function<String, Path> path;
+  private final boolean isOnDisk;
   private final Map<NodeName, Value> nodeValues;
 
   /**
    * Reads nothing yet.
    *
    * @param path what a path in the file leads to
+   * @param isOnDisk whether the files that it names must exist
    * @param nodeValues where each node stands in the file
    */
-  NetworkReader(YamlFile yaml, Function<String, Path> path, Map<NodeName, Value> nodeValues) {
+  NetworkReader(
+      YamlFile yaml,
+      Function<String, Path> path,
+      boolean isOnDisk,
+      Map<NodeName, Value> nodeValues) {
+    this.isOnDisk = isOnDisk;
     this.yaml = yaml;
     this.path = path;
     this.nodeValues = nodeValues;
@@ -97,23 +105,35 @@ final class NetworkReader {
     }
     for (Value value : optional(its, "manifests").stream().toList()) {
       for (Value item : yaml.items(value)) {
-        yaml.text(item).map(path).ifPresent(manifests::add);
+        Optional<Path> file = yaml.text(item).map(path);
+        file.ifPresent(manifests::add);
+        if (isOnDisk && file.isPresent() && !Files.isRegularFile(file.get())) {
+          yaml.error(
+              item,
+              file.get() + (Files.isDirectory(file.get()) ? " is a directory" : " does not exist"),
+              "name a manifest file; paths are relative to the cluster file");
+        }
       }
       if (plugin != NetworkSpec.Plugin.NONE) {
-        yaml.error(value, "goes with plugin: none", "set network.plugin to none");
+        yaml.error(
+            value,
+            "is only for a pod network that replaces flannel, and needs plugin: none",
+            "if these manifests install a pod network, set network.plugin to none. Otherwise"
+                + " remove them here and apply them with kubectl");
       }
     }
     if (isRead) {
       checkNetworks(network, its, pods, services, nodes);
+      checkWidths(its, "pods", pods, plugin);
+      checkWidths(its, "services", services, plugin);
+      checkRoom(entries, its, pods, plugin, nodes.size());
     }
     String dnsDomain = NetworkSpec.DEFAULT_DNS_DOMAIN;
     for (Value value : optional(its, "dnsDomain").stream().toList()) {
       String text = yaml.text(value).orElse(dnsDomain);
-      if (!Domain.isValid(text)) {
+      if (!HostNames.isDnsName(text)) {
         yaml.error(
-            value,
-            "\"" + text + "\" is not a domain of two or more DNS labels",
-            "the usual is cluster.local");
+            value, "\"" + text + "\" is not a lower-case DNS name", "the usual is cluster.local");
       }
       dnsDomain = text;
     }
@@ -168,37 +188,80 @@ final class NetworkReader {
                               : NetworkSpec.DEFAULT_IPV6_PODS.first(),
                           pods.first())));
     }
-    for (Cidr cidr : pods.all()) {
-      // Kubernetes gives every node as much of the pods' network
-      int each = cidr.isIpv6() ? 64 : 24;
-      int room = 1 << Math.clamp(each - cidr.prefix(), 0, 16);
-      if (at.isPresent()
-          && cidr.prefix() <= Widths.of("pods", cidr).narrowest()
-          && nodes.size() > room) {
-        yaml.error(
-            optional(its, "pods").orElse(at.get()),
-            "%s has room for %d nodes, a /%d each; the file has %d"
-                .formatted(cidr, room, each, nodes.size()),
-            "choose a wider network");
-      }
-    }
-    check(its, "pods", pods, nodes);
-    check(its, "services", services, nodes);
+    pods.all().forEach(cidr -> clash(its, "pods", cidr, nodes));
+    services.all().forEach(cidr -> clash(its, "services", cidr, nodes));
   }
 
-  private void check(Map<String, Value> its, String key, Networks networks, List<NodeSpec> nodes) {
-    for (Cidr cidr : networks.all()) {
-      Widths widths = Widths.of(key, cidr);
-      if (cidr.prefix() < widths.widest() || cidr.prefix() > widths.narrowest()) {
-        optional(its, key)
-            .ifPresent(value ->
-                yaml.error(
-                    value,
-                    "%s is wider than /%d or narrower than /%d"
-                        .formatted(cidr, widths.widest(), widths.narrowest()),
-                    "the usual is " + widths.usual()));
+  /** Another pod network may assign addresses itself, so too little room is only a warning then. */
+  private void checkRoom(
+      Map<String, Value> entries,
+      Map<String, Value> its,
+      Networks pods,
+      NetworkSpec.Plugin plugin,
+      int nodes) {
+    for (Cidr cidr : pods.all()) {
+      int room = 1 << Math.clamp(nodePrefix(cidr) - cidr.prefix(), 0, 16);
+      if (nodes <= room || cidr.prefix() > narrowest("pods", cidr, plugin)) {
+        continue;
       }
-      clash(its, key, cidr, nodes);
+      Value at =
+          optional(its, "pods")
+              .or(() -> optional(entries, "network"))
+              .or(() -> optional(entries, "workers"))
+              .or(() -> optional(entries, "masters"))
+              .orElseThrow();
+      String what =
+          "%s has room for %d %s, a /%d each; the file has %d"
+              .formatted(cidr, room, room == 1 ? "node" : "nodes", nodePrefix(cidr), nodes);
+      if (plugin == NetworkSpec.Plugin.NONE) {
+        yaml.warning(
+            at,
+            what,
+            "the other nodes get no podCIDR, so your pod network must assign addresses itself");
+      } else if (entries.containsKey("network")) {
+        yaml.error(at, what, "choose a wider network");
+      } else {
+        // files without the key have always been accepted
+        yaml.warning(at, what, "pods cannot run on the other nodes: set a wider network.pods");
+      }
+    }
+  }
+
+  /** The part of the pod network that kube-controller-manager assigns to each node. */
+  private static int nodePrefix(Cidr pods) {
+    return pods.isIpv6() ? 64 : 24;
+  }
+
+  private static int narrowest(String key, Cidr cidr, NetworkSpec.Plugin plugin) {
+    return key.equals("pods") && plugin == NetworkSpec.Plugin.NONE
+        ? nodePrefix(cidr)
+        : Widths.of(key, cidr).narrowest();
+  }
+
+  private void checkWidths(
+      Map<String, Value> its, String key, Networks networks, NetworkSpec.Plugin plugin) {
+    for (Value value : optional(its, key).stream().toList()) {
+      for (Cidr cidr : networks.all()) {
+        Widths widths = Widths.of(key, cidr);
+        int narrowest = narrowest(key, cidr, plugin);
+        String advice = "the usual is " + widths.usual();
+        if (cidr.prefix() < widths.widest()) {
+          yaml.error(
+              value,
+              "%s is wider than /%d, the widest network of %s that kubeadm accepts"
+                  .formatted(cidr, widths.widest(), key),
+              advice);
+        } else if (cidr.prefix() > narrowest) {
+          String why =
+              key.equals("services")
+                  ? "kubeadm requires at least 10 Service addresses"
+                  : plugin == NetworkSpec.Plugin.NONE
+                      ? "kubeadm requires room for one node's /" + nodePrefix(cidr)
+                      : "flannel requires room for four nodes with a /%d each"
+                          .formatted(nodePrefix(cidr));
+          yaml.error(value, "%s is narrower than /%d: %s".formatted(cidr, narrowest, why), advice);
+        }
+      }
     }
   }
 

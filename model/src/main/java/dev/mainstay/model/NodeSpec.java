@@ -2,9 +2,35 @@ package dev.mainstay.model;
 
 /** One node as the file describes it; {@code ssh} has the cluster's defaults merged in. */
 public record NodeSpec(NodeName name, Role role, Address address, SshSpec ssh, NodeMarks marks) {
+  private static final Address UNKNOWN = new Address("0.0.0.0");
+
   /** A node of which the file says no labels, annotations or taints. */
   public NodeSpec(NodeName name, Role role, Address address, SshSpec ssh) {
     this(name, role, address, ssh, NodeMarks.NONE);
+  }
+
+  /** A host that is reached by {@code ssh.destination()}, and whose address is not known. */
+  public static NodeSpec withUnknownAddress(NodeName name, Role role, SshSpec ssh) {
+    return new NodeSpec(name, role, UNKNOWN, ssh);
+  }
+
+  public boolean hasKnownAddress() {
+    return !address.equals(UNKNOWN);
+  }
+
+  /** How messages name the host: {@code m2 (10.77.0.12)}. */
+  public String label() {
+    return name + " (" + (hasKnownAddress() ? address : ssh.destination().orElse("")) + ")";
+  }
+
+  /** The node's line for the cluster file, with another address and the same login. */
+  public String lineWith(String other) {
+    return "%s: {address: %s, ssh: {address: %s}}"
+        .formatted(name, quoted(other), quoted(ssh.destination().orElse(address.value())));
+  }
+
+  private static String quoted(String host) {
+    return host.contains(":") ? "\"" + host + "\"" : host;
   }
 
   public boolean isMaster() {

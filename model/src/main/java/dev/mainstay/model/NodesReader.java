@@ -12,16 +12,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Reads the nodes of a cluster file, and how their hosts are reached. */
 final class NodesReader {
-  static final List<String> SSH_KEYS = List.of("user", "key", "port", "jump");
-  static final List<String> JUMP_KEYS = List.of("address", "user", "port", "key");
   static final List<String> NODE_KEYS =
       Stream.concat(Stream.of("address", "ssh", "hostKey"), MarksReader.KEYS.stream()).toList();
 
+  private static final int NODES_IN_ADVICE = 7;
+
   private final YamlFile yaml;
-  private final Function<String, Path> path;
+  private final SshReader sshReader;
+  private final NamedAddresses named;
   private final Map<NodeName, Value> values;
 
   /**
@@ -30,45 +33,30 @@ final class NodesReader {
    * @param path what a path in the file leads to
    * @param values gets where each node stands in the file
    */
-  NodesReader(YamlFile yaml, Function<String, Path> path, Map<NodeName, Value> values) {
+  NodesReader(
+      YamlFile yaml,
+      Function<String, Path> path,
+      NamedAddresses named,
+      Map<NodeName, Value> values) {
     this.yaml = yaml;
-    this.path = path;
+    this.sshReader = new SshReader(yaml, path);
+    this.named = named;
     this.values = values;
   }
 
-  /** What {@code value} says of how hosts are reached, and for the rest {@code defaults}. */
-  SshSpec ssh(Value value, SshSpec defaults) {
-    Map<String, Value> entries = yaml.entries(value, SSH_KEYS);
-    return new SshSpec(
-        optional(entries, "user").flatMap(yaml::text).orElse(defaults.user()),
-        optional(entries, "key").flatMap(yaml::text).map(path).or(defaults::key),
-        optional(entries, "port")
-            .flatMap(port -> yaml.number(port, 1, 65535))
-            .orElse(defaults.port()),
-        optional(entries, "jump").flatMap(this::jump).or(defaults::jump),
-        defaults.hostKey());
-  }
-
-  private Optional<SshSpec.Jump> jump(Value value) {
-    Map<String, Value> entries = yaml.entries(value, JUMP_KEYS);
-    Optional<String> address =
-        optional(entries, "address").flatMap(this::address).map(Address::value);
-    if (!entries.containsKey("address")) {
-      yaml.error(value, "has no address", "add: address: 192.0.2.1");
-    }
-    String user = optional(entries, "user").flatMap(yaml::text).orElse("root");
-    int port = optional(entries, "port").flatMap(at -> yaml.number(at, 1, 65535)).orElse(22);
-    Optional<Path> key = optional(entries, "key").flatMap(yaml::text).map(path);
-    return address.map(host -> new SshSpec.Jump(host, user, port, key));
-  }
-
   /** The nodes of the file whose top level has {@code entries}. */
-  List<NodeSpec> read(Map<String, Value> entries, SshSpec ssh) {
+  List<NodeSpec> read(Map<String, Value> entries) {
+    SshSpec ssh = sshReader.ofCluster(entries);
+    boolean ipv6 = usesIpv6(entries);
     List<NodeSpec> nodes = new ArrayList<>();
     Map<Address, NodeName> addresses = new HashMap<>();
     for (Role role : Role.values()) {
       Optional<Value> group = optional(entries, role == Role.MASTER ? "masters" : "workers");
       if (group.isEmpty()) {
+        continue;
+      }
+      if (group.get().node() instanceof SequenceNode) {
+        refuseList(group.get(), role);
         continue;
       }
       Map<String, Value> members = yaml.entries(group.get());
@@ -90,7 +78,7 @@ final class NodesReader {
           yaml.error(value, "is a master already", "every node has a name of its own");
           return;
         }
-        node(node, role, value, ssh)
+        node(node, role, value, ssh, ipv6)
             .ifPresent(spec -> {
               NodeName other = addresses.putIfAbsent(spec.address(), node);
               if (other != null) {
@@ -125,6 +113,53 @@ final class NodesReader {
     return nodes;
   }
 
+  /** Whether the nodes use IPv6: by their IP addresses, else by the pod network, else by DNS. */
+  private boolean usesIpv6(Map<String, Value> entries) {
+    Optional<Value> pods = optional(entries, "network").flatMap(its -> yaml.entry(its, "pods"));
+    return Stream.concat(
+            members(entries).map(node -> yaml.entry(node, "address").orElse(node)), pods.stream())
+        .flatMap(value -> YamlFile.firstScalar(value).stream())
+        .flatMap(text -> Address.parse(text.replaceFirst("/.*", "")).stream())
+        .findFirst()
+        .map(Address::isIpv6)
+        .orElseGet(named::needIpv6);
+  }
+
+  /** The value of every node in the file; reports no problems. */
+  static Stream<Value> members(Map<String, Value> entries) {
+    return Stream.of("masters", "workers")
+        .flatMap(key -> optional(entries, key).stream())
+        .flatMap(group -> YamlFile.values(group).stream());
+  }
+
+  /** Other tools take a list of hosts. The advice shows the same hosts as a mapping. */
+  private void refuseList(Value list, Role role) {
+    List<Value> items = yaml.items(list);
+    List<String> lines = new ArrayList<>();
+    for (Value item : items.subList(0, Math.min(items.size(), NODES_IN_ADVICE))) {
+      String name =
+          yaml.entry(item, "name")
+              .flatMap(YamlFile::firstScalar)
+              .filter(NodeName::isValid)
+              .orElse(role.word().substring(0, 1) + (lines.size() + 1));
+      String address =
+          Stream.of("address", "ip", "host")
+              .flatMap(key -> yaml.entry(item, key).stream())
+              .findFirst()
+              .or(() -> Optional.of(item))
+              .flatMap(YamlFile::firstScalar)
+              .orElse("ADDRESS");
+      lines.add(name + ": " + (address.contains(":") ? "\"" + address + "\"" : address));
+    }
+    if (items.size() > lines.size()) {
+      lines.add("...");
+    }
+    yaml.error(
+        list,
+        "must be a mapping of node names to addresses, not a list",
+        "write: %s: {%s}".formatted(list.path(), String.join(", ", lines)));
+  }
+
   void refuseLongNames(List<NodeSpec> nodes, Domain domain) {
     for (NodeSpec node : nodes) {
       String full = node.name().in(domain);
@@ -150,21 +185,30 @@ final class NodesReader {
     }
   }
 
-  private Optional<NodeSpec> node(NodeName name, Role role, Value value, SshSpec defaults) {
-    if (!(value.node() instanceof org.snakeyaml.engine.v2.nodes.MappingNode)) {
-      return address(value).map(address -> new NodeSpec(name, role, address, defaults));
-    }
-    Map<String, Value> entries = yaml.entries(value, NODE_KEYS);
-    SshSpec ssh = optional(entries, "ssh").map(its -> ssh(its, defaults)).orElse(defaults);
-    Optional<String> hostKey = optional(entries, "hostKey").flatMap(this::hostKey);
-    SshSpec pinned =
-        new SshSpec(ssh.user(), ssh.key(), ssh.port(), ssh.jump(), hostKey.or(ssh::hostKey));
-    Optional<Value> address = optional(entries, "address");
-    if (address.isEmpty()) {
+  private Optional<NodeSpec> node(
+      NodeName name, Role role, Value value, SshSpec defaults, boolean ipv6) {
+    boolean isMapping = value.node() instanceof MappingNode;
+    Map<String, Value> entries =
+        isMapping ? yaml.entries(value, NODE_KEYS) : Map.of("address", value);
+    SshSpec ssh =
+        optional(entries, "ssh")
+            .map(its -> sshReader.read(its, defaults))
+            .orElse(defaults)
+            .withHostKey(optional(entries, "hostKey").flatMap(this::hostKey));
+    Value at = entries.get("address");
+    if (at == null) {
       yaml.error(value, "has no address", "add: address: 192.0.2.11");
     }
     NodeMarks marks = new MarksReader(yaml).read(entries);
-    return address.flatMap(this::address).map(at -> new NodeSpec(name, role, at, pinned, marks));
+    Optional<String> host = at == null ? Optional.empty() : sshReader.host(at);
+    if (at == null || host.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Address> literal = Address.parse(host.get());
+    Address address =
+        literal.orElseGet(() -> named.of(name, host.get(), ipv6, values.size(), yaml, at));
+    return Optional.of(
+        new NodeSpec(name, role, address, literal.isPresent() ? ssh : ssh.withName(host), marks));
   }
 
   private Optional<String> hostKey(Value value) {
@@ -178,23 +222,6 @@ final class NodesReader {
       return Optional.empty();
     }
     return text;
-  }
-
-  private Optional<Address> address(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isEmpty()) {
-      return Optional.empty();
-    }
-    Optional<Address> address = Address.parse(text.get());
-    if (address.isEmpty()) {
-      yaml.error(
-          value,
-          "\"" + text.get() + "\" is not an IP address",
-          text.get().contains("/") ? "leave the prefix out" : "for example 192.0.2.11");
-    } else if (!address.get().isOfAHost()) {
-      yaml.error(value, address.get() + " is the address of no host", "for example 192.0.2.11");
-    }
-    return address;
   }
 
   static void notALabel(YamlFile yaml, Value value, String text) {

@@ -32,6 +32,7 @@ final class SettingsReader {
   private final YamlFile componentYaml;
   private final Function<String, Path> path;
   private final boolean isOnDisk;
+  private final ManagedSettings managed;
 
   /**
    * Reads nothing yet.
@@ -41,7 +42,12 @@ final class SettingsReader {
    * @param isOnDisk whether files that it names are looked at
    */
   SettingsReader(
-      YamlFile yaml, YamlFile componentYaml, Function<String, Path> path, boolean isOnDisk) {
+      YamlFile yaml,
+      YamlFile componentYaml,
+      Function<String, Path> path,
+      boolean isOnDisk,
+      ManagedSettings managed) {
+    this.managed = managed;
     this.yaml = yaml;
     this.componentYaml = componentYaml;
     this.path = path;
@@ -54,11 +60,13 @@ final class SettingsReader {
     Map<String, Object> kubelet =
         optional(entries, "kubelet")
             .map(value ->
-                new ConfigurationFields(Component.KUBELET, componentYaml, version).read(value))
+                new ConfigurationFields(
+                        Component.KUBELET, componentYaml, version, managed.kubelet())
+                    .read(value))
             .orElse(Map.of());
     ApiServerFlags.Flags apiServer =
         optional(entries, "apiServer")
-            .map(value -> new ApiServerFlags(yaml, path, isOnDisk).read(value))
+            .map(value -> new ApiServerFlags(yaml, path, isOnDisk).read(value, managed.apiServer()))
             .orElse(new ApiServerFlags.Flags(Map.of(), Map.of()));
     Map<String, Object> kubeProxy =
         optional(entries, "kubeProxy").map(value -> kubeProxy(value, version)).orElse(Map.of());
@@ -75,7 +83,9 @@ final class SettingsReader {
     Map<Controller, Map<String, String>> controllers = new EnumMap<>(Controller.class);
     for (Controller controller : Controller.values()) {
       optional(entries, controller.key())
-          .ifPresent(value -> controllers.put(controller, ControllerFlags.read(yaml, value)));
+          .ifPresent(value ->
+              controllers.put(
+                  controller, ControllerFlags.read(yaml, value, managed.of(controller))));
     }
     return new ComponentSettings(
         kubelet,
@@ -89,7 +99,8 @@ final class SettingsReader {
 
   private Map<String, Object> kubeProxy(Value value, Optional<KubernetesVersion> version) {
     Map<String, Object> settings =
-        new ConfigurationFields(Component.KUBE_PROXY, componentYaml, version).read(value);
+        new ConfigurationFields(Component.KUBE_PROXY, componentYaml, version, managed.kubeProxy())
+            .read(value);
     if (!KUBE_PROXY_MODES.contains(settings.getOrDefault("mode", ""))) {
       componentYaml
           .entry(value, "mode")

@@ -7,6 +7,9 @@ import java.util.Optional;
 
 /** Finds the word that somebody may have meant. */
 public final class Spelling {
+  // the comparison takes memory in proportion to the length
+  private static final int LONGEST_WORD = 200;
+
   private Spelling() {}
 
   /**
@@ -16,6 +19,9 @@ public final class Spelling {
    * max-pods} is {@code maxPods}.
    */
   public static Optional<String> nearest(String word, Collection<String> known) {
+    if (word.length() > LONGEST_WORD) {
+      return Optional.empty();
+    }
     String best = "";
     int fewest = Integer.MAX_VALUE;
     String letters = letters(word);

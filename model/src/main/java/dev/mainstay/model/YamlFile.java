@@ -1,15 +1,18 @@
 package dev.mainstay.model;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -18,10 +21,15 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /** Mutable: one YAML text being read, and the problems found in it with their lines and columns. */
 final class YamlFile {
   private static final String NOTHING = "nothing";
+  private static final int LONGEST_MESSAGE = 600;
+  private static final Pattern POSITION = Pattern.compile(":(\\d{1,9}):(\\d{1,9})$");
 
   private final String name;
   private final List<Problem> problems = new ArrayList<>();
@@ -49,20 +57,27 @@ final class YamlFile {
   /** The document's top, or empty with a problem where the text is not YAML or has none. */
   Optional<Value> parse(String text) {
     try {
-      Optional<Node> node =
-          new Compose(LoadSettings.builder().setLabel(name).build()).composeString(text);
+      // FileLimits bounds what aliases expand to, so every node may use one
+      LoadSettings settings =
+          LoadSettings.builder()
+              .setLabel(name)
+              .setCodePointLimit(FileLimits.MAX_BYTES)
+              .setBufferSize(Math.max(1024, text.length() + 1))
+              .setMaxAliasesForCollections(Integer.MAX_VALUE)
+              .build();
+      Parser parser = new FileLimits(new ParserImpl(settings, new StreamReader(settings, text)));
+      Optional<Node> node = new Composer(settings, parser).getSingleNode();
       if (node.isEmpty()) {
         problems.add(
             Problem.error(
                 name + ":1:1", "the file is empty", "mainstay init writes one to start with"));
       }
       return node.map(top -> new Value(top, ""));
+    } catch (FileLimits.Exceeded exceeded) {
+      problems.add(Problem.error(where(exceeded.mark), String.valueOf(exceeded.getMessage()), ""));
+      return Optional.empty();
     } catch (MarkedYamlEngineException broken) {
-      String where =
-          broken
-              .getProblemMark()
-              .map(mark -> name + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1))
-              .orElse(name);
+      String where = where(broken.getProblemMark());
       String what = String.valueOf(broken.getProblem());
       boolean tab = what.contains("TAB");
       problems.add(
@@ -85,19 +100,49 @@ final class YamlFile {
     problems.add(Problem.warning(where(at.node()), said(at.path(), what), advice));
   }
 
-  /** A problem with a key of a component's settings that Mainstay sets. */
-  void refuseOwn(Value at, String key) {
-    error(at, key + " is set by Mainstay itself", "leave it out");
-  }
-
   private static String said(String path, String what) {
-    return path.isEmpty() ? what : path + ": " + what;
+    String text = path.isEmpty() ? what : path + ": " + what;
+    // a message quotes values, and a value may be megabytes long
+    return text.length() <= LONGEST_MESSAGE
+        ? text
+        : text.substring(0, LONGEST_MESSAGE / 2)
+            + "..."
+            + text.substring(text.length() - LONGEST_MESSAGE / 2);
   }
 
   private String where(Node node) {
-    return node.getStartMark()
-        .map(mark -> name + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1))
+    return where(node.getStartMark());
+  }
+
+  private String where(Optional<Mark> at) {
+    return at.map(mark -> name + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1))
         .orElse(name);
+  }
+
+  /** {@code problems} sorted by line and column. */
+  static List<Problem> inLineOrder(List<Problem> problems) {
+    return problems.stream().sorted(Comparator.comparingLong(YamlFile::position)).toList();
+  }
+
+  private static long position(Problem problem) {
+    Matcher at = POSITION.matcher(problem.where());
+    return at.find() ? Long.parseLong(at.group(1)) << 32 | Long.parseLong(at.group(2)) : 0;
+  }
+
+  /** The values of a mapping; empty where it is none. Reports no problems. */
+  static List<Value> values(Value mapping) {
+    return mapping.node() instanceof MappingNode node
+        ? tuples(node).stream().map(its -> new Value(its.getValueNode(), mapping.path())).toList()
+        : List.of();
+  }
+
+  /** The text of a scalar, or of the first item of a list. Reports no problems. */
+  static Optional<String> firstScalar(Value value) {
+    Node node =
+        value.node() instanceof SequenceNode list && !list.getValue().isEmpty()
+            ? list.getValue().getFirst()
+            : value.node();
+    return node instanceof ScalarNode scalar ? Optional.of(scalar.getValue()) : Optional.empty();
   }
 
   /**
@@ -190,7 +235,9 @@ final class YamlFile {
     if (value.node() instanceof MappingNode mapping) {
       for (NodeTuple tuple : tuples(mapping)) {
         if (tuple.getKeyNode() instanceof ScalarNode key && !known.contains(key.getValue())) {
-          Optional<String> meant = Spelling.nearest(key.getValue(), known);
+          Optional<String> meant =
+              ForeignKeys.equivalent(key.getValue(), known)
+                  .or(() -> Spelling.nearest(key.getValue(), known));
           problems.add(
               Problem.error(
                   where(key),
@@ -229,6 +276,10 @@ final class YamlFile {
       if (scalar.isPlain() && StrayCharacters.areAtEdgeOf(scalar.getValue())) {
         error(value, "begins or ends with a character that cannot be seen", "");
       }
+      if (scalar.getValue().indexOf(0) >= 0) {
+        error(value, "contains a NUL character", "remove it");
+        return Optional.empty();
+      }
       return Optional.of(scalar.getValue());
     }
     error(value, "must be text, not " + kind(value.node()), "");
@@ -261,35 +312,6 @@ final class YamlFile {
       items.add(new Value(item, value.path() + "[" + items.size() + "]"));
     }
     return items;
-  }
-
-  /** Any value as plain Java: Map, List, String, Boolean, Integer, Long or Double. */
-  Object plain(Value value) {
-    return switch (value.node()) {
-      case MappingNode mapping -> {
-        Map<String, Object> map = new HashMap<>();
-        entries(value).forEach((key, entry) -> map.put(key, plain(entry)));
-        yield map;
-      }
-      case SequenceNode sequence -> items(value).stream().map(this::plain).toList();
-      case ScalarNode scalar -> plain(scalar);
-      default -> "";
-    };
-  }
-
-  private static Object plain(ScalarNode scalar) {
-    String text = scalar.getValue();
-    if (scalar.getTag().equals(Tag.BOOL)) {
-      return Boolean.valueOf(text);
-    }
-    if (scalar.getTag().equals(Tag.INT) && text.matches("-?\\d{1,18}")) {
-      long number = Long.parseLong(text);
-      if (number == (int) number) {
-        return (int) number;
-      }
-      return number;
-    }
-    return scalar.getTag().equals(Tag.FLOAT) ? Double.valueOf(text) : text;
   }
 
   /** A node as a message shows it: a scalar's text in quotes, else its kind. */

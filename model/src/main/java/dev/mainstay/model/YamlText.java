@@ -1,12 +1,14 @@
 package dev.mainstay.model;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Reads the text of YAML files that people write, in any encoding that YAML allows: some editors
@@ -25,7 +27,18 @@ public final class YamlText {
    * @throws CharacterCodingException if it is no text in such an encoding
    */
   public static String read(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
+    return decode(Files.readAllBytes(file));
+  }
+
+  /** The same, or empty where the file has more than {@code limit} bytes. It may be a pipe. */
+  static Optional<String> read(Path file, int limit) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(limit + 1);
+      return bytes.length > limit ? Optional.empty() : Optional.of(decode(bytes));
+    }
+  }
+
+  private static String decode(byte[] bytes) throws CharacterCodingException {
     String text = encoding(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     return text.startsWith(MARK) ? text.substring(MARK.length()) : text;
   }

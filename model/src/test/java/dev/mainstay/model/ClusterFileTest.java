@@ -128,8 +128,8 @@ final class ClusterFileTest {
         Arguments.of(
             "pods: 10.244.0.0/16",
             "pods: 10.244.0.0/25",
-            "cluster.yaml:12:17  network.pods: 10.244.0.0/25 is wider than /8 or narrower than"
-                + " /22"),
+            "cluster.yaml:12:17  network.pods: 10.244.0.0/25 is narrower than /22: flannel"
+                + " requires room for four nodes"),
         Arguments.of(
             "pods: 10.244.0.0/16",
             "pods: 32.0.0.0/5",
@@ -141,11 +141,12 @@ final class ClusterFileTest {
         Arguments.of(
             "services: 10.96.0.0/12",
             "services: 10.96.0.0/30",
-            "cluster.yaml:12:42  network.services: 10.96.0.0/30 is wider than /12 or narrower"),
+            "cluster.yaml:12:42  network.services: 10.96.0.0/30 is narrower than /28"),
         Arguments.of(
             "kind: Cluster",
             "certificates: {validity: 999999d}",
-            "cluster.yaml:2:26  certificates.validity: \"999999d\" is not a duration"),
+            "cluster.yaml:2:26  certificates.validity: 999999d is longer than the limit of 100"
+                + " years"),
         Arguments.of(
             "kind: Cluster",
             "apiServer: {secure-port: 8443}",
@@ -193,7 +194,7 @@ final class ClusterFileTest {
         Arguments.of(
             "workers:\n  w1: 10.77.0.21",
             "workers: [10.77.0.21]",
-            "cluster.yaml:10:10  workers: must be a mapping (key: value), not a list"),
+            "cluster.yaml:10:10  workers: must be a mapping of node names to addresses"),
         Arguments.of("  m1: 10", "\tm1: 10", "cluster.yaml:7:1  a tab where YAML wants spaces"),
         Arguments.of("name: demo", "name: [demo", "cluster.yaml:4:11  not YAML: "),
         Arguments.of("kind: Cluster", "kind: Pod", "cluster.yaml:2:7  kind: must be Cluster"),
@@ -244,7 +245,7 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster",
             "etcd: {flags: {data-dir: /mnt}}",
-            "cluster.yaml:2:16  etcd.flags.data-dir: unknown key"),
+            "cluster.yaml:2:26  etcd.flags.data-dir: data-dir is set by Mainstay itself"),
         Arguments.of(
             "kind: Cluster",
             "certificates: {validty: 20d}",
@@ -264,7 +265,7 @@ final class ClusterFileTest {
   @Test
   void tellsAllProblemsInOneGo() {
     Decoded decoded =
-        decode("name: Demo\nkubernetes: 2\nmasters: {m1: nowhere, m2: 10.0.0.1/24}\nworker: {}\n");
+        decode("name: Demo\nkubernetes: 2\nmasters: {m1: no where, m2: 10.0.0.1/24}\nworker: {}\n");
     assertThat(decoded.problems()).hasSizeGreaterThanOrEqualTo(5);
     assertThat(decoded.problems().toString())
         .contains(
@@ -394,8 +395,8 @@ final class ClusterFileTest {
     for (List<String> keys :
         List.of(
             ClusterFile.TOP_KEYS,
-            NodesReader.SSH_KEYS,
-            NodesReader.JUMP_KEYS,
+            SshReader.KEYS,
+            SshReader.JUMP_KEYS,
             NodesReader.NODE_KEYS,
             NetworkReader.KEYS,
             SettingsReader.CONTAINERD_KEYS,

@@ -43,7 +43,7 @@ final class ClusterFileTextTest {
             name: demo
             domain: k8s.example.org
             kubernetes: 1.36.3
-            ssh: {user: admin, port: 2222, jump: {address: 192.0.2.9, user: bastion}}
+            ssh: {user: admin, port: 2222, jump: {address: 192.0.2.9, user: bastion, port: 22}}
             masters:
               m1: 192.0.2.11
               m2: {address: 192.0.2.12, ssh: {port: 2022}}

@@ -54,7 +54,7 @@ final class ComponentSettingsTest {
         "scheduler: {config: scheduler.yaml} | only kube-apiserver gets files",
         "scheduler: {v: [2]} | must be text",
         "controllerManager: {cluster-cidr: 10.0.0.0/8} | set by Mainstay itself",
-        "controllerManager: {node-cidr-mask-size-ipv4: 23} | each node has a /24",
+        "controllerManager: {node-cidr-mask-size-ipv4: 23} | set by Mainstay itself",
         "controllerManager: {bind-address: 192.0.2.11} | an address that all masters have"
       })
   void refusesFlagsThatAControllerMustNotHave(String line, String problem) throws IOException {
@@ -168,12 +168,12 @@ final class ComponentSettingsTest {
                 """
                 containerd: {proxy: {url: "proxy:3128", except: ["a b"]}}
                 certificates: {certSANs: ["https://k8s.example.com"]}
-                network: {dnsDomain: local}
+                network: {dnsDomain: my_lab}
                 """))
         .containsExactlyInAnyOrder(
             "containerd.proxy.url: \"proxy:3128\" is not the URL of a proxy",
             "certificates.certSANs[0]: \"https://k8s.example.com\" is neither a name nor an IP"
                 + " address",
-            "network.dnsDomain: \"local\" is not a domain of two or more DNS labels");
+            "network.dnsDomain: \"my_lab\" is not a lower-case DNS name");
   }
 }

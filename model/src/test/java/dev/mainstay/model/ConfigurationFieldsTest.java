@@ -66,7 +66,7 @@ final class ConfigurationFieldsTest {
         "{evictionHard: 5%} | 4:25  kubelet.evictionHard: must be a mapping",
         "{cgroupDriver: cgroupfs} | 4:25  kubelet.cgroupDriver: cgroupDriver is set by Mainstay"
             + " itself",
-        "{kind: KubeletConfiguration} | 4:17  kubelet.kind: kind is set by Mainstay itself",
+        "{kind: Kubelet} | 4:17  kubelet.kind: kind is set by Mainstay itself",
         "200 | 4:10  kubelet: must be a mapping"
       })
   void refusesWhatKubeletWouldPassOverOrNotStartWith(String kubelet, String problem) {

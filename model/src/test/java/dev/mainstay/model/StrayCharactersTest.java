@@ -58,7 +58,7 @@ final class StrayCharactersTest {
         .extracting(Problem::what)
         .containsExactly(
             "no-break space (U+00A0) where a space is meant",
-            "masters.m1: \"392.0.2.11\" is not an IP address");
+            "masters.m1: \"392.0.2.11\" is not an IP address or a host name");
   }
 
   @Test

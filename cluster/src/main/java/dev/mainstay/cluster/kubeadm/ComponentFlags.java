@@ -2,6 +2,7 @@ package dev.mainstay.cluster.kubeadm;
 
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Controller;
+import dev.mainstay.model.EtcdMetricsUrls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,8 @@ public record ComponentFlags(
   public static final ComponentFlags NONE = new ComponentFlags(Map.of(), Set.of(), Map.of());
 
   private static final String BIND_ADDRESS = "bind-address";
-  private static final Map<String, String> ETCD_DEFAULTS = Map.of("snapshot-count", "10000");
+  private static final Map<String, String> ETCD_DEFAULTS =
+      Map.of("snapshot-count", "10000", EtcdMetricsUrls.FLAG, EtcdMetricsUrls.DEFAULT);
   private static final Map<String, String> SCHEDULER_DEFAULTS = Map.of(BIND_ADDRESS, "127.0.0.1");
   private static final Map<String, String> MANAGER_DEFAULTS =
       Map.of(

@@ -4,6 +4,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Controller;
+import dev.mainstay.model.EtcdMetricsUrls;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.KubernetesYaml;
 import dev.mainstay.model.NodeSpec;
@@ -311,7 +312,7 @@ public final class KubeadmConfig {
     etcdFlags.put("listen-client-urls", "https://0.0.0.0:2379");
     if (spec.masters().getFirst().address().isIpv6()) {
       // where its health is asked for; kubeadm would take [::1]
-      etcdFlags.put("listen-metrics-urls", "http://127.0.0.1:2381");
+      etcdFlags.putIfAbsent(EtcdMetricsUrls.FLAG, EtcdMetricsUrls.DEFAULT);
     }
     etcdFlags.put("advertise-client-urls", "https://$(NODE_NAME):2379");
     etcdFlags.put("initial-advertise-peer-urls", "https://$(NODE_NAME):2380");
