@@ -11,7 +11,7 @@ public interface Host {
 
   /** {@code m2 (10.77.0.12)}: how messages name the host. */
   default String label() {
-    return node().name() + " (" + node().address() + ")";
+    return node().label();
   }
 
   /** The SHA-256 fingerprint of the key that the host proved to hold: {@code SHA256:...}. */

@@ -6,18 +6,19 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Mutable: the host keys pinned by node name, so that a host may change its address but not its
@@ -29,6 +30,10 @@ public final class KnownHosts {
 
   private final Path file;
   private final Map<NodeName, Replacement> replacements;
+  private final Map<String, List<String>> keys = new HashMap<>();
+
+  /** The state of the file that {@code keys} was read from; empty before the first read. */
+  private String version = "";
 
   /**
    * A name that may get another machine.
@@ -85,26 +90,77 @@ public final class KnownHosts {
     return all(node).stream().reduce((earlier, later) -> later);
   }
 
-  private List<String> all(NodeName node) {
-    return lines().stream()
-        .filter(line -> line.startsWith(node + " "))
-        .map(line -> line.substring(node.value().length() + 1).strip())
-        .toList();
+  private synchronized List<String> all(NodeName node) {
+    // other runs change the file too, and reading it for each of thousands of hosts is too slow
+    String now = version();
+    if (!now.equals(version)) {
+      keys.clear();
+      for (String line : lines()) {
+        String[] parts = line.split(" ", 2);
+        if (parts.length == 2) {
+          keys.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(parts[1].strip());
+        }
+      }
+      version = now;
+    }
+    return List.copyOf(keys.getOrDefault(node.value(), List.of()));
+  }
+
+  private String version() {
+    try {
+      BasicFileAttributes its = Files.readAttributes(file, BasicFileAttributes.class);
+      return its.fileKey() + " " + its.size() + " " + its.lastModifiedTime();
+    } catch (IOException missing) {
+      return "missing";
+    }
   }
 
   /** Pins {@code key}, a {@code TYPE BASE64}, for {@code node} from now on. */
-  public void pin(NodeName node, String key) {
-    // people edit this file: what they wrote stays as it is
-    change(lines -> Stream.concat(lines.stream(), Stream.of(node + " " + key)).toList());
+  public synchronized void pin(NodeName node, String key) {
+    underLock(target -> {
+      List<String> pinned = new ArrayList<>(all(node));
+      String line = node + " " + key + "\n";
+      if (Files.exists(target)) {
+        // people edit this file: what they wrote stays as it is
+        Files.writeString(
+            target, endsInLineBreak(target) ? line : "\n" + line, StandardOpenOption.APPEND);
+      } else {
+        WholeFile.write(target, line, "rw-r--r--");
+      }
+      pinned.add(key.strip());
+      keys.put(node.value(), pinned);
+      version = version();
+    });
+  }
+
+  private static boolean endsInLineBreak(Path target) throws IOException {
+    try (FileChannel channel = FileChannel.open(target)) {
+      ByteBuffer last = ByteBuffer.allocate(1);
+      return channel.size() == 0
+          || (channel.read(last, channel.size() - 1) == 1 && last.get(0) == '\n');
+    }
   }
 
   /** Forgets the key of {@code node}: its host was replaced or given back. */
-  public void forget(NodeName node) {
-    change(lines -> lines.stream().filter(line -> !line.startsWith(node + " ")).toList());
+  public synchronized void forget(NodeName node) {
+    underLock(target -> {
+      List<String> before = lines();
+      List<String> after = before.stream().filter(line -> !line.startsWith(node + " ")).toList();
+      if (!after.equals(before)) {
+        WholeFile.write(
+            target,
+            after.stream().map(line -> line + "\n").collect(Collectors.joining()),
+            "rw-r--r--");
+      }
+    });
   }
 
-  /** Writes the file anew and whole; other runs read it, and change it, at the same time. */
-  private void change(UnaryOperator<List<String>> change) {
+  private interface Change {
+    void of(Path target) throws IOException;
+  }
+
+  /** Other runs read and change the file at the same time. */
+  private void underLock(Change change) {
     CHANGING.lock();
     try {
       Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
@@ -115,15 +171,7 @@ public final class KnownHosts {
                   StandardOpenOption.CREATE,
                   StandardOpenOption.WRITE);
           var _ = lock.lock()) {
-        List<String> before = lines();
-        List<String> after = change.apply(before);
-        if (after.equals(before)) {
-          return;
-        }
-        WholeFile.write(
-            target,
-            after.stream().map(line -> line + "\n").collect(Collectors.joining()),
-            "rw-r--r--");
+        change.of(target);
       }
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);

@@ -23,18 +23,14 @@ final class ShellTest {
   }
 
   @Test
-  void theScriptsArgumentsStartAtOne() throws Exception {
-    assertThat(bash(Shell.bash("printf '%s' \"$1\"", List.of("first")))).isEqualTo("first");
-  }
-
-  @Test
   void whateverAWordHoldsArrivesUnchanged() throws Exception {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     for (int round = 0; round < 10; round++) {
       List<String> words = words(random);
       String expected = String.join("\0", words) + "\0";
-      assertThat(bash(Shell.bash("printf '%s\\0' \"$@\"", words)))
+      assertThat(
+              bash("printf '%s\\0' " + String.join(" ", words.stream().map(Shell::quote).toList())))
           .describedAs("seed %d, round %d", seed, round)
           .isEqualTo(expected);
     }

@@ -1,6 +1,7 @@
 package dev.mainstay.ssh.mina;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.SshSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -74,6 +75,12 @@ final class Connections {
   /** The host's fingerprint; empty where nobody has logged in yet. */
   Optional<String> fingerprint() {
     return Optional.ofNullable(latest).map(Opened::fingerprint);
+  }
+
+  /** The account of the latest login. */
+  String user() {
+    Opened opened = latest;
+    return opened == null ? SshSpec.DEFAULT_USER : opened.session().getUsername();
   }
 
   ClientSession any() throws InterruptedException {

@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.NamedFactory;
 import org.apache.sshd.common.config.keys.KeyUtils;
-import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.signature.Signature;
 
@@ -22,6 +21,7 @@ import org.apache.sshd.common.signature.Signature;
 final class HostKeys {
   private final KnownHosts knownHosts;
   private final HostKeyPolicy policy;
+  private final UserKnownHosts userKnownHosts = new UserKnownHosts();
 
   HostKeys(KnownHosts knownHosts, HostKeyPolicy policy) {
     this.knownHosts = knownHosts;
@@ -31,17 +31,25 @@ final class HostKeys {
   /** The keys of which a host has to have one; none where it is not known yet. */
   List<PublicKey> pinned(NodeSpec node) {
     return node.ssh().hostKey().map(List::of).orElseGet(() -> knownHosts.find(node)).stream()
-        .map(key -> parse(key, Login.label(node)))
+        .map(key -> parse(key, node.label()))
         .toList();
   }
 
-  boolean verify(ClientSession session, PublicKey key) {
+  /** What the user already trusts. It only matters for a host that has no pinned key. */
+  UserKnownHosts.Entries trusted(Login login) {
+    return login.pinned.isEmpty()
+        ? userKnownHosts.find(login.destination.trustedKeys())
+        : UserKnownHosts.Entries.NONE;
+  }
+
+  boolean verify(ClientSession session, PublicKey presented) {
+    PublicKey key = UserKnownHosts.plain(presented);
     Login login = Login.of(session);
     if (login == null) {
       return false;
     }
     NodeSpec node = login.node;
-    String label = Login.label(node);
+    String label = node.label();
     String shown = KeyUtils.getFingerPrint(key);
     login.fingerprint = shown;
     if (!login.pinned.isEmpty()) {
@@ -67,40 +75,67 @@ final class HostKeys {
                   + knownHosts.file());
       return false;
     }
+    if (login.trusted.revoke(presented)) {
+      login.refusal =
+          new Failure.Unreachable(
+              label,
+              "its host key " + shown + " is marked @revoked in your known_hosts",
+              "give the host a new key, or check that this is the right host",
+              false);
+      return false;
+    }
+    if (login.trusted.vouchFor(presented)) {
+      login.vouched = key;
+      return true;
+    }
     // a person may have to be asked, for which this thread and the login's deadline do not wait
     login.unknown = key;
     return false;
   }
 
   /** Pins the key of a host that is met for the first time, if the policy trusts it. */
-  void meet(NodeSpec node, String label, PublicKey key) {
-    if (knownHosts
-        .pinned(node.name())
-        .map(pinned -> KeyUtils.compareKeys(parse(pinned, label), key))
-        .orElse(false)) {
+  void meet(Login login, PublicKey key) {
+    NodeSpec node = login.node;
+    String label = node.label();
+    if (isPinned(node, key)) {
       return; // it may have been replaced, and was not (or this is the machine that it was)
     }
     String shown = KeyUtils.getFingerPrint(key);
-    if (!policy.accepts(node, KeyUtils.getKeyType(key) + " " + shown)) {
+    String conflict =
+        login.trusted.keys().isEmpty()
+            ? ""
+            : " (your known_hosts has a different key for " + login.trusted.host() + ")";
+    if (!policy.accepts(node, KeyUtils.getKeyType(key) + " " + shown + conflict)) {
       throw new Failure.Unreachable(
           label,
-          "its host key " + shown + " is not known yet",
+          "its host key " + shown + " is not known yet" + conflict,
           "compare it with the host's own (there: ssh-keygen -lf"
               + " /etc/ssh/ssh_host_ed25519_key.pub). Then answer yes on a terminal, pass"
               + " --accept-new-host-keys, or write what is in that file as hostKey into the"
               + " cluster file",
           false);
     }
-    knownHosts.pin(node.name(), PublicKeyEntry.toString(key));
+    pin(node, key);
+  }
+
+  void pin(NodeSpec node, PublicKey key) {
+    if (!isPinned(node, key)) {
+      knownHosts.pin(node.name(), PublicKeyEntry.toString(key));
+    }
+  }
+
+  private boolean isPinned(NodeSpec node, PublicKey key) {
+    return knownHosts
+        .pinned(node.name())
+        .filter(pinned -> KeyUtils.compareKeys(parse(pinned, node.label()), key))
+        .isPresent();
   }
 
   private static PublicKey parse(String key, String label) {
     try {
       PublicKey parsed = PublicKeyEntry.parsePublicKeyEntry(key).resolvePublicKey(null, null, null);
       // earlier versions pinned a host's certificate where it had one
-      return parsed instanceof OpenSshCertificate certificate
-          ? certificate.getCertPubKey()
-          : parsed;
+      return UserKnownHosts.plain(parsed);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException broken) {
       throw new Failure.Unreachable(
           label,
@@ -111,15 +146,19 @@ final class HostKeys {
   }
 
   /**
-   * Asks a host for a key of the type that is pinned: it may have several. Never for a certificate:
-   * that is another one after each renewal, and is made out to names where we have addresses.
+   * Asks a host for a key of a type that is pinned or trusted, since it may have several. A
+   * certificate changes with each renewal, so it is only requested where a CA has to vouch for a
+   * host that is not pinned yet.
    */
   static void ask(ClientSession session) {
     List<NamedFactory<Signature>> asked = new ArrayList<>(session.getSignatureFactories());
-    asked.removeIf(algorithm -> algorithm.getName().contains("-cert-v01@"));
     Login login = Login.of(session);
+    if (login == null || login.trusted.authorities().isEmpty()) {
+      asked.removeIf(algorithm -> algorithm.getName().contains("-cert-v01@"));
+    }
     if (login != null) {
-      asked.sort(Comparator.comparing(algorithm -> !signsAny(algorithm.getName(), login.pinned)));
+      List<PublicKey> known = login.pinned.isEmpty() ? login.trusted.keys() : login.pinned;
+      asked.sort(Comparator.comparing(algorithm -> !signsAny(algorithm.getName(), known)));
     }
     session.setSignatureFactories(asked);
   }

@@ -1,7 +1,9 @@
 package dev.mainstay.ssh.mina;
 
+import dev.mainstay.model.Address;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.config.Destination;
 import java.security.PublicKey;
 import java.util.List;
 import org.apache.sshd.client.session.ClientSession;
@@ -20,8 +22,19 @@ final class Login {
   }
 
   final NodeSpec node;
+  final Destination destination;
+  final String user;
   final List<PublicKey> pinned; // one of them is its own; none: it is not known yet
   final First first;
+
+  /** What the user's known_hosts files have for a host that is not pinned yet. */
+  volatile UserKnownHosts.Entries trusted = UserKnownHosts.Entries.NONE;
+
+  volatile List<PrivateKeys.Key> keys = List.of();
+
+  /** A key that the user's known_hosts vouches for, to be pinned after the login. */
+  volatile @Nullable PublicKey vouched;
+
   volatile @Nullable UnixAgent agent;
 
   /** Whether the server has said which SSH it speaks, and what it said before or instead. */
@@ -32,8 +45,10 @@ final class Login {
   @Nullable PublicKey unknown;
   String fingerprint = "";
 
-  Login(NodeSpec node, List<PublicKey> pinned, First first) {
+  Login(NodeSpec node, Destination destination, String user, List<PublicKey> pinned, First first) {
     this.node = node;
+    this.destination = destination;
+    this.user = user;
     this.pinned = pinned;
     this.first = first;
   }
@@ -43,8 +58,17 @@ final class Login {
     return context == null ? null : context.getAttribute(KEY);
   }
 
-  /** How messages name the host of {@code node}. */
-  static String label(NodeSpec node) {
-    return node.name() + " (" + node.address() + ")";
+  /** The host to connect to. A node's name is not resolved a second time. */
+  String host() {
+    boolean isResolved =
+        node.ssh().address().isEmpty() && node.ssh().name().isPresent() && node.hasKnownAddress();
+    return isResolved && destination.proxy().isEmpty()
+        ? node.address().value()
+        : destination.hostName();
+  }
+
+  /** {@code host:port}, for messages. */
+  String endpoint() {
+    return Address.parse(host()).map(Address::inUrl).orElse(host()) + ":" + destination.port();
   }
 }

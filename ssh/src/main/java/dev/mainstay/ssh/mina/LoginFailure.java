@@ -1,9 +1,9 @@
 package dev.mainstay.ssh.mina;
 
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** What to tell of a login that failed. */
@@ -20,20 +20,41 @@ final class LoginFailure {
     return reason(broken).contains(TOO_MANY_KEYS);
   }
 
-  /**
-   * What to tell.
-   *
-   * @param locked files with keys that could not be read
-   */
-  static Failure explain(
-      Login login, String label, IOException broken, boolean connected, List<Path> locked) {
-    NodeSpec node = login.node;
+  static boolean acceptedNoKey(IOException broken) {
+    return reason(broken).contains(NO_MORE_KEYS);
+  }
+
+  static Failure silentAgent(Login login, Duration waited) {
+    return new Failure.Unreachable(
+        login.node.label(),
+        "the SSH agent was asked for a key, and did not answer within " + waited.toSeconds() + " s",
+        "confirm or touch what it asks for in time, name a key file in ssh.key, or leave the"
+            + " agent out: unset SSH_AUTH_SOCK",
+        true);
+  }
+
+  static Failure proxyCommand(Login login, String errors) {
+    return new Failure.Unreachable(
+        login.node.label(),
+        "its ProxyCommand did not connect to an SSH server"
+            + (errors.isEmpty() ? "" : ": " + errors),
+        "check the ProxyCommand in your ssh_config: ssh -v " + login.destination.alias(),
+        true);
+  }
+
+  /** The failure for a login that cannot be retried in another way. */
+  static Failure explain(Login login, IOException broken, boolean connected) {
+    String label = login.node.label();
+    String user = String.join(" or ", login.destination.users());
+    int port = login.destination.port();
+    List<Path> locked =
+        login.keys.stream().filter(key -> key.pair().isEmpty()).map(PrivateKeys.Key::file).toList();
     String why = reason(broken);
-    String at = node.address().withPort(node.ssh().port());
+    String at = login.endpoint();
     if (why.contains(TOO_MANY_KEYS)) {
       return new Failure.Unreachable(
           label,
-          node.ssh().user() + " may not log in: too many keys were offered: " + why,
+          user + " may not log in: too many keys were offered: " + why,
           "name the right key in ssh.key, which is offered first, or leave only that one in the"
               + " agent (ssh-add -D, then ssh-add KEY)",
           false);
@@ -41,14 +62,15 @@ final class LoginFailure {
     if (connected && why.contains(NO_MORE_KEYS)) {
       return new Failure.Unreachable(
           label,
-          node.ssh().user() + " may not log in: no key was accepted",
+          user + " may not log in: no key was accepted",
           (locked.isEmpty()
                   ? ""
-                  : locked.getFirst() + " was not offered: if it has a passphrase, ssh-add it. ")
+                  : locked.getFirst()
+                      + " can only be used through the SSH agent: check ssh-add -l. ")
               + "Put your public key into ~"
-              + node.ssh().user()
+              + login.user
               + "/.ssh/authorized_keys on the host, or name the right key in ssh.key"
-              + (node.ssh().user().equals("root")
+              + (login.user.equals("root")
                   ? ". Where root may not log in at all: ssh: {user: NAME}, an account with sudo"
                   : ""),
           false);
@@ -68,9 +90,18 @@ final class LoginFailure {
       return new Failure.Unreachable(
           label,
           "no answer from " + at + " (" + why + ")",
-          "is the host on, is the address right, does a firewall drop port "
-              + node.ssh().port()
-              + "?",
+          "is the host on, is the address right, does a firewall drop port " + port + "?",
+          true);
+    }
+    if (connected
+        && !login.isMet
+        && login.greeting.isBlank()
+        && login.destination.proxy().isPresent()) {
+      return new Failure.Unreachable(
+          label,
+          "the jump host did not connect to " + at,
+          "check that the host is running, that the jump host can reach it, and that the jump host"
+              + " allows TCP forwarding (AllowTcpForwarding, PermitOpen)",
           true);
     }
     if (connected && !login.isMet) {
@@ -85,7 +116,7 @@ final class LoginFailure {
     return new Failure.Unreachable(
         label,
         "cannot log in at " + at + ": " + why,
-        "try: ssh -p " + node.ssh().port() + " " + node.ssh().user() + "@" + node.address(),
+        "try: ssh -p " + port + " " + login.user + "@" + login.destination.alias(),
         true);
   }
 

@@ -7,7 +7,6 @@ import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -28,11 +27,11 @@ import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.channel.exception.SshChannelOpenException;
 import org.apache.sshd.core.CoreModuleProperties;
+import org.jspecify.annotations.Nullable;
 
 /** Mutable: one login, made again before the next command where it was lost. */
 final class MinaHost implements Host {
   private static final Duration OPEN_DEADLINE = Duration.ofSeconds(15);
-  private static final int SUDO_NEEDS_PASSWORD = 1;
   // what images for clouds tell root
   private static final Pattern OTHER_ACCOUNT =
       Pattern.compile("login as the user \"?([a-z_][a-z0-9_-]*)");
@@ -54,15 +53,7 @@ final class MinaHost implements Host {
   private final Optional<Secret> sudoPassword;
   private final Semaphore sessions = new Semaphore(SESSIONS, true);
   private final ReentrantLock lock = new ReentrantLock();
-  private Root root = Root.UNKNOWN;
-
-  /** How the account becomes root. */
-  private enum Root {
-    UNKNOWN,
-    IS_ROOT,
-    SUDO,
-    SUDO_WITH_PASSWORD
-  }
+  private @Nullable Privilege privilege;
 
   MinaHost(NodeSpec node, Connections.Opener opener, Optional<Secret> sudoPassword) {
     this.node = node;
@@ -96,17 +87,14 @@ final class MinaHost implements Host {
 
   @Override
   public Output run(RemoteCommand command, OutputStream stdout) throws InterruptedException {
-    String line = Shell.bash(OwnOutput.BEGIN + command.script(), command.arguments());
+    Privilege how = privilege();
     OwnOutput own = new OwnOutput(stdout);
     Output output =
-        switch (root()) {
-          case UNKNOWN -> throw new IllegalStateException("no way to root was found");
-          case IS_ROOT -> execute(line, Optional.empty(), command, own);
-          case SUDO -> execute("sudo -n -- " + line, Optional.empty(), command, own);
-          // -k: ask even where sudo remembers us, so that the first line of input is always taken
-          case SUDO_WITH_PASSWORD ->
-              execute("sudo -k -S -p '' -- " + line, sudoPassword, command, own);
-        };
+        execute(
+            how.asRoot(ScriptInput.COMMAND_LINE),
+            how == Privilege.SUDO_WITH_PASSWORD ? sudoPassword : Optional.empty(),
+            command.withStdin(ScriptInput.of(command)),
+            own);
     if (!own.hasBegun() && output.exit() != ENDED_BY_SIGNAL) {
       throw notRun(new Output(output.exit(), own.before(), output.stderr()));
     }
@@ -120,7 +108,7 @@ final class MinaHost implements Host {
     return new Failure.Unreachable(
         label(),
         "%s may log in, and run no commands: %s"
-            .formatted(node.ssh().user(), said.isEmpty() ? "exit status " + instead.exit() : said),
+            .formatted(connections.user(), said.isEmpty() ? "exit status " + instead.exit() : said),
         "name an account that may in the cluster file: ssh: {user: %s}"
             .formatted(other.find() ? other.group(1) : "NAME"),
         false);
@@ -161,51 +149,45 @@ final class MinaHost implements Host {
     };
   }
 
-  private Root root() throws InterruptedException {
+  private Privilege privilege() throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      if (root == Root.UNKNOWN) {
-        root = node.ssh().user().equals("root") ? Root.IS_ROOT : findSudo();
+      if (privilege == null) {
+        privilege = connections.user().equals("root") ? Privilege.IS_ROOT : findSudo();
       }
-      return root;
+      return privilege;
     } finally {
       lock.unlock();
     }
   }
 
-  private Root findSudo() throws InterruptedException {
-    String user = node.ssh().user();
+  private Privilege findSudo() throws InterruptedException {
+    String user = connections.user();
     RemoteCommand probe = RemoteCommand.of("");
     ByteArrayOutputStream said = new ByteArrayOutputStream();
-    Output plain = execute("sudo -n -- true", Optional.empty(), probe, said);
+    Output plain = execute(Privilege.SUDO.asRoot("true"), Optional.empty(), probe, said);
     if (plain.isSuccess()) {
-      return Root.SUDO;
+      return Privilege.SUDO;
     }
     if (plain.stderr().isBlank()) {
       // sudo, and a shell that does not find it, say why
       throw notRun(new Output(plain.exit(), said.toString(StandardCharsets.UTF_8), ""));
     }
-    if (plain.exit() != SUDO_NEEDS_PASSWORD) {
-      throw noRoot(user + " is not root and the host has no sudo", plain);
-    }
+    Privilege.requirePasswordToHelp(label(), user, plain);
     if (sudoPassword.isEmpty()) {
-      throw noRoot(user + " is not root, and sudo wants a password", plain);
+      throw Privilege.denied(label(), user + " is not root, and sudo wants a password", plain);
     }
     Output asked =
-        execute("sudo -k -S -p '' -- true", sudoPassword, probe, OutputStream.nullOutputStream());
+        execute(
+            Privilege.SUDO_WITH_PASSWORD.asRoot("true"),
+            sudoPassword,
+            probe,
+            OutputStream.nullOutputStream());
     if (!asked.isSuccess()) {
-      throw noRoot("sudo does not take the password of " + user, asked);
+      Privilege.requirePasswordToHelp(label(), user, asked);
+      throw Privilege.denied(label(), "sudo does not take the password of " + user, asked);
     }
-    return Root.SUDO_WITH_PASSWORD;
-  }
-
-  private Failure noRoot(String what, Output output) {
-    return new Failure.Unreachable(
-        label(),
-        what + (output.stderr().isBlank() ? "" : ": " + output.tail(2)),
-        "log in as root (ssh.user), allow sudo without a password, or pass --ask-sudo-password"
-            + " (or MAINSTAY_SUDO_PASSWORD in the environment)",
-        false);
+    return Privilege.SUDO_WITH_PASSWORD;
   }
 
   private Output execute(

@@ -1,88 +1,210 @@
 package dev.mainstay.ssh.mina;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.Passphrases;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.config.Destination.Identities;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.PublicKey;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.sshd.common.NamedResource;
 import org.apache.sshd.common.config.keys.FilePasswordProvider;
+import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
+import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 import org.apache.sshd.common.util.security.SecurityUtils;
 
-/** Mutable (remembers what it could not read): the private keys in files that a login offers. */
+/** Mutable (reads each private key once): the key files that a login offers. */
 final class PrivateKeys {
-  private final Path userKeys;
-  private final boolean hasAgent;
-  private final Set<Path> locked = new ConcurrentSkipListSet<>();
+  private static final Pattern OPENSSH_KEY =
+      Pattern.compile("-----BEGIN OPENSSH PRIVATE KEY-----([^-]+)-----END");
+  private static final String OPENSSH_MAGIC = "openssh-key-v1\0";
+
+  private final Passphrases passphrases;
+  private final Map<Path, Key> read = new ConcurrentHashMap<>();
+  private final Set<Path> asked = new HashSet<>();
 
   /**
-   * Reads nothing yet.
+   * A key file.
    *
-   * @param userKeys the folder with the user's own keys, {@code ~/.ssh}
-   * @param hasAgent whether an agent may have the key of a file that has a passphrase
+   * @param pair empty where the file has a passphrase, is a public key, or holds no key
+   * @param publicKey by which the key is found in the agent
+   * @param problem why there is no pair
    */
-  PrivateKeys(Path userKeys, boolean hasAgent) {
-    this.userKeys = userKeys;
-    this.hasAgent = hasAgent;
-  }
-
-  /** The files that could not be read, as those with a passphrase are not. */
-  List<Path> locked() {
-    return List.copyOf(locked);
-  }
-
-  /** Those in {@code file}; without one the user's own. */
-  List<KeyPair> load(Optional<Path> file, String label) {
-    List<Path> files = new ArrayList<>();
-    if (file.isPresent()) {
-      checkPrivate(file.get(), label);
-      files.add(file.get());
-    } else {
-      for (String usual : List.of("id_ed25519", "id_ecdsa", "id_rsa")) {
-        if (Files.isReadable(userKeys.resolve(usual))) {
-          files.add(userKeys.resolve(usual));
-        }
-      }
+  record Key(
+      Path file,
+      Optional<KeyPair> pair,
+      Optional<PublicKey> publicKey,
+      List<PublicKey> certificates,
+      String problem) {
+    boolean hasPassphrase() {
+      return pair.isEmpty() && !file.toString().endsWith(".pub") && isEncrypted(file);
     }
-    List<KeyPair> keys = new ArrayList<>();
-    for (Path path : files) {
-      try (var in = Files.newInputStream(path)) {
-        Iterable<KeyPair> found =
-            SecurityUtils.loadKeyPairIdentities(
-                null, NamedResource.ofName(path.toString()), in, FilePasswordProvider.EMPTY);
-        if (found == null) {
-          throw new IOException("it holds no private key");
-        }
-        found.forEach(keys::add);
-      } catch (IOException | GeneralSecurityException unreadable) {
-        locked.add(path);
-        if (file.isPresent() && !hasAgent) {
-          throw new Failure.Unreachable(
-              label,
-              "cannot use the key " + path + ": " + LoginFailure.reason(unreadable),
-              path.toString().endsWith(".ppk")
-                  ? "it is PuTTY's: puttygen " + path + " -O private-openssh -o id_mainstay"
-                  : "give an OpenSSH private key; one with a passphrase goes into ssh-agent"
-                      + " (ssh-add)",
-              false);
-        }
+  }
+
+  PrivateKeys(Passphrases passphrases) {
+    this.passphrases = passphrases;
+  }
+
+  /**
+   * The keys of those files that exist, in order, each with its certificates.
+   *
+   * @param hasAgent whether an agent may have the private half of a key
+   * @throws Failure.Unreachable if the key that the cluster file names cannot be used
+   */
+  List<Key> load(Identities identities, boolean hasAgent, String label) {
+    boolean isRequired = identities.origin() == Identities.Origin.CLUSTER_FILE;
+    List<Key> keys = new ArrayList<>();
+    for (Path file : identities.files()) {
+      if (isRequired) {
+        checkFile(file, label);
+      } else if (!Files.isRegularFile(file) && !Files.isRegularFile(Path.of(file + ".pub"))) {
+        continue;
       }
+      Key key = read.computeIfAbsent(file, _ -> read(file, FilePasswordProvider.EMPTY));
+      if (isRequired && key.pair().isEmpty() && !hasAgent && !unlock(List.of(key))) {
+        throw unusable(key, label);
+      }
+      keys.add(withCertificates(read.getOrDefault(file, key), identities.certificates()));
     }
     return keys;
   }
 
-  private static void checkPrivate(Path key, String label) {
-    if (key.toString().endsWith(".pub")) {
-      throw new Failure.Unreachable(
-          label, key + " is a public key", "name the private one: leave .pub out", false);
+  /** Asks for the passphrase of the first of {@code keys} that needs one; true if it was right. */
+  synchronized boolean unlock(List<Key> keys) {
+    for (Key key : keys) {
+      if (key.pair().isEmpty() && read.getOrDefault(key.file(), key).pair().isPresent()) {
+        return true; // by another login meanwhile
+      }
+      if (key.hasPassphrase() && asked.add(key.file())) {
+        Optional<Key> unlocked =
+            passphrases
+                .of(key.file())
+                .map(Secret::reveal)
+                .map(bytes -> FilePasswordProvider.of(new String(bytes, StandardCharsets.UTF_8)))
+                .map(password -> read(key.file(), password))
+                .filter(opened -> opened.pair().isPresent());
+        if (unlocked.isPresent()) {
+          read.put(key.file(), unlocked.get());
+          return true;
+        }
+      }
     }
+    return false;
+  }
+
+  private static Key read(Path file, FilePasswordProvider password) {
+    if (file.toString().endsWith(".pub")) {
+      return new Key(file, Optional.empty(), publicKey(file), List.of(), "it is a public key");
+    }
+    try (var in = Files.newInputStream(file)) {
+      Iterable<KeyPair> found =
+          SecurityUtils.loadKeyPairIdentities(
+              null, NamedResource.ofName(file.toString()), in, password);
+      if (found == null || !found.iterator().hasNext()) {
+        throw new IOException("it holds no private key");
+      }
+      KeyPair pair = found.iterator().next();
+      return new Key(file, Optional.of(pair), Optional.of(pair.getPublic()), List.of(), "");
+    } catch (IOException | GeneralSecurityException | RuntimeException unreadable) {
+      return new Key(
+          file,
+          Optional.empty(),
+          header(file).map(Header::key).or(() -> publicKey(Path.of(file + ".pub"))),
+          List.of(),
+          LoginFailure.reason(unreadable));
+    }
+  }
+
+  /** Certificates are short-lived and may be replaced during a run, so they are read each time. */
+  private static Key withCertificates(Key key, List<Path> configured) {
+    Path beside = Path.of(key.file().toString().replaceFirst("(-cert)?\\.pub$", "") + "-cert.pub");
+    Optional<PublicKey> own = key.publicKey().map(UserKnownHosts::plain);
+    List<PublicKey> certificates =
+        Stream.concat(configured.stream(), Stream.of(beside))
+            .distinct()
+            .filter(Files::isRegularFile)
+            .flatMap(file -> publicKey(file).stream())
+            .filter(one ->
+                one instanceof OpenSshCertificate certificate
+                    && own.filter(its -> KeyUtils.compareKeys(its, certificate.getCertPubKey()))
+                        .isPresent())
+            .toList();
+    return new Key(key.file(), key.pair(), own, certificates, key.problem());
+  }
+
+  static Optional<PublicKey> publicKey(Path file) {
+    try {
+      return Optional.ofNullable(
+          PublicKeyEntry.parsePublicKeyEntry(Files.readString(file).strip())
+              .resolvePublicKey(null, null, null));
+    } catch (IOException | GeneralSecurityException | RuntimeException none) {
+      return Optional.empty();
+    }
+  }
+
+  /** The part of an OpenSSH private key that is never encrypted (PROTOCOL.key). */
+  private record Header(String cipher, PublicKey key) {}
+
+  private static Optional<Header> header(Path file) {
+    try {
+      Matcher armored = OPENSSH_KEY.matcher(Files.readString(file));
+      if (!armored.find()) {
+        return Optional.empty();
+      }
+      ByteArrayBuffer buffer =
+          new ByteArrayBuffer(Base64.getMimeDecoder().decode(armored.group(1)));
+      buffer.rpos(OPENSSH_MAGIC.length());
+      String cipher = buffer.getString();
+      buffer.getString(); // the key derivation function
+      buffer.getBytes(); // its options
+      buffer.getInt(); // the number of keys
+      return Optional.of(new Header(cipher, buffer.getPublicKey()));
+    } catch (IOException | RuntimeException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isEncrypted(Path file) {
+    try {
+      return header(file).filter(its -> !its.cipher().equals("none")).isPresent()
+          || Files.readString(file).contains("ENCRYPTED");
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  private static Failure unusable(Key key, String label) {
+    String file = key.file().toString();
+    String advice =
+        "give an OpenSSH private key; one with a passphrase goes into ssh-agent (ssh-add)";
+    if (file.endsWith(".ppk")) {
+      advice = "it is PuTTY's: puttygen " + file + " -O private-openssh -o id_mainstay";
+    } else if (file.endsWith(".pub")) {
+      advice = "start the SSH agent that has this key, or name the private key: leave .pub out";
+    }
+    return new Failure.Unreachable(
+        label, "cannot use the key " + file + ": " + key.problem(), advice, false);
+  }
+
+  private static void checkFile(Path key, String label) {
     if (!Files.isReadable(key) || Files.isDirectory(key)) {
       throw new Failure.Unreachable(
           label,
@@ -91,6 +213,9 @@ final class PrivateKeys {
               + (Files.isDirectory(key) ? " is a folder" : " does not exist or cannot be read"),
           "set ssh.key to your private key, or leave it out to use ssh-agent and ~/.ssh",
           false);
+    }
+    if (key.toString().endsWith(".pub")) {
+      return;
     }
     try {
       var mode = Files.getPosixFilePermissions(key);

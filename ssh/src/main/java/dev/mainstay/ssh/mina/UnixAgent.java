@@ -5,24 +5,10 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.security.PublicKey;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import org.apache.sshd.agent.SshAgent;
-import org.apache.sshd.agent.SshAgentFactory;
-import org.apache.sshd.agent.SshAgentServer;
 import org.apache.sshd.agent.common.AbstractAgentProxy;
-import org.apache.sshd.common.FactoryManager;
-import org.apache.sshd.common.channel.ChannelFactory;
-import org.apache.sshd.common.config.keys.OpenSshCertificate;
-import org.apache.sshd.common.session.ConnectionService;
-import org.apache.sshd.common.session.Session;
-import org.apache.sshd.common.session.SessionContext;
 import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The user's SSH agent over its Unix socket: a length of four bytes, then a message
@@ -40,13 +26,6 @@ final class UnixAgent extends AbstractAgentProxy {
     this.socket = socket;
   }
 
-  /** Whether an agent takes connections at {@code socket}. */
-  static boolean answers(Path socket) {
-    Optional<UnixAgent> agent = connect(socket);
-    agent.ifPresent(UnixAgent::close);
-    return agent.isPresent();
-  }
-
   /** A connection to the agent at {@code socket}; empty where there is none. */
   static Optional<UnixAgent> connect(Path socket) {
     try {
@@ -54,40 +33,6 @@ final class UnixAgent extends AbstractAgentProxy {
     } catch (IOException | IllegalArgumentException nobody) {
       return Optional.empty();
     }
-  }
-
-  /**
-   * Asks {@code connect} at each login for a connection of its own.
-   *
-   * @param connect empty for a login that goes on without an agent
-   */
-  static SshAgentFactory factory(Function<Session, Optional<UnixAgent>> connect) {
-    return new SshAgentFactory() {
-      @Override
-      public List<ChannelFactory> getChannelForwardingFactories(FactoryManager manager) {
-        return List.of();
-      }
-
-      @Override
-      public @Nullable SshAgent createClient(Session session, FactoryManager manager) {
-        return connect.apply(session).orElse(null);
-      }
-
-      @Override
-      public SshAgentServer createServer(ConnectionService service) {
-        throw new IllegalStateException("agents are not forwarded");
-      }
-    };
-  }
-
-  /** MINA wants to read the name of a certificate's algorithm, and agents say that of its key. */
-  @Override
-  public Map.Entry<String, byte[]> sign(
-      SessionContext session, PublicKey key, String algorithm, byte[] data) throws IOException {
-    Map.Entry<String, byte[]> signature = super.sign(session, key, algorithm, data);
-    return key instanceof OpenSshCertificate
-        ? Map.entry(algorithm, signature.getValue())
-        : signature;
   }
 
   /** Whether it was asked for something that it has not answered yet. */

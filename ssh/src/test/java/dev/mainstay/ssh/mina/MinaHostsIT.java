@@ -389,7 +389,8 @@ final class MinaHostsIT {
   void whoRunsACommandCanBeInterruptedWhileTheLoginIsMadeAgain() throws Exception {
     TestServer server = server();
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server));
-    assertThatThrownBy(() -> host.run(RemoteCommand.of(TestServer.DROP)))
+    server.dropNextCommand();
+    assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
         .isInstanceOf(Failure.Unreachable.class);
     server.close();
     try (ServerSocket silent =
@@ -661,7 +662,6 @@ final class MinaHostsIT {
     try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       listener.bind(UnixDomainSocketAddress.of(socket));
       MinaHosts hosts = hosts(HostKeyPolicy.REFUSE, Optional.empty(), Optional.of(socket));
-      listener.accept().close(); // it was looked whether anybody is there
       CompletableFuture<Failure> ended = new CompletableFuture<>();
       NodeSpec node = keyless(server());
       Thread.ofVirtual().start(() -> ended.complete(refusal(hosts, node)));
@@ -1107,7 +1107,8 @@ final class MinaHostsIT {
     TestServer server = server();
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    assertThatThrownBy(() -> host.run(RemoteCommand.of(TestServer.DROP), out))
+    server.dropNextCommand();
+    assertThatThrownBy(() -> host.run(RemoteCommand.of("true"), out))
         .isInstanceOfSatisfying(
             Failure.Unreachable.class, lost -> assertThat(lost.isRetryable()).isTrue())
         .hasMessageContaining("m1 (127.0.0.1): ")
@@ -1201,8 +1202,7 @@ final class MinaHostsIT {
     server.sudo("exit 99\n");
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server));
     assertThat(host.run(RemoteCommand.of("echo hello")).stdout()).isEqualTo("hello\n");
-    assertThat(server.lines)
-        .containsExactly("bash -c '" + OwnOutput.BEGIN + "echo hello' mainstay");
+    assertThat(server.lines).containsExactly(ScriptInput.COMMAND_LINE);
   }
 
   @Test
@@ -1269,8 +1269,8 @@ final class MinaHostsIT {
     assertThat(server.lines)
         .containsExactly(
             "sudo -n -- true",
-            "sudo -n -- bash -c '" + OwnOutput.BEGIN + "echo \"$1\"; cat' mainstay 'it'\\''s'",
-            "sudo -n -- bash -c '" + OwnOutput.BEGIN + "true' mainstay");
+            "sudo -n -- " + ScriptInput.COMMAND_LINE,
+            "sudo -n -- " + ScriptInput.COMMAND_LINE);
   }
 
   @Test

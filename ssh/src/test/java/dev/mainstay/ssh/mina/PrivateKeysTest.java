@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.Passphrases;
+import dev.mainstay.ssh.config.Destination.Identities;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +24,10 @@ final class PrivateKeysTest {
   private int read(String name, String text) throws IOException {
     Path key = Files.writeString(folder.resolve(name), text);
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-    return new PrivateKeys(folder, false).load(Optional.of(key), "m1").size();
+    Identities named =
+        new Identities(
+            Identities.Origin.CLUSTER_FILE, List.of(key), List.of(), false, Optional.empty());
+    return new PrivateKeys(Passphrases.NONE).load(named, false, "m1").size();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.mainstay.ssh.mina;
 
+import dev.mainstay.ssh.Shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,7 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.sshd.client.future.DefaultOpenFuture;
 import org.apache.sshd.client.future.OpenFuture;
@@ -43,9 +46,6 @@ import org.jspecify.annotations.Nullable;
  * by this machine's bash.
  */
 final class TestServer implements AutoCloseable {
-  /** A command line with this word prints "half" and then loses its connection. */
-  static final String DROP = "drop-the-connection";
-
   /** Every command line that came in. */
   final List<String> lines = new CopyOnWriteArrayList<>();
 
@@ -60,6 +60,8 @@ final class TestServer implements AutoCloseable {
   private final Path folder;
   final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger scripts = new AtomicInteger();
+  private final AtomicBoolean drops = new AtomicBoolean();
+  private volatile Predicate<String> users = _ -> true;
   private volatile String pathBefore = "";
   private volatile UnaryOperator<String> script = line -> line;
 
@@ -70,7 +72,8 @@ final class TestServer implements AutoCloseable {
     server.setPublickeyAuthenticator((user, key, session) -> {
       PublicKey judged =
           key instanceof OpenSshCertificate certificate ? certificate.getCaPubKey() : key;
-      return accepted.stream().anyMatch(known -> KeyUtils.compareKeys(known, judged));
+      return users.test(user)
+          && accepted.stream().anyMatch(known -> KeyUtils.compareKeys(known, judged));
     });
     server.setCommandFactory((channel, line) -> new BashCommand(channel, line));
     server.addSessionListener(
@@ -168,6 +171,21 @@ final class TestServer implements AutoCloseable {
     server.setForwardingFilter(RejectAllForwardingFilter.INSTANCE);
   }
 
+  /** The next command prints "half" and then loses its connection. */
+  void dropNextCommand() {
+    drops.set(true);
+  }
+
+  /** Has {@code shell} run each command line, as sshd has the account's login shell do. */
+  void loginShell(String shell) {
+    script = line -> "exec " + shell + " -c " + Shell.quote(line);
+  }
+
+  /** Refuses every account except {@code name}. */
+  void onlyUser(String name) {
+    users = name::equals;
+  }
+
   /** Runs {@code other} in place of whatever command line comes in. */
   void runInstead(String other) {
     script = line -> other;
@@ -238,7 +256,7 @@ final class TestServer implements AutoCloseable {
       if (in == null || out == null || err == null || exit == null) {
         throw new IOException("started before its streams were set");
       }
-      if (line.contains(DROP)) {
+      if (drops.getAndSet(false)) {
         out.write("half".getBytes(java.nio.charset.StandardCharsets.UTF_8));
         out.flush();
         channel.getSession().close(true);
