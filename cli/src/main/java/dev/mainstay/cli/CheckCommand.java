@@ -36,7 +36,7 @@ final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    ClusterFile.Decoded decoded = ClusterFile.read(options.clusterFile(session), session.home());
+    ClusterFile.Decoded decoded = fileOnly ? options.validate(session) : options.read(session);
     List<Problem> problems = new ArrayList<>(decoded.problems());
     int code =
         decoded.spec().isPresent() ? ExitCode.DONE : new Failure.InvalidFile("", "").exitCode();

@@ -12,8 +12,9 @@ import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
-import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.SshUser;
 import dev.mainstay.ssh.mina.MinaHosts;
+import dev.mainstay.ssh.names.NodeNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -78,6 +79,8 @@ final class GlobalOptions {
       description = "Ask for the password that sudo wants (or set MAINSTAY_SUDO_PASSWORD).")
   boolean askSudoPassword;
 
+  private @Nullable SshUser user;
+
   boolean json() {
     return format == Format.json;
   }
@@ -113,12 +116,40 @@ final class GlobalOptions {
           .err()
           .println("-f %s is not used: --playground %s has a file".formatted(file, playground));
     }
-    ClusterFile.Decoded decoded = ClusterFile.read(clusterFile(session), session.home());
+    ClusterFile.Decoded decoded = read(session);
     if (decoded.spec().isEmpty()) {
       throw new Failure.InvalidFile(lines(decoded.problems()), "");
     }
     decoded.problems().forEach(problem -> session.terminal().err().println(problem));
     return decoded.spec().get();
+  }
+
+  /** Reads the cluster file and resolves the names of its nodes, which may need a login. */
+  ClusterFile.Decoded read(Session session) {
+    Path path = clusterFile(session);
+    return ClusterFile.read(
+        path,
+        session.home(),
+        (cluster, queries) ->
+            new NodeNames(
+                    path,
+                    user(session).destinations(),
+                    Optional.of(home -> {
+                      home.keepOutOfGit();
+                      return hosts(session, new KnownHosts(home.knownHosts()));
+                    }))
+                .resolve(cluster, queries));
+  }
+
+  /** The same without contacting a host. A name that cannot be resolved is only a warning. */
+  ClusterFile.Decoded validate(Session session) {
+    Path path = clusterFile(session);
+    return ClusterFile.validate(
+        path,
+        session.home(),
+        (cluster, queries) ->
+            new NodeNames(path, SshPrompts.destinations(session), Optional.empty())
+                .resolve(cluster, queries));
   }
 
   static String lines(List<Problem> problems) {
@@ -152,27 +183,21 @@ final class GlobalOptions {
 
   /** The transport to hosts whose keys are {@code known}, or met for the first time. */
   Hosts hosts(Session session, KnownHosts known) {
-    Terminal terminal = session.terminal();
-    HostKeyPolicy policy =
-        acceptNewHostKeys
-            ? HostKeyPolicy.ACCEPT_NEW
-            : terminal.interactive() && !yes
-                ? (node, key) -> {
-                  synchronized (terminal) {
-                    return terminal.confirm(
-                        "%s (%s) is met for the first time. Its key is %s. Is that right?"
-                            .formatted(node.name(), node.address(), key));
-                  }
-                }
-                : HostKeyPolicy.REFUSE;
-    return new MinaHosts(
-        known,
-        policy,
-        sudoPassword(session),
-        Optional.ofNullable(session.environment().get("SSH_AUTH_SOCK"))
-            .filter(socket -> !socket.isBlank())
-            .map(Path::of),
-        session.home().resolve(".ssh"));
+    return new MinaHosts(known, user(session));
+  }
+
+  /** Created once, so that a command asks for each password once. */
+  private SshUser user(Session session) {
+    if (user == null) {
+      SshPrompts prompts = new SshPrompts(session, yes);
+      user =
+          new SshUser(
+              SshPrompts.destinations(session),
+              acceptNewHostKeys ? HostKeyPolicy.ACCEPT_NEW : prompts::trustsHostKey,
+              prompts::passphrase,
+              prompts.sudoPassword(askSudoPassword));
+    }
+    return user;
   }
 
   /**
@@ -192,22 +217,5 @@ final class GlobalOptions {
       throw new Failure.Usage(
           "not confirmed; nothing was changed", "type the cluster's name, or pass --yes");
     }
-  }
-
-  private Optional<Secret> sudoPassword(Session session) {
-    String password = session.environment().get("MAINSTAY_SUDO_PASSWORD");
-    if (password != null) {
-      return Optional.of(Secret.of(password));
-    }
-    if (!askSudoPassword) {
-      return Optional.empty();
-    }
-    java.io.Console console = System.console();
-    if (console == null || !console.isTerminal()) {
-      throw new Failure.Usage(
-          "--ask-sudo-password needs a terminal", "set MAINSTAY_SUDO_PASSWORD instead");
-    }
-    char[] typed = console.readPassword("sudo password: ");
-    return Optional.of(Secret.of(typed == null ? "" : new String(typed)));
   }
 }

@@ -10,6 +10,7 @@ import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.HostNames;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
@@ -136,20 +137,22 @@ final class InitCommand implements Callable<Integer> {
   }
 
   private int recall(Path file, String at) throws InterruptedException {
-    Address address =
-        Address.parse(at)
-            .orElseThrow(() ->
-                new Failure.Usage(
-                    "--from-cluster: \"" + at + "\" is not an IP address",
-                    "name the address of one of the cluster's masters"));
+    if (host(at).isEmpty()) {
+      throw new Failure.Usage(
+          "--from-cluster: \"" + at + "\" is not an IP address or a host name",
+          "name the address of one of the cluster's masters");
+    }
     Optional<Path> key = Optional.ofNullable(sshKey).map(path -> path.toAbsolutePath().normalize());
     Optional<SshSpec.Jump> jump = jump(key);
+    SshSpec ssh =
+        new SshSpec(user(), key, sshPort == null ? SSH_PORT : sshPort, jump, Optional.empty())
+            .with(new SshSpec.Defaults(sshUser == null, sshPort == null));
+    NodeName name = new NodeName("master");
     NodeSpec master =
-        new NodeSpec(
-            new NodeName("master"),
-            Role.MASTER,
-            address,
-            new SshSpec(user(), key, sshPort == null ? SSH_PORT : sshPort, jump, Optional.empty()));
+        Address.parse(at)
+            .map(address -> new NodeSpec(name, Role.MASTER, address, ssh))
+            .orElseGet(() ->
+                NodeSpec.withUnknownAddress(name, Role.MASTER, ssh.withAddress(Optional.of(at))));
     Path folder = temporary();
     try {
       Recalled recalled;
@@ -219,23 +222,32 @@ final class InitCommand implements Callable<Integer> {
       return Optional.empty();
     }
     Matcher parts = JUMP.matcher(given);
-    Optional<Address> address =
+    Optional<String> address =
         parts.matches()
-            ? Address.parse(
+            ? host(
                 Objects.requireNonNullElseGet(parts.group("ipv6"), () -> parts.group("address"))
                     .replaceAll("[\\[\\]]", ""))
             : Optional.empty();
     if (address.isEmpty()) {
       throw new Failure.Usage(
           "--ssh-jump: \"" + given + "\" is not [USER@]ADDRESS[:PORT]",
-          "for example ops@192.0.2.1:22, with an IP address");
+          "for example ops@192.0.2.1:22");
     }
     return Optional.of(
         new SshSpec.Jump(
-            address.get().value(),
+            address.get(),
             Optional.ofNullable(parts.group("user")).orElse(user()),
             Optional.ofNullable(parts.group("port")).map(Integer::parseInt).orElse(SSH_PORT),
-            key));
+            key,
+            new SshSpec.Defaults(
+                parts.group("user") == null && sshUser == null, parts.group("port") == null)));
+  }
+
+  /** An IP address in its canonical form, a DNS name or an ssh_config alias. */
+  private static Optional<String> host(String text) {
+    return Address.parse(text)
+        .map(Address::value)
+        .or(() -> Optional.of(text).filter(HostNames::isNameOrAlias));
   }
 
   private static Path temporary() {

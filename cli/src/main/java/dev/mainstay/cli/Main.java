@@ -77,6 +77,8 @@ public final class Main {
             System.getenv(),
             Clock.systemUTC(),
             Path.of(System.getProperty("user.home")));
+    Thread.setDefaultUncaughtExceptionHandler(
+        (_, bug) -> err.println(CrashLog.report(session, bug)));
     int code = run(session, arguments);
     out.flush();
     err.flush();
@@ -120,7 +122,13 @@ public final class Main {
       }
       return ExitCode.USAGE;
     });
-    return line.execute(inOrder(line, List.of(arguments)));
+    try {
+      return line.execute(inOrder(line, List.of(arguments)));
+    } catch (Error fatal) {
+      // picocli passes only exceptions to its handler
+      boolean isJson = JSON_ASKED.matcher(String.join(" ", arguments)).find();
+      return explain(session, fatal, isJson && !out.wasUsed());
+    }
   }
 
   /**
@@ -251,7 +259,7 @@ public final class Main {
    *
    * @param isJson whether a program waits for a result on the standard output
    */
-  private static int explain(Session session, Exception exception, boolean isJson) {
+  private static int explain(Session session, Throwable exception, boolean isJson) {
     int code = explain(session, exception);
     if (isJson) {
       print(session, code, exception, exception instanceof Failure failure ? failure.advice() : "");
@@ -259,7 +267,7 @@ public final class Main {
     return code;
   }
 
-  private static void print(Session session, int code, Exception exception, String advice) {
+  private static void print(Session session, int code, Throwable exception, String advice) {
     Map<String, Object> error = new LinkedHashMap<>();
     error.put("exitCode", code);
     error.put("what", String.valueOf(exception.getMessage()));
@@ -267,7 +275,7 @@ public final class Main {
     session.terminal().out().println(Json.text(Map.of("error", error)));
   }
 
-  private static int explain(Session session, Exception exception) {
+  private static int explain(Session session, Throwable exception) {
     PrintStream err = session.terminal().err();
     return switch (exception) {
       case Failure failure -> {
@@ -290,8 +298,7 @@ public final class Main {
       }
       case InterruptedException interrupted -> ExitCode.INTERRUPTED;
       default -> {
-        err.println("this is a bug in Mainstay; please report it with what follows");
-        exception.printStackTrace(err);
+        err.println(CrashLog.report(session, exception));
         yield ExitCode.FAILED;
       }
     };

@@ -143,10 +143,13 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
    */
   public static List<NodeSpec> nodesIn(String stored, SshSpec ssh) {
     List<NodeSpec> nodes = new ArrayList<>();
+    Optional<ClusterSpec> recorded = ClusterApi.recordedIn(stored);
     for (JsonNode one : tree(stored).path("nodes")) {
       String name = one.path("name").asString("");
       Optional<Address> address = Address.parse(one.path("address").asString(""));
       if (NodeName.isValid(name) && address.isPresent()) {
+        String user = one.path("sshUser").asString(ssh.user());
+        int port = one.path("sshPort").asInt(ssh.port());
         nodes.add(
             new NodeSpec(
                 new NodeName(name),
@@ -154,12 +157,12 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
                     ? Role.MASTER
                     : Role.WORKER,
                 address.get(),
-                new SshSpec(
-                    one.path("sshUser").asString(ssh.user()),
-                    ssh.key(),
-                    one.path("sshPort").asInt(ssh.port()),
-                    ssh.jump(),
-                    Optional.empty())));
+                new SshSpec(user, ssh.key(), port, ssh.jump(), Optional.empty())
+                    .with(SshSpec.Defaults.inferredFrom(user, port))
+                    .withAddress(
+                        recorded
+                            .flatMap(spec -> spec.node(new NodeName(name)))
+                            .flatMap(node -> node.ssh().address()))));
       }
     }
     return nodes;

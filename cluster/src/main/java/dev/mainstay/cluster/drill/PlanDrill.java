@@ -133,6 +133,7 @@ final class PlanDrill {
     known.add(target.address().value());
     known.add(target.name().value());
     known.add(spec.fullName(target));
+    target.ssh().destination().ifPresent(known::add);
     facts.host(target.name()).ifPresent(host -> known.addAll(host.bindings().local()));
     return spec.nodes().stream()
         .flatMap(node -> node.ssh().jump().stream())

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
@@ -55,7 +56,7 @@ public final class KnownLogins {
     for (NodeSpec node : spec.nodes()) {
       if (!without.contains(node.name())) {
         // which key a host has, known_hosts remembers, and forgets at the right moment
-        now.put(node.name().value(), node.ssh().ofAnotherHost());
+        now.put(node.name().value(), node.ssh().withHostKey(Optional.empty()));
       }
     }
     if (!now.equals(known)) {

@@ -21,13 +21,23 @@ final class HostAddresses {
     Set<String> own = new TreeSet<>(seen.bindings().local());
     own.removeIf(address -> address.contains(":") != node.address().isIpv6());
     if (!own.isEmpty() && !own.contains(node.address().value())) {
+      String what =
+          node.ssh()
+                  .name()
+                  .map(name ->
+                      name + " resolves to " + node.address() + ", which the host does not have.")
+                  .orElse("does not have that address itself.")
+              + " Its addresses are "
+              + String.join(", ", own);
+      String advice =
+          "nodes must reach each other at their own addresses. Write the one on their common"
+              + " network, for example: "
+              + node.lineWith(own.iterator().next());
+      // an IP address that the host does not have has always been accepted
       problems.add(
-          Problem.warning(
-              where,
-              "does not have that address itself, but " + String.join(", ", own),
-              "nodes talk to each other at the addresses of the file: name those of their own"
-                  + " network. Where this machine does not reach them: ssh: {jump: {address:"
-                  + " ...}}"));
+          node.ssh().name().isPresent()
+              ? Problem.error(where, what, advice)
+              : Problem.warning(where, what, advice));
     }
   }
 

@@ -113,8 +113,10 @@ public final class Preflight {
       // a node that is there must not keep the others from being repaired
       ofMachine.forEach(problem -> problems.add(seen.isNode() ? problem.asWarning() : problem));
       checkWay(node, seen, where, problems);
-      if (seen.stage() == Stage.EMPTY) {
+      if (seen.stage() == Stage.EMPTY || node.ssh().name().isPresent()) {
         HostAddresses.checkAddress(node, seen, where, problems);
+      }
+      if (seen.stage() == Stage.EMPTY) {
         checkRoom(node, seen, where, problems);
         HostHazards.check(spec, seen, where, problems);
         if (seen.wantsReboot()) {

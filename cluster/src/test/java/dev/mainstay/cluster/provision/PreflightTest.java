@@ -195,7 +195,8 @@ final class PreflightTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.what()).isEqualTo("does not have that address itself, but 10.0.0.5");
+          assertThat(problem.what())
+              .isEqualTo("does not have that address itself. Its addresses are 10.0.0.5");
         });
   }
 

@@ -1,0 +1,69 @@
+package dev.mainstay.cli;
+
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.config.Destinations;
+import dev.mainstay.ssh.config.SshConfig;
+import java.io.Console;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Mutable (remembers passphrases): what a login may have to ask the user. */
+final class SshPrompts {
+  private final Session session;
+  private final boolean noQuestions;
+  private final Map<Path, Optional<Secret>> passphrases = new HashMap<>();
+
+  /** With {@code noQuestions} (--yes), an unknown host key is refused instead of shown. */
+  SshPrompts(Session session, boolean noQuestions) {
+    this.session = session;
+    this.noQuestions = noQuestions;
+  }
+
+  /** Reads the user's ssh_config. */
+  static Destinations destinations(Session session) {
+    return new Destinations(SshConfig.of(session.home().resolve(".ssh"), session.environment()));
+  }
+
+  boolean trustsHostKey(NodeSpec node, String key) {
+    Terminal terminal = session.terminal();
+    if (!terminal.interactive() || noQuestions) {
+      return false;
+    }
+    synchronized (terminal) {
+      return terminal.confirm(
+          "Unknown SSH host key for %s: %s. Trust it?".formatted(node.label(), key));
+    }
+  }
+
+  Optional<Secret> passphrase(Path key) {
+    synchronized (session.terminal()) {
+      return passphrases.computeIfAbsent(key, _ -> readHidden("Passphrase for " + key + ": "));
+    }
+  }
+
+  Optional<Secret> sudoPassword(boolean ask) {
+    String password = session.environment().get("MAINSTAY_SUDO_PASSWORD");
+    if (password != null || !ask) {
+      return Optional.ofNullable(password).map(Secret::of);
+    }
+    return Optional.of(
+        readHidden("sudo password: ")
+            .orElseThrow(() ->
+                new Failure.Usage(
+                    "--ask-sudo-password needs a terminal", "set MAINSTAY_SUDO_PASSWORD instead")));
+  }
+
+  /** Empty without a terminal. */
+  private static Optional<Secret> readHidden(String prompt) {
+    Console console = System.console();
+    if (console == null || !console.isTerminal()) {
+      return Optional.empty();
+    }
+    char[] typed = console.readPassword("%s", prompt);
+    return Optional.of(Secret.of(typed == null ? "" : new String(typed)));
+  }
+}
