@@ -12,6 +12,7 @@ export GOFLAGS=-mod=mod GOWORK=off GOTOOLCHAIN=local GONOSUMDB='' GOPRIVATE='' G
 
 plugins=github.com/containernetworking/plugins
 more=
+replace=
 case $component in
   kubernetes)
     module=k8s.io/kubernetes
@@ -37,8 +38,10 @@ case $component in
   cni-flannel) module=$plugins tools=meta/flannel prefix=$module/plugins/ ;;
   flannel)
     module=github.com/flannel-io/flannel tools=flannel prefix=github.com/flannel-io/
-    # The version that flannel itself names is not on every module proxy.
-    more=github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/common@v1.3.210 ;;
+    # Not every module proxy serves the versions that flannel requires. Only its Tencent backend uses them.
+    tencent=github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud
+    more=$tencent/common@v1.3.210
+    replace="$tencent/vpc => $tencent/vpc v1.3.75" ;;
   *) echo "pin.sh: no component $component" >&2; exit 2 ;;
 esac
 
@@ -59,6 +62,7 @@ case $go in 1.1* | 1.[0-9] | 1.2[0-3]*) go=1.24.0 ;; esac
   for each in $more; do echo "require ${each%@*} ${each#*@}"; done
   # Kubernetes' own libraries, which in its repository are folders, are released as 0.MINOR.PATCH.
   echo "replace ("
+  echo "$replace"
   sed -n 's#^\t\(k8s.io/[^ ]*\) => \./staging/.*#\t\1 => \1 v0.'"${version#*.}"'#p' "$source/go.mod"
   echo ")"
   echo "tool ("

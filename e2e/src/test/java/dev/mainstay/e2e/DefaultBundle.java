@@ -3,6 +3,7 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.bundle.Pins;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
@@ -19,6 +20,10 @@ import org.opentest4j.TestAbortedException;
  * time limit, as ./check has one, the others are made meanwhile.
  */
 public final class DefaultBundle implements BeforeAllCallback {
+  /** Every node has this image. It contains busybox, so tests use it for their own pods. */
+  static final String FLANNEL_IMAGE =
+      "ghcr.io/flannel-io/flannel:v" + Pins.of(KubernetesVersion.DEFAULT).module("flannel");
+
   /** A bundle that the cache does not have takes so long on a slow day. */
   private static final Duration BUILD = Duration.ofMinutes(25);
 

@@ -23,7 +23,7 @@ final class EchoPods implements AutoCloseable {
             tolerations: [{operator: Exists}]
             containers:
             - name: echo
-              image: ghcr.io/flannel-io/flannel:v0.28.4
+              image: @IMAGE@
               command: [/bin/busybox, sh, -c, "/bin/busybox mkdir -p /tmp/www; echo hello > /tmp/www/index.html; exec /bin/busybox httpd -f -p 8080 -h /tmp/www"]
       ---
       apiVersion: v1
@@ -43,7 +43,7 @@ final class EchoPods implements AutoCloseable {
    */
   EchoPods(UnaryOperator<String> kubectl) {
     this.kubectl = kubectl;
-    run("apply -f - <<'EOF'\n" + PODS + "EOF");
+    run("apply -f - <<'EOF'\n" + PODS.replace("@IMAGE@", DefaultBundle.FLANNEL_IMAGE) + "EOF");
     run("rollout status daemonset/echo --timeout 5m");
   }
 

@@ -13,6 +13,9 @@ import java.util.Map;
  * work with every later one.
  */
 final class FirstRelease {
+  /** The flannel image in its bundles. */
+  static final String FLANNEL_IMAGE = "ghcr.io/flannel-io/flannel:v0.28.4";
+
   private static final String COMMIT = "b0fa952";
 
   private FirstRelease() {}

@@ -48,7 +48,6 @@ final class GrowE2E {
             + "network: {plugin: none, manifests: [network/mine.yaml]}\n"
             + "kubelet: {maxPods: 77}\n");
     Files.createDirectories(file.resolveSibling("network"));
-    Files.writeString(file.resolveSibling("network/mine.yaml"), network());
   }
 
   @AfterAll
@@ -57,7 +56,7 @@ final class GrowE2E {
   }
 
   /** Upstream's flannel as a user would give it, in another namespace than Mainstay's own. */
-  private static String network() throws IOException {
+  private static String network(String image) throws IOException {
     try (var in =
         dev.mainstay.cluster.changes.PlanChanges.class.getResourceAsStream(
             "/dev/mainstay/cluster/addons/flannel.yaml")) {
@@ -71,7 +70,7 @@ final class GrowE2E {
           .replace("@ADDRESS@", "")
           .replace("@ENDPOINT_NAME@", "api.grow.internal")
           .replace("@ENDPOINT_PORT@", "7443")
-          .replace("@IMAGE@", "ghcr.io/flannel-io/flannel:v0.28.4");
+          .replace("@IMAGE@", image);
     }
   }
 
@@ -81,6 +80,11 @@ final class GrowE2E {
     Program first = FirstRelease.program(CLUSTER.program);
     Result itsBundle = first.run("bundle", "build");
     assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
+    Path network = CLUSTER.playground.clusterFile().resolveSibling("network/mine.yaml");
+    // In a shallow clone, today's program stands in for the first release.
+    boolean isToday = first.equals(CLUSTER.program);
+    Files.writeString(
+        network, network(isToday ? DefaultBundle.FLANNEL_IMAGE : FirstRelease.FLANNEL_IMAGE));
     Result made = first.run(CLUSTER.with("apply", "--yes"));
     assertThat(made.exit()).as(made.toString()).isZero();
     String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");
@@ -96,6 +100,8 @@ final class GrowE2E {
     assertThat(CLUSTER.on("w1", "grep maxPods /var/lib/kubelet/config.yaml")).contains("77");
     assertThat(CLUSTER.status().path("etcd").path("members").asInt()).isEqualTo(1);
 
+    // Hosts that join later only have today's image.
+    Files.writeString(network, network(DefaultBundle.FLANNEL_IMAGE));
     Path file = CLUSTER.playground.clusterFile();
     // settings that change in the same run have to outlive what kubeadm writes for the new version
     Files.writeString(
