@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import java.io.File;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.WholeFile;
 import java.io.IOException;
@@ -23,7 +24,8 @@ import java.util.stream.Collectors;
  * identity in it. All of it is under one folder:
  *
  * <pre>
- *   disk/          what the host wrote; a file system of its own where its size is limited
+ *   disk/          what the host wrote; a file system of its own where its size is limited,
+ *                  or where the machine's disk is nearly full
  *     layer, work  the overlay's upper half
  *     containerd, kubelet, etcd   real directories, as overlay on overlay does not work
  *   disk.img       that file system
@@ -34,6 +36,11 @@ import java.util.stream.Collectors;
 final class HostDisk {
   private static final Duration RELEASE = Duration.ofSeconds(20);
   private static final List<String> REAL = List.of("containerd", "kubelet", "etcd");
+
+  private static final int OWN_DISK_MEGABYTES = 16 << 10;
+
+  /** What a playground and a build of Kubernetes may still write after a host was created. */
+  private static final long EVICTION_MARGIN_BYTES = 16L << 30;
 
   private final Path directory;
 
@@ -105,6 +112,8 @@ final class HostDisk {
         Files.createDirectories(disk());
         if (options.diskMegabytes().isPresent()) {
           makeImage(options.diskMegabytes().getAsInt());
+        } else if (isMachineDiskNearEviction() && Files.exists(Path.of("/dev/loop-control"))) {
+          makeImage(OWN_DISK_MEGABYTES);
         }
       }
       mountImage();
@@ -123,14 +132,24 @@ final class HostDisk {
     return directory.resolve("disk.img");
   }
 
+  /**
+   * The kubelet evicts pods when less than 15 % of its file system is free, which on a large disk
+   * is far more than a playground uses. A host then gets a sparse file system of its own. Otherwise
+   * it shares the machine's, which is faster and lets copies of a host share their images.
+   */
+  private boolean isMachineDiskNearEviction() {
+    File disk = directory.toFile();
+    return disk.getUsableSpace() < disk.getTotalSpace() * 0.15 + EVICTION_MARGIN_BYTES;
+  }
+
   private void makeImage(int megabytes) {
     Command.must("truncate", "--size=" + megabytes + "M", image().toString());
-    Command.must("mkfs.ext4", "-q", "-m", "0", image().toString());
+    Command.must("mkfs.ext4", "-q", "-m", "0", "-E", "lazy_journal_init", image().toString());
   }
 
   private void mountImage() {
     if (Files.exists(image()) && !Mounts.isMounted(disk())) {
-      Command.must("mount", "-o", "loop", image().toString(), disk().toString());
+      Command.must("mount", "-o", "loop,discard,noinit_itable", image().toString(), disk().toString());
     }
   }
 
@@ -146,6 +165,7 @@ final class HostDisk {
     if (original.isPresent()) {
       // its layer must be in no other mount
       unmount(original.get().root());
+      original.get().mountImage();
       lower = original.get().disk().resolve("layer") + ":" + lower;
     }
     for (String name : REAL) {
