@@ -4,8 +4,9 @@
 # optimising compiler. For the others it starts ten times later than usual, but for encryption, where hundreds of megabytes
 # may wait for it.
 jvm() {
+  # the heap grows past its initial size only for clusters of thousands of nodes
   # ArchiveRelocationMode=0: what the JDK learned is used where it lies, and not first moved to an address of chance
-  JVM=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx256m -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+  JVM=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms256m -Xmx2g -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
   case ${1:-} in
     --version | --help | -h | help | init | status | plan | check | certs | runs | kubeconfig | completion | schema) JVM+=(-XX:TieredStopAtLevel=1) ;;
     *)

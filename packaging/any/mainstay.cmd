@@ -2,4 +2,4 @@
 @setlocal
 @set "java=java"
 @if defined JAVA_HOME set "java=%JAVA_HOME%\bin\java"
-@"%java%" -Xmx256m -cp "%~dp0lib\*" dev.mainstay.cli.Main %*
+@"%java%" -Xmx2g -cp "%~dp0lib\*" dev.mainstay.cli.Main %*

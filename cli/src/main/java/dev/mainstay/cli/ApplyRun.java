@@ -202,7 +202,7 @@ final class ApplyRun {
                 .begin(
                     spec, bundle, new ApplyChanges.Request(wishes, removable, planIsShown, only))) {
       PrintStream err = session.terminal().err();
-      apply.changes().warnings().forEach(err::println);
+      options.shown(apply.changes().warnings()).forEach(err::println);
       apply
           .unknown()
           .forEach(name -> err.println(name + " is neither in the file nor in the cluster"));

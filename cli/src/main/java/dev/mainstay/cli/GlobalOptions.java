@@ -1,5 +1,6 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
@@ -150,6 +151,11 @@ final class GlobalOptions {
         (cluster, queries) ->
             new NodeNames(path, SshPrompts.destinations(session), Optional.empty())
                 .resolve(cluster, queries));
+  }
+
+  /** {@code problems} as people see them: summarized, unless -v was given. */
+  List<Problem> shown(List<Problem> problems) {
+    return verbose ? problems : ProblemSummary.of(problems);
   }
 
   static String lines(List<Problem> problems) {

@@ -49,12 +49,8 @@ final class PlanCommand implements Callable<Integer> {
                   ? Json.text(document(changes, usual)) + "\n"
                   : changes.plan().isEmpty()
                       ? PlanText.nothing(changes, only) + "\n"
-                      : PlanText.of(changes.plan(), usual));
-      changes.warnings().forEach(session.terminal().err()::println);
-      changes
-          .unreachable()
-          .values()
-          .forEach(failure -> session.terminal().err().println(failure.text()));
+                      : PlanText.of(changes.plan(), usual, options.verbose));
+      PlanText.printWarnings(changes, options, session.terminal().err());
       return !changes.plan().isEmpty()
           ? ExitCode.CHANGES_PENDING
           : changes.unreachable().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;

@@ -1,5 +1,11 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.TreeMap;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Disruption;
@@ -13,6 +19,8 @@ import java.util.Map;
 
 /** A plan as people read it before they agree. */
 final class PlanText {
+  private static final int MAX_STEPS_LISTED = 50;
+
   private PlanText() {}
 
   /** What is said where {@code changes} have no steps in the phases {@code only}; none: in all. */
@@ -44,25 +52,53 @@ final class PlanText {
    * @param usual how long steps took before, by kind; told of those that disturb something
    */
   static String of(Plan<Action> plan, Map<String, Duration> usual) {
+    return of(plan, usual, true);
+  }
+
+  /** The same; without {@code everyStep}, a step that many nodes have alike is shown once. */
+  static String of(Plan<Action> plan, Map<String, Duration> usual, boolean everyStep) {
     StringBuilder text = new StringBuilder();
     for (Phase<Action> phase : plan.phases()) {
       text.append(phase.path()).append("  (").append(phase.title()).append(")\n");
+      boolean isSummary = !everyStep && phase.steps().size() > MAX_STEPS_LISTED;
+      Map<String, List<Step<Action>>> alike = new LinkedHashMap<>();
       for (Step<Action> step : phase.steps()) {
-        text.append("  ")
-            .append(step.node().isEmpty() ? "" : step.node() + ": ")
-            .append(step.what())
-            .append("  [")
-            .append(step.reason().name())
-            .append(
-                step.disrupts() == Disruption.NONE
-                    ? ""
-                    : ", disrupts: " + step.disrupts().word() + before(step, usual))
-            .append("]\n");
+        String key = isSummary && !step.node().isEmpty() ? line(step, usual) : step.id();
+        alike.computeIfAbsent(key, _ -> new ArrayList<>()).add(step);
+      }
+      for (List<Step<Action>> steps : alike.values()) {
+        String who =
+            steps.size() == 1
+                ? steps.getFirst().node()
+                : ProblemSummary.hosts(steps.stream().map(Step::node).toList());
+        text.append("  ").append(who.isEmpty() ? "" : who + ": ").append(line(steps.getFirst(), usual));
       }
     }
     int steps = plan.steps().size();
     text.append(steps == 0 ? nothing(true) + "\n" : steps + (steps == 1 ? " step\n" : " steps\n"));
     return text.toString();
+  }
+
+  private static String line(Step<Action> step, Map<String, Duration> usual) {
+    String disrupts =
+        step.disrupts() == Disruption.NONE
+            ? ""
+            : ", disrupts: " + step.disrupts().word() + before(step, usual);
+    return step.what() + "  [" + step.reason().name() + disrupts + "]\n";
+  }
+
+  /** Prints the warnings of {@code changes} and the hosts that could not be reached. */
+  static void printWarnings(Changes changes, GlobalOptions options, PrintStream err) {
+    options.shown(changes.warnings()).forEach(err::println);
+    List<Problem> unreachable = new ArrayList<>();
+    new TreeMap<>(changes.unreachable())
+        .forEach((node, why) -> unreachable.add(Problem.error(node.value(), why.what(), why.advice())));
+    List<Problem> summary = options.shown(unreachable);
+    if (summary.size() < unreachable.size()) {
+      summary.forEach(err::println);
+    } else {
+      changes.unreachable().values().forEach(failure -> err.println(failure.text()));
+    }
   }
 
   private static String before(Step<Action> step, Map<String, Duration> usual) {

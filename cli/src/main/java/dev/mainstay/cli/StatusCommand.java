@@ -1,5 +1,9 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
+import dev.mainstay.model.Role;
+import java.util.ArrayList;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.access.LogIn;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -32,6 +36,7 @@ final class StatusCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration PATIENCE_WATCH = Duration.ofSeconds(3);
+  private static final int MAX_NODES_LISTED = 50;
   private static final String CLEAR = "\u001b[H\u001b[J";
 
   @Mixin GlobalOptions options = new GlobalOptions();
@@ -66,7 +71,7 @@ final class StatusCommand implements Callable<Integer> {
         .print(
             options.json()
                 ? Json.text(document(status, session.clock())) + "\n"
-                : session.suggested().in(text(status, session.clock())));
+                : session.suggested().in(text(status, session.clock(), options.verbose)));
     return exitCode(status.state());
   }
 
@@ -183,7 +188,8 @@ final class StatusCommand implements Callable<Integer> {
     return Duration.between(clock.instant(), expiry).toDays();
   }
 
-  static String text(ClusterStatus status, Clock clock) {
+  /** The report; a summary for a large cluster, unless {@code everyNode} is set. */
+  static String text(ClusterStatus status, Clock clock, boolean everyNode) {
     StringBuilder text = new StringBuilder();
     ClusterSpec spec = status.spec();
     List<KubernetesVersion> newer = newer(spec);
@@ -200,23 +206,47 @@ final class StatusCommand implements Callable<Integer> {
     text.append("etcd: ").append(status.etcd().text()).append("\n\n");
     Table table =
         new Table("NODE", "ROLE", "ADDRESS", "STATE", "KUBELET", "PROXY", "HOSTS", "CERTIFICATES");
+    boolean isSummary = !everyNode && status.nodes().size() > MAX_NODES_LISTED;
+    Map<Object, List<NodeStatus>> rows = new LinkedHashMap<>();
     for (NodeStatus node : status.nodes()) {
-      table.row(
-          node.name(),
-          node.role(),
-          node.address(),
-          !node.reachable() ? "no ssh" : node.ready() ? "ready" : "not ready",
-          node.kubelet().isEmpty() ? "-" : node.kubelet(),
-          proxy(node),
-          node.hostsBlock(),
-          certificates(node.earliestExpiry(), clock));
+      Object row =
+          isSummary && !node.role().equals(Role.MASTER.word())
+              ? List.of(state(node), node.kubelet(), proxy(node), node.hostsBlock())
+              : node.name();
+      rows.computeIfAbsent(row, _ -> new ArrayList<>()).add(node);
     }
+    rows.values().forEach(nodes -> addRow(table, nodes, clock));
     text.append(table);
-    if (!status.problems().isEmpty()) {
+    List<Problem> problems = everyNode ? status.problems() : ProblemSummary.of(status.problems());
+    if (!problems.isEmpty()) {
       text.append('\n');
-      status.problems().forEach(problem -> text.append(problem).append('\n'));
+      problems.forEach(problem -> text.append(problem).append('\n'));
+    }
+    if (isSummary || problems.size() < status.problems().size()) {
+      text.append("\nThis is a summary. Add -v or -o json to list every node and problem.\n");
     }
     return text.toString().replace(System.lineSeparator(), "\n");
+  }
+
+  /** One row for nodes that are in the same state, with the earliest expiry among them. */
+  private static void addRow(Table table, List<NodeStatus> nodes, Clock clock) {
+    NodeStatus node = nodes.getFirst();
+    boolean isOne = nodes.size() == 1;
+    table.row(
+        isOne ? node.name() : ProblemSummary.hosts(nodes.stream().map(NodeStatus::name).toList()),
+        node.role(),
+        isOne ? node.address() : "-",
+        state(node),
+        node.kubelet().isEmpty() ? "-" : node.kubelet(),
+        proxy(node),
+        node.hostsBlock(),
+        certificates(
+            nodes.stream().flatMap(one -> one.earliestExpiry().stream()).min(Instant::compareTo),
+            clock));
+  }
+
+  private static String state(NodeStatus node) {
+    return !node.reachable() ? "no ssh" : node.ready() ? "ready" : "not ready";
   }
 
   private static String proxy(NodeStatus node) {

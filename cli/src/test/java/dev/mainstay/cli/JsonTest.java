@@ -169,7 +169,7 @@ final class JsonTest {
                 Problem.warning("w1", "hosts block is old", "run mainstay apply")));
     Golden.check(
         "json/status.json", Json.text(StatusCommand.document(status, Captured.CLOCK)) + "\n");
-    Golden.check("text/status.txt", StatusCommand.text(status, Captured.CLOCK));
+    Golden.check("text/status.txt", StatusCommand.text(status, Captured.CLOCK, false));
   }
 
   @Test
@@ -263,7 +263,7 @@ final class JsonTest {
             List.of(Problem.error("demo", "there is no cluster yet", "run mainstay apply")));
     Golden.check(
         "json/status-down.json", Json.text(StatusCommand.document(status, Captured.CLOCK)) + "\n");
-    Golden.check("text/status-down.txt", StatusCommand.text(status, Captured.CLOCK));
+    Golden.check("text/status-down.txt", StatusCommand.text(status, Captured.CLOCK, false));
   }
 
   @Test

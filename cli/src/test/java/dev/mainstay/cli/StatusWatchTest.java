@@ -191,7 +191,7 @@ final class StatusWatchTest {
             new Etcd(1, 1, "m1", 0),
             List.of(node("m1", true), node("m2", true), behind),
             List.of());
-    assertThat(StatusCommand.text(mixed, Clock.fixed(AT, ZoneOffset.UTC)))
+    assertThat(StatusCommand.text(mixed, Clock.fixed(AT, ZoneOffset.UTC), false))
         .contains("Kubernetes v1.35.12 and v1.36.3 ");
   }
 }

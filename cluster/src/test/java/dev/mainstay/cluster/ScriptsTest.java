@@ -174,7 +174,7 @@ final class ScriptsTest {
     assertThat(facts.diskFreeMib()).isPositive();
     assertThat(facts.hostname()).isNotEmpty();
     assertThat(facts.clockAhead()).isZero();
-    assertThat(facts.hostsFile()).isEqualTo(Files.readString(Path.of("/etc/hosts")));
+    assertThat(facts.hostsFile().text()).isEqualTo(Files.readString(Path.of("/etc/hosts")));
     assertThat(facts.files()).containsOnlyKeys("/etc/os-release");
     assertThat(facts.modes()).containsExactly(Map.entry("/etc/os-release", "644"));
     assertThat(facts.lacks()).isEmpty();

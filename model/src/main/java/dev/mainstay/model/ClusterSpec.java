@@ -23,8 +23,22 @@ public record ClusterSpec(
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
 
+  /** Planning asks for the masters and for single nodes once for every node. */
+  private static final class Nodes extends IndexedList<NodeName, NodeSpec> {
+    final List<NodeSpec> masters;
+
+    private Nodes(List<NodeSpec> nodes) {
+      super(nodes, NodeSpec::name);
+      masters = nodes.stream().filter(NodeSpec::isMaster).toList();
+    }
+
+    static Nodes of(List<NodeSpec> nodes) {
+      return nodes instanceof Nodes indexed ? indexed : new Nodes(nodes);
+    }
+  }
+
   public ClusterSpec {
-    nodes = List.copyOf(nodes);
+    nodes = Nodes.of(nodes);
     if (nodes.stream().noneMatch(NodeSpec::isMaster)) {
       throw new IllegalArgumentException("a cluster needs a master");
     }
@@ -84,7 +98,7 @@ public record ClusterSpec(
 
   /** In the file's order; never empty. */
   public List<NodeSpec> masters() {
-    return nodes.stream().filter(NodeSpec::isMaster).toList();
+    return Nodes.of(nodes).masters;
   }
 
   /** In the file's order; may be empty. */
@@ -93,7 +107,7 @@ public record ClusterSpec(
   }
 
   public Optional<NodeSpec> node(NodeName name) {
-    return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
+    return Nodes.of(nodes).find(name);
   }
 
   /** The node's full name, which is also its Kubernetes name. */

@@ -4,6 +4,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
+import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
@@ -361,6 +362,9 @@ public final class PlanAddons {
    * @param network the step without which no node is ready, where it is still to come
    */
   private Optional<Set<String>> spreadsDnsAfter(Surroundings around, Optional<String> network) {
+    if (network.isEmpty() && MissingNetwork.isAwaited(spec, facts)) {
+      return Optional.empty();
+    }
     Optional<Set<String>> joins = around.joins().map(Set::of);
     if (facts.api().isEmpty()) {
       // kubeadm starts them all where it makes the cluster

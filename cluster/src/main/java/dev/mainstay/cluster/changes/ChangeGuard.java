@@ -3,7 +3,6 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.etcd.PlanRestore;
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -78,7 +77,7 @@ final class ChangeGuard {
     if (!host.isNode()) {
       return;
     }
-    new HostsFile(host.hostsFile())
+    host.hostsFile()
         .domain()
         .filter(domain -> !domain.equals(spec.domain().value()))
         .ifPresent(domain -> {

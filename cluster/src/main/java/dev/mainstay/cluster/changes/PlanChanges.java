@@ -13,6 +13,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.FindRemovals;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -30,6 +31,7 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
@@ -44,7 +46,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Looks at the hosts and plans what makes them the cluster that the file describes. */
 public final class PlanChanges {
@@ -261,6 +262,7 @@ public final class PlanChanges {
     List<Problem> warnings = new ArrayList<>(problems);
     warnings.addAll(renewal.problems());
     warnings.addAll(found.notes());
+    MissingNetwork.problem(spec, facts).map(Problem::asWarning).ifPresent(warnings::add);
     for (NodeSpec node : spec.nodes()) {
       facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand(spec)));
     }
@@ -333,8 +335,7 @@ public final class PlanChanges {
 
   static Failure preflightFailed(List<Problem> errors) {
     return new Failure.PreflightFailed(
-        "hosts are not fit for their nodes; nothing was changed\n"
-            + errors.stream().map(Problem::toString).collect(Collectors.joining("\n")),
+        "hosts are not fit for their nodes; nothing was changed\n" + ProblemSummary.text(errors),
         "");
   }
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.hosts;
 
-import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
@@ -63,7 +62,7 @@ public record HostFacts(
     int nameservers,
     Duration clockAhead,
     Map<Integer, String> listeners,
-    String hostsFile,
+    HostsFile hostsFile,
     Optional<NodeIdentity> identity,
     Stage stage,
     Map<String, String> files,
@@ -241,6 +240,12 @@ public record HostFacts(
    */
   public static HostFacts parse(
       NodeName node, String fingerprint, String text, long from, long to) {
+    return parse(node, fingerprint, text, from, to, new KnownBlocks());
+  }
+
+  /** The same for a host that was given the digests of {@code blocks}. */
+  public static HostFacts parse(
+      NodeName node, String fingerprint, String text, long from, long to, KnownBlocks blocks) {
     Map<String, List<String>> all = new HashMap<>();
     for (String line : text.split("\n", -1)) {
       int space = line.indexOf(' ');
@@ -280,7 +285,7 @@ public record HostFacts(
         Integer.parseInt(one(all, "nameservers")),
         ahead(Long.parseLong(one(all, "clock")), from, to),
         Map.copyOf(listeners),
-        new String(bytes(one(all, "hosts-file")), HostFile.BYTES),
+        blocks.parse(one(all, "hosts-file")),
         NodeIdentity.parse(decoded(all, "node-json")),
         stage.isEmpty() ? Stage.EMPTY : Stage.of(stage),
         Map.copyOf(files),

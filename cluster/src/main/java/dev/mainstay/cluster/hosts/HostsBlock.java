@@ -20,9 +20,8 @@ import java.util.Set;
  * @param addresses each node's address, by its short name
  */
 public record HostsBlock(
-    String cluster, List<String> lines, Map<String, String> names, Map<String, String> addresses) {
+    String cluster, BlockLines lines, Map<String, String> names, Map<String, String> addresses) {
   public HostsBlock {
-    lines = List.copyOf(lines);
     names = Map.copyOf(names);
     addresses = Map.copyOf(addresses);
   }
@@ -44,7 +43,7 @@ public record HostsBlock(
     Map<String, String> newest = Map.of();
     int generation = 0;
     for (HostFacts host : hosts) {
-      HostsFile file = new HostsFile(host.hostsFile());
+      HostsFile file = host.hostsFile();
       if (!silent.isEmpty() && file.generation() > generation) {
         generation = file.generation();
         newest = file.addresses();
@@ -76,15 +75,15 @@ public record HostsBlock(
       names.put(node.name().value(), address);
       addresses.put(node.name().value(), address);
     }
-    return new HostsBlock(spec.name().value(), lines, names, addresses);
+    return new HostsBlock(
+        spec.name().value(), BlockLines.of(String.join("\n", lines) + "\n"), names, addresses);
   }
 
-  /** The lines with their markers. */
-  List<String> marked(int generation) {
-    List<String> marked = new ArrayList<>(lines.size() + 2);
-    marked.add("# BEGIN mainstay " + cluster + " generation " + generation);
-    marked.addAll(lines);
-    marked.add("# END mainstay " + cluster);
-    return marked;
+  /** The two markers, with {@code content} between them. */
+  List<String> marked(int generation, String content) {
+    return List.of(
+        "# BEGIN mainstay " + cluster + " generation " + generation,
+        content,
+        "# END mainstay " + cluster);
   }
 }

@@ -2,13 +2,14 @@ package dev.mainstay.cluster.hosts;
 
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The text of /etc/hosts with our marked block in it. Lines of others are left as they are, but for
@@ -16,21 +17,62 @@ import java.util.regex.Pattern;
  * 127.0.1.1 NAME}, a provider its own address of the host, and the first line wins. Such a line is
  * put behind a comment sign, and follows without those names where it has others. It comes back
  * with {@link #withoutBlock}.
+ *
+ * @param frame the text, in which one placeholder line may stand for {@code block}
  */
-public record HostsFile(String text) {
+public record HostsFile(String frame, BlockLines block) {
+  /** The text has one character for each byte, so this one cannot occur in it. */
+  private static final String PLACEHOLDER = "\uffff";
+
   private static final String MUTED = "#mainstay# ";
   private static final String REST = " #mainstay";
   private static final String MARKER = "# ";
   private static final Pattern BEGIN =
       Pattern.compile("# BEGIN mainstay (\\S+) generation (\\d{1,9})(\\D.*)?");
   private static final Pattern END = Pattern.compile("# END mainstay .*");
-  private static final Pattern NODE = Pattern.compile("(\\S+) \\S+\\.\\S+ (\\S+)");
   private static final Pattern ENDPOINT = Pattern.compile("127\\.0\\.0\\.1 api\\.(\\S+)");
+
+  public HostsFile(String text) {
+    this(text, BlockLines.NONE);
+  }
+
+  /** The file with {@code text}, which takes the lines of its first block from {@code share}. */
+  static HostsFile sharing(String text, Function<String, BlockLines> share) {
+    int begin = ("\n" + text).indexOf("\n# BEGIN mainstay ");
+    int from = begin < 0 ? 0 : text.indexOf('\n', begin) + 1;
+    int to = from == 0 ? 0 : text.indexOf("\n" + MARKER, from) + 1;
+    return to == 0
+            || text.startsWith(MARKER, from)
+            || !isFrame(text.substring(0, from), text.substring(to))
+        ? new HostsFile(text)
+        : around(
+            text.substring(0, from), share.apply(text.substring(from, to)), text.substring(to));
+  }
+
+  /** The file that consists of these three parts. */
+  static HostsFile around(String before, BlockLines block, String after) {
+    return isFrame(before, after)
+        ? new HostsFile(before + PLACEHOLDER + "\n" + after, block)
+        : new HostsFile(before + block.text() + after);
+  }
+
+  /** Whether what stands between the two is exactly the content of a block. */
+  private static boolean isFrame(String before, String after) {
+    return !before.isEmpty()
+        && !after.isEmpty()
+        && marks(BEGIN, lines(before).getLast())
+        && marks(END, after.split("\n", 2)[0]);
+  }
+
+  /** The whole text. */
+  public String text() {
+    return frame.replace(PLACEHOLDER + "\n", block.text());
+  }
 
   /** The generation of the block that is there; 0 without one. */
   public int generation() {
     int generation = 0;
-    for (String line : text.split("\n", -1)) {
+    for (String line : frame.split("\n", -1)) {
       Matcher begin = BEGIN.matcher(line);
       if (line.startsWith(MARKER) && begin.matches()) {
         generation = Math.max(generation, Integer.parseInt(begin.group(2)));
@@ -42,27 +84,27 @@ public record HostsFile(String text) {
   /**
    * Whether the text has our block exactly once, with these lines, and mutes what must be muted.
    */
-  public boolean isCurrent(HostsBlock block) {
-    return withBlock(block, generation()).text().equals(text);
+  public boolean isCurrent(HostsBlock wanted) {
+    HostsFile current = withBlock(wanted, generation());
+    return frame.contains(PLACEHOLDER) ? current.equals(this) : current.text().equals(frame);
   }
 
   /** The addresses that our block gives, by short name; the first one where it is there twice. */
   public Map<String, String> addresses() {
-    Map<String, String> addresses = new LinkedHashMap<>();
-    List<String> lines = lines(text);
-    ours(lines).stream()
-        .mapToObj(lines::get)
-        .map(NODE::matcher)
-        .filter(Matcher::matches)
-        .forEach(node -> addresses.putIfAbsent(node.group(2), node.group(1)));
-    return addresses;
+    List<String> lines = lines(frame);
+    List<String> ours = ours(lines).stream().mapToObj(lines::get).toList();
+    // the placeholder between its two markers
+    return ours.size() == 3 && ours.contains(PLACEHOLDER)
+        ? block.addresses()
+        : BlockLines.of(String.join("\n", ours).replace(PLACEHOLDER, block.text())).addresses();
   }
 
   /** The domain of the cluster that our block is of; empty without one. */
   public Optional<String> domain() {
-    List<String> lines = lines(text);
+    List<String> lines = lines(frame);
     return ours(lines).stream()
         .mapToObj(lines::get)
+        .flatMap(line -> line.equals(PLACEHOLDER) ? block.text().lines() : Stream.of(line))
         .map(ENDPOINT::matcher)
         .filter(Matcher::matches)
         .map(endpoint -> endpoint.group(1))
@@ -71,8 +113,8 @@ public record HostsFile(String text) {
 
   /** The text with our block, at the place of the one that was there or else at the end. */
   public HostsFile withBlock(HostsBlock block, int generation) {
-    List<String> wanted = block.marked(generation);
-    List<String> before = lines(text);
+    List<String> wanted = block.marked(generation, PLACEHOLDER);
+    List<String> before = lines(frame);
     BitSet ours = ours(before);
     List<String> lines = new ArrayList<>();
     boolean placed = false;
@@ -87,12 +129,12 @@ public record HostsFile(String text) {
     if (!placed) {
       lines.addAll(wanted);
     }
-    return new HostsFile(String.join("\n", lines) + "\n");
+    return new HostsFile(String.join("\n", lines) + "\n", block.lines());
   }
 
   /** The text as it was before us: no block, and nothing muted. */
   public HostsFile withoutBlock() {
-    List<String> before = lines(text);
+    List<String> before = lines(frame);
     BitSet ours = ours(before);
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < before.size(); i++) {

@@ -166,10 +166,14 @@ public final class ExpectedRemovals {
     return known;
   }
 
-  /** The hosts blocks of {@code hosts}, the newest last. */
+  /** The different hosts blocks of {@code hosts}, the newest last. */
   private static List<HostsFile> blocks(Stream<HostFacts> hosts) {
+    Set<List<Object>> seen = new HashSet<>();
     return hosts
-        .map(host -> new HostsFile(host.hostsFile()))
+        .map(HostFacts::hostsFile)
+        .filter(file ->
+            file.block().text().isEmpty()
+                || seen.add(List.of(file.generation(), file.block(), file.addresses().size())))
         .sorted(Comparator.comparingInt(HostsFile::generation))
         .toList();
   }

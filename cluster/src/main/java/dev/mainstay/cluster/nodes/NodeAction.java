@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.nodes;
 
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.proxy.ProxyTimeouts;
@@ -124,8 +123,8 @@ public sealed interface NodeAction extends Action.OfNodes {
     public static Reset of(NodeSpec node, HostFacts seen) {
       return new Reset(
           node,
-          new HostsFile(seen.hostsFile()).withoutBlock().text(),
-          HostFile.hosts(seen.hostsFile()).sha256(),
+          seen.hostsFile().withoutBlock().text(),
+          HostFile.hosts(seen.hostsFile().text()).sha256(),
           seen.identity().map(NodeIdentity::clusterId).orElse(""));
     }
   }

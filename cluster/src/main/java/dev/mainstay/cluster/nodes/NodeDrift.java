@@ -2,7 +2,6 @@ package dev.mainstay.cluster.nodes;
 
 import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.ComponentFlags;
 import dev.mainstay.cluster.kubeadm.StaticPod;
@@ -191,7 +190,7 @@ public record NodeDrift(
           });
     }
     if (bindings.settled().isEmpty()) {
-      known.add(new HostsFile(host.hostsFile()).addresses().getOrDefault(node.name().value(), now));
+      known.add(host.hostsFile().addresses().getOrDefault(node.name().value(), now));
     }
     return known.stream().filter(address -> !address.isEmpty() && !address.equals(now)).findFirst();
   }

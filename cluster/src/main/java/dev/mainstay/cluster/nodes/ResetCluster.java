@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.nodes;
 
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -125,7 +124,7 @@ public final class ResetCluster {
     return host.identity().isEmpty()
         && host.stage() == Stage.EMPTY
         && host.artifacts().isEmpty()
-        && new HostsFile(host.hostsFile()).generation() == 0;
+        && host.hostsFile().generation() == 0;
   }
 
   /** Carries the reset out; one result a host. */

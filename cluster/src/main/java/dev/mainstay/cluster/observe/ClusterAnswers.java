@@ -20,7 +20,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.filter.FilteringParserDelegate;
+import tools.jackson.core.filter.TokenFilter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -41,6 +45,15 @@ final class ClusterAnswers {
           "members");
 
   private static final String ON_ANY_NODE = "kubernetes.io/os";
+
+  /** Leaves out the fields that make up most of a Node and that nothing here reads. */
+  private static final TokenFilter WITHOUT_BULK =
+      new TokenFilter() {
+        @Override
+        public @Nullable TokenFilter includeProperty(String name) {
+          return name.equals("managedFields") || name.equals("images") ? null : this;
+        }
+      };
 
   private ClusterAnswers() {}
 
@@ -177,7 +190,13 @@ final class ClusterAnswers {
                   .asString(""),
               node.path("metadata").path("annotations").has(KubeNode.LEAVING),
               marks(node),
-              node.path("spec").path("podCIDRs").valueStream().map(JsonNode::asString).toList()));
+              node.path("spec").path("podCIDRs").valueStream().map(JsonNode::asString).toList(),
+              node.path("status")
+                  .path("conditions")
+                  .valueStream()
+                  .anyMatch(its ->
+                      its.path("status").asString("").equals("False")
+                          && its.path("message").asString("").contains("NetworkPluginNotReady"))));
     }
     return List.copyOf(nodes);
   }
@@ -311,7 +330,17 @@ final class ClusterAnswers {
   /** An answer as JSON, an empty object where there is no such thing; empty where it was cut. */
   private static Optional<JsonNode> tree(String text) {
     try {
-      return Optional.of(text.isBlank() ? JSON.createObjectNode() : JSON.readTree(text));
+      if (text.isBlank()) {
+        return Optional.of(JSON.createObjectNode());
+      }
+      try (JsonParser parser =
+          new FilteringParserDelegate(
+              JSON.createParser(text),
+              WITHOUT_BULK,
+              TokenFilter.Inclusion.INCLUDE_NON_NULL,
+              true)) {
+        return Optional.ofNullable(JSON.readTree(parser));
+      }
     } catch (JacksonException cut) {
       return Optional.empty();
     }

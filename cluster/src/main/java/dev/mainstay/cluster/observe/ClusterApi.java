@@ -2,6 +2,7 @@ package dev.mainstay.cluster.observe;
 
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IndexedList;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import tools.jackson.databind.ObjectMapper;
  *     restore raises it so far that what was before never gets there
  * @param full whether etcd's database has reached its quota: it takes no changes then
  * @param deleted what Nodes had that somebody deleted minutes ago, by their full names
+ * @param recorded the cluster file as the cluster last stored it; empty where it has none
  */
 public record ClusterApi(
     List<KubeNode> nodes,
@@ -38,8 +40,53 @@ public record ClusterApi(
     long revision,
     Set<String> newer,
     boolean full,
-    Map<String, NodeMarks> deleted) {
+    Map<String, NodeMarks> deleted,
+    Optional<ClusterSpec> recorded) {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final class Nodes extends IndexedList<String, KubeNode> {
+    private Nodes(List<KubeNode> nodes) {
+      super(nodes, KubeNode::name);
+    }
+
+    static Nodes of(List<KubeNode> nodes) {
+      return nodes instanceof Nodes indexed ? indexed : new Nodes(nodes);
+    }
+  }
+
+  public ClusterApi {
+    nodes = Nodes.of(nodes);
+  }
+
+  /** Decodes the stored configuration in {@code description}, once for all who need it. */
+  public ClusterApi(
+      List<KubeNode> nodes,
+      List<Workload> workloads,
+      List<Member> members,
+      Set<String> endpoints,
+      String description,
+      Stored stored,
+      Dns dns,
+      Set<String> strangers,
+      long revision,
+      Set<String> newer,
+      boolean full,
+      Map<String, NodeMarks> deleted) {
+    this(
+        nodes,
+        workloads,
+        members,
+        endpoints,
+        description,
+        stored,
+        dns,
+        strangers,
+        revision,
+        newer,
+        full,
+        deleted,
+        recordedIn(description));
+  }
 
   /**
    * A Node object.
@@ -51,6 +98,7 @@ public record ClusterApi(
    * @param drained whether Mainstay emptied it because it was to leave
    * @param marks its labels, annotations and taints
    * @param podNetworks where its pods have their addresses, one of each IP family
+   * @param awaitsNetwork whether its kubelet runs and reports that no pod network is installed
    */
   public record KubeNode(
       String name,
@@ -61,7 +109,32 @@ public record ClusterApi(
       String flannelIp,
       boolean drained,
       NodeMarks marks,
-      List<String> podNetworks) {
+      List<String> podNetworks,
+      boolean awaitsNetwork) {
+    /** A node whose kubelet does not report a missing pod network. */
+    public KubeNode(
+        String name,
+        boolean ready,
+        String kubelet,
+        String internalIp,
+        String machineId,
+        String flannelIp,
+        boolean drained,
+        NodeMarks marks,
+        List<String> podNetworks) {
+      this(
+          name,
+          ready,
+          kubelet,
+          internalIp,
+          machineId,
+          flannelIp,
+          drained,
+          marks,
+          podNetworks,
+          false);
+    }
+
     /** A node without pods. */
     public KubeNode(
         String name,
@@ -220,12 +293,7 @@ public record ClusterApi(
         && strangers.stream().noneMatch(name -> name.startsWith(start));
   }
 
-  /** The cluster file as it was when the cluster last recorded it; empty where it has none. */
-  public Optional<ClusterSpec> recorded() {
-    return recordedIn(description);
-  }
-
-  /** The same of {@code description}. */
+  /** The cluster file that {@code description} contains; empty where it has none. */
   public static Optional<ClusterSpec> recordedIn(String description) {
     if (description.isBlank()) {
       return Optional.empty();
@@ -246,6 +314,6 @@ public record ClusterApi(
   }
 
   public Optional<KubeNode> node(String fullName) {
-    return nodes.stream().filter(node -> node.name().equals(fullName)).findFirst();
+    return Nodes.of(nodes).find(fullName);
   }
 }

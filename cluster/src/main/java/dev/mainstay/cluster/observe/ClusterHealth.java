@@ -63,6 +63,7 @@ public final class ClusterHealth {
   public static List<Lack> lacks(
       ClusterSpec spec, ClusterFacts facts, ClusterApi api, Set<NodeName> serving) {
     List<Lack> lacks = new ArrayList<>();
+    boolean noNetwork = MissingNetwork.isAwaited(spec, api);
     Set<String> memberNames = new HashSet<>();
     Set<String> silent = new HashSet<>();
     spec.nodes().stream()
@@ -91,7 +92,7 @@ public final class ClusterHealth {
       Optional<ClusterApi.KubeNode> seen = api.node(spec.fullName(node));
       if (seen.isEmpty()) {
         lacks.add(new Lack(node.name().value(), "is not a node of the cluster"));
-      } else if (!seen.get().ready()) {
+      } else if (!seen.get().ready() && !(noNetwork && seen.get().awaitsNetwork())) {
         lacks.add(new Lack(node.name().value(), "is not Ready"));
       } else if (host.get().bindings().local().contains(node.address().value())) {
         addresses(node, seen.get(), lacks);
@@ -102,7 +103,9 @@ public final class ClusterHealth {
     }
     endpoints(spec, facts, api, serving, lacks);
     for (ClusterApi.Workload workload : api.workloads()) {
-      if (!workload.isReadyWithout(silent.size())) {
+      // every Deployment waits for a Ready node
+      boolean isExcused = noNetwork && !workload.name().equals("kube-proxy");
+      if (!isExcused && !workload.isReadyWithout(silent.size())) {
         lacks.add(
             new Lack(
                 workload.name(),

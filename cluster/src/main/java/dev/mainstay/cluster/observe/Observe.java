@@ -2,7 +2,7 @@ package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostsFile;
+import dev.mainstay.cluster.hosts.KnownBlocks;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ApiServerFlags;
@@ -40,6 +40,7 @@ public final class Observe {
 
   private final Hosts hosts;
   private final Clock clock;
+  private final KnownBlocks blocks = new KnownBlocks();
 
   public Observe(Hosts hosts, Clock clock) {
     this.hosts = hosts;
@@ -172,7 +173,7 @@ public final class Observe {
    */
   private static boolean findsAQuorum(
       ClusterSpec spec, Map<NodeName, HostFacts> facts, HostFacts master) {
-    Map<String, String> addresses = new HostsFile(master.hostsFile()).addresses();
+    Map<String, String> addresses = master.hostsFile().addresses();
     List<NodeSpec> peers = ClusterFacts.members(spec, facts);
     long found =
         peers.stream()
@@ -215,6 +216,7 @@ public final class Observe {
     Networks pods = spec.network().pods();
     arguments.add(
         "pods=" + (pods.isDualStack() ? "ipv4,ipv6" : pods.of(true).isPresent() ? "ipv6" : "ipv4"));
+    arguments.add("blocks=" + blocks.digests());
     arguments.addAll(HostPaths.ALL);
     spec.settings()
         .containerd()
@@ -250,7 +252,7 @@ public final class Observe {
               : "it needs Linux with systemd and bash 5");
     }
     try {
-      return HostFacts.parse(node.name(), host.fingerprint(), output.stdout(), start, end);
+      return HostFacts.parse(node.name(), host.fingerprint(), output.stdout(), start, end, blocks);
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
           host.label(),

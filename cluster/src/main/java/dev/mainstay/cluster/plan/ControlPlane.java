@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.plan;
 
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
@@ -179,7 +178,7 @@ public final class ControlPlane {
     Set<String> addresses = new TreeSet<>(Set.of(node.address().value()));
     facts
         .host(node.name())
-        .map(host -> new HostsFile(host.hostsFile()).addresses().get(node.name().value()))
+        .map(host -> host.hostsFile().addresses().get(node.name().value()))
         .ifPresent(addresses::add);
     List<String> arguments = new ArrayList<>(List.of(spec.fullName(node)));
     arguments.addAll(addresses);

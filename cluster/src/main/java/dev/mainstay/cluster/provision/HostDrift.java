@@ -78,7 +78,7 @@ public record HostDrift(
             .filter(file ->
                 !file.isWhatIsThere(host.files().get(file.path()), host.modes().get(file.path())))
             .toList();
-    HostsFile hosts = new HostsFile(host.hostsFile());
+    HostsFile hosts = host.hostsFile();
     Optional<HostFile> newHosts =
         hosts.isCurrent(block) && host.settings().hostsReadable()
             ? Optional.empty()

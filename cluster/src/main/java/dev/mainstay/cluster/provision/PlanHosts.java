@@ -87,7 +87,7 @@ public final class PlanHosts {
     int newest = 0;
     boolean allCurrent = true;
     for (HostFacts host : facts.hosts().values()) {
-      HostsFile hosts = new HostsFile(host.hostsFile());
+      HostsFile hosts = host.hostsFile();
       newest = Math.max(newest, hosts.generation());
       // a host without a block is new: it takes the generation that the others have
       allCurrent &= hosts.generation() == 0 || hosts.isCurrent(block);
@@ -292,7 +292,8 @@ public final class PlanHosts {
                     : "repair " + String.join(", ", drift.phrases()),
                 fresh || !drift.disturbsNode() ? Disruption.NONE : Disruption.NODE,
                 after,
-                new HostAction.Configure(node, drift, HostFile.hosts(host.hostsFile()).sha256()))));
+                new HostAction.Configure(
+                    node, drift, HostFile.hosts(host.hostsFile().text()).sha256()))));
   }
 
   private ProxyConfig.Mode mode(NodeSpec node, HostFacts host) {

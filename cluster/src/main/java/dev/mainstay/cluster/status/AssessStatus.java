@@ -16,6 +16,7 @@ import dev.mainstay.cluster.nodes.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
+import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
@@ -60,10 +61,11 @@ public final class AssessStatus {
       Instant now) {
     List<Problem> problems = new ArrayList<>();
     List<NodeStatus> nodes = new ArrayList<>();
+    HostsBlock block = facts.hostsBlock(spec);
     for (NodeSpec node : spec.nodes()) {
       HostHealth health = healths.getOrDefault(node.name(), HostHealth.NONE);
       HostCertificates its = certificates.getOrDefault(node.name(), HostCertificates.NONE);
-      nodes.add(node(spec, node, facts, health, its, now, problems));
+      nodes.add(node(spec, node, facts, block, health, its, now, problems));
     }
     List<Problem> blind =
         spec.nodes().stream()
@@ -98,6 +100,7 @@ public final class AssessStatus {
                     lack -> estranged.stream().noneMatch(its -> its.value().equals(lack.where())))
                 .filter(lack -> !doubled.contains(lack.where()))
                 .forEach(problems::add));
+    MissingNetwork.problem(spec, facts).ifPresent(problems::add);
     if (facts.api().map(ClusterApi::full).orElse(false)) {
       problems.add(EtcdMembers.FULL);
     }
@@ -242,6 +245,7 @@ public final class AssessStatus {
       ClusterSpec spec,
       NodeSpec node,
       ClusterFacts facts,
+      HostsBlock block,
       HostHealth health,
       HostCertificates certificates,
       Instant now,
@@ -278,9 +282,7 @@ public final class AssessStatus {
                   + " --replace "
                   + node.name()));
     }
-    HostsBlock block = facts.hostsBlock(spec);
-    String hostsBlock =
-        host.map(seen -> hostsBlock(block, new HostsFile(seen.hostsFile()))).orElse("unknown");
+    String hostsBlock = host.map(seen -> hostsBlock(block, seen.hostsFile())).orElse("unknown");
     if (hostsBlock.equals("old")
         || (hostsBlock.equals("missing") && kube.isPresent() && !isAnother)) {
       problems.add(Problem.warning(where, "hosts block is " + hostsBlock, ADVICE));

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
@@ -16,8 +17,10 @@ import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 
 /**
  * Mutable: finds out how a cluster is, again and again; changes nothing. A host that does not
@@ -27,6 +30,12 @@ import java.util.Optional;
 public final class ShowStatus {
   /** A member that is dead keeps etcdctl for three seconds, and then it answers. */
   private static final Duration ANSWER = Duration.ofSeconds(5);
+
+  /** The answer contains every Node. */
+  private static final Duration ANSWER_PER_NODE = Duration.ofMillis(5);
+
+  /** How many hosts are inspected at the same time. */
+  private static final int WINDOW = 128;
 
   private final Hosts hosts;
   private final Clock clock;
@@ -87,23 +96,36 @@ public final class ShowStatus {
       throws InterruptedException {
     Map<NodeName, HostFacts> facts = new HashMap<>();
     Map<NodeName, Failure> unreachable = new HashMap<>();
-    spec.nodes().forEach(node -> looks.begin(node.name(), () -> see(spec, node)));
+    // a host's time limit begins when its turn does
+    Iterator<Seen> all =
+        FanOut.map(spec.nodes(), WINDOW, node -> seeWithin(spec, node, patience)).iterator();
     for (NodeSpec node : spec.nodes()) {
-      Seen seen =
-          looks.take(node.name(), patience).orElseGet(() -> Seen.nothing(late(node, patience)));
+      Seen seen = all.next();
       seen.facts().ifPresent(host -> facts.put(node.name(), host));
       seen.certificates().ifPresent(found -> certificates.put(node.name(), found));
       seen.failure().ifPresent(why -> unreachable.put(node.name(), why));
       healths.put(node.name(), seen.health());
     }
     Optional<ClusterApi> api =
-        Observe.askAny(Observe.ready(spec, facts), patience, this::askWithPatience);
+        Observe.askAny(
+            Observe.ready(spec, facts), patience, master -> askWithPatience(spec, master));
     return new ClusterFacts(facts, unreachable, api);
   }
 
-  private Optional<ClusterApi> askWithPatience(NodeSpec master) throws InterruptedException {
+  private Seen seeWithin(ClusterSpec spec, NodeSpec node, Duration patience) {
+    looks.begin(node.name(), () -> see(spec, node));
+    try {
+      return looks.take(node.name(), patience).orElseGet(() -> Seen.nothing(late(node, patience)));
+    } catch (InterruptedException interrupted) {
+      throw new CancellationException();
+    }
+  }
+
+  private Optional<ClusterApi> askWithPatience(ClusterSpec spec, NodeSpec master)
+      throws InterruptedException {
     questions.begin(master.name(), () -> observe.ask(master));
-    return questions.take(master.name(), ANSWER).flatMap(answer -> answer);
+    Duration limit = ANSWER.plus(ANSWER_PER_NODE.multipliedBy(spec.nodes().size()));
+    return questions.take(master.name(), limit).flatMap(answer -> answer);
   }
 
   private static Failure late(NodeSpec node, Duration patience) {

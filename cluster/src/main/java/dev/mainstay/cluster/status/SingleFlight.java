@@ -19,12 +19,35 @@ final class SingleFlight<K, V> {
   /** What was found so long ago tells nothing any more. */
   private static final Duration STALE = Duration.ofSeconds(10);
 
+  private static final Duration SHORTEST_WAIT = Duration.ofMillis(50);
+
+  /** How much a time limit is extended at most because this process was busy. */
+  private static final int MAX_STRETCH = 3;
+
   private final Map<K, Look<V>> begun = new ConcurrentHashMap<>();
 
-  private record Look<V>(CompletableFuture<V> found, long nanos) {
+  /** Mutable: one look, with the times at which it began and ended. */
+  private static final class Look<V> {
+    final CompletableFuture<V> found = new CompletableFuture<>();
+    final long began = System.nanoTime();
+    final long busyBefore = busyNanos();
+
     boolean counts() {
-      return !found.isDone() || System.nanoTime() - nanos < STALE.toNanos();
+      return !found.isDone() || System.nanoTime() - began < STALE.toNanos();
     }
+
+    /** The rest of {@code limit}. Time that this process spent computing is not the host's. */
+    long nanosLeft(Duration limit) {
+      long allowed =
+          Math.min(limit.toNanos() + busyNanos() - busyBefore, MAX_STRETCH * limit.toNanos());
+      return allowed - (System.nanoTime() - began);
+    }
+  }
+
+  /** The CPU time of this process, divided by the number of processors. */
+  private static long busyNanos() {
+    return ProcessHandle.current().info().totalCpuDuration().map(Duration::toNanos).orElse(0L)
+        / Runtime.getRuntime().availableProcessors();
   }
 
   /**
@@ -38,17 +61,17 @@ final class SingleFlight<K, V> {
           if (earlier != null && earlier.counts()) {
             return earlier;
           }
-          CompletableFuture<V> found = new CompletableFuture<>();
+          Look<V> fresh = new Look<>();
           Thread.ofVirtual()
               .name("look")
               .start(() -> {
                 try {
-                  found.complete(look.call());
+                  fresh.found.complete(look.call());
                 } catch (Throwable failed) {
-                  found.completeExceptionally(failed);
+                  fresh.found.completeExceptionally(failed);
                 }
               });
-          return new Look<>(found, System.nanoTime());
+          return fresh;
         });
   }
 
@@ -63,13 +86,19 @@ final class SingleFlight<K, V> {
     if (look == null) {
       return Optional.empty();
     }
-    long left = patience.toNanos() - (System.nanoTime() - look.nanos());
     try {
-      V found = look.found().get(Math.max(0, left), TimeUnit.NANOSECONDS);
-      begun.remove(thing);
-      return Optional.of(found);
-    } catch (TimeoutException late) {
-      return Optional.empty();
+      while (true) {
+        long left = look.found.isDone() ? 0 : look.nanosLeft(patience);
+        try {
+          V found = look.found.get(Math.max(0, left), TimeUnit.NANOSECONDS);
+          begun.remove(thing);
+          return Optional.of(found);
+        } catch (TimeoutException late) {
+          if (left < SHORTEST_WAIT.toNanos()) {
+            return Optional.empty();
+          }
+        }
+      }
     } catch (ExecutionException failed) {
       begun.remove(thing);
       if (failed.getCause() instanceof RuntimeException cause) {

@@ -50,9 +50,9 @@ round_trip() {
     [ "$took" -gt 10000 ] && [ $((${EPOCHREALTIME/./} - began)) -lt 400000 ] || return
   done
 }
-paths=() masters=() pods=ipv4,ipv6
+paths=() masters=() pods=ipv4,ipv6 blocks=''
 for argument in "$@"; do
-  case $argument in pods=*) pods=${argument#*=} ;; /*) paths+=("$argument") ;; *) masters+=("$argument") ;; esac
+  case $argument in pods=*) pods=${argument#*=} ;; blocks=*) blocks=${argument#*=} ;; /*) paths+=("$argument") ;; *) masters+=("$argument") ;; esac
 done
 mapfile -t -O ${#paths[@]} paths < <(registry_mirrors)
 # A member that kubelet starts without its data begins a new log, and ends when the leader counts on what it had
@@ -180,7 +180,16 @@ fi
 # whoever listens matters only where a node is yet to be made
 [ -e /etc/mainstay/stage ] || listeners | sed 's/^/listens /' | sort -u
 
-content hosts-file /etc/hosts
+# "blocks=" lists the digests of hosts blocks that the caller has. Such a block is not sent again: "BEFORE SHA256 AFTER"
+hosts_around_known_block() {
+  local begin end sum
+  [ -n "$blocks" ] || return 1
+  read -r begin end < <(awk '!begin && /^# BEGIN mainstay / {begin = NR} begin && /^# END mainstay / {print begin, NR; exit}' /etc/hosts) || return 1
+  read -r sum _ < <(sed -n "1,${begin}d; ${end}q; p" /etc/hosts | sha256sum)
+  [[ ,$blocks, = *,"$sum",* ]] || return 1
+  say hosts-file "$(head -n "$begin" /etc/hosts | base64 -w0) $sum $(tail -n "+$end" /etc/hosts | base64 -w0)"
+}
+hosts_around_known_block 2> /dev/null || content hosts-file /etc/hosts
 content node-json /etc/mainstay/node.json
 content stage /etc/mainstay/stage
 # few processes: on a host under load each start of one counts

@@ -94,7 +94,7 @@ public final class HostFactsTest {
     byte[] bytes = "127.0.0.1 localhost\n# B\u00fcro\n".getBytes(StandardCharsets.ISO_8859_1);
     String base64 = Base64.getEncoder().encodeToString(bytes);
     HostFacts facts = parse(MASTER.replace(base64("127.0.0.1 localhost\n"), base64));
-    HostFile file = HostFile.hosts(facts.hostsFile());
+    HostFile file = HostFile.hosts(facts.hostsFile().text());
     assertThat(file.bytes()).isEqualTo(bytes);
     assertThat(file.line()).isEqualTo("644 /etc/hosts " + base64 + "\n");
     assertThat(file.sha256()).isEqualTo(HostFile.sha256(bytes));
@@ -127,7 +127,7 @@ public final class HostFactsTest {
     assertThat(facts.changedByHand(Fixture.spec(1, 0))).isEmpty();
     assertThat(facts.peers()).contains(new UnreachedPeers("a1", Set.of("b2")));
     assertThat(facts.listeners()).containsEntry(7443, "haproxy").containsEntry(22, "sshd");
-    assertThat(facts.hostsFile()).isEqualTo("127.0.0.1 localhost\n");
+    assertThat(facts.hostsFile().text()).isEqualTo("127.0.0.1 localhost\n");
     assertThat(facts.identity()).contains(new NodeIdentity(Fixture.ID, "demo", "m1", "master", ""));
     assertThat(facts.stage()).isEqualTo(Stage.PROVISIONED);
     assertThat(facts.isProvisioned()).isTrue();
@@ -173,7 +173,7 @@ public final class HostFactsTest {
     HostFacts facts = parse(String.join("\n", there));
     assertThat(facts.stage()).isEqualTo(Stage.EMPTY);
     assertThat(facts.identity()).isEmpty();
-    assertThat(facts.hostsFile()).isEmpty();
+    assertThat(facts.hostsFile().text()).isEmpty();
     assertThat(facts.swaps()).isEmpty();
     assertThat(facts.ready()).isFalse();
     assertThat(facts.unsettled()).isFalse();

@@ -1,0 +1,148 @@
+package dev.mainstay.e2e.scale;
+
+import org.apache.sshd.common.util.threads.CloseableExecutorService;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterHome;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.WholeFile;
+import dev.mainstay.ssh.HostKeyPolicy;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.mina.MinaHosts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
+import org.apache.sshd.common.keyprovider.KeyPairProvider;
+import org.apache.sshd.common.util.threads.ThreadUtils;
+import org.apache.sshd.core.CoreModuleProperties;
+import org.apache.sshd.server.SshServer;
+import org.apache.sshd.server.command.AbstractCommandSupport;
+
+/**
+ * An SSH server that plays every host of a large cluster, each on a loopback address of its own. It
+ * runs until its standard input ends.
+ */
+public final class ReplayServer {
+  /** Has room for 5,000 nodes, and contains the addresses of the recorded pods. */
+  private static final String PODS = "10.128.0.0/9";
+
+  private static final CloseableExecutorService THREADS = ThreadUtils.newCachedThreadPool("replay");
+
+  private ReplayServer() {}
+
+  /**
+   * Writes {@code cluster.yaml} of the large cluster, once the server accepts connections.
+   *
+   * @param arguments the cluster file of a playground with a worker; the directory for recorded
+   *     answers; the number of hosts; the directory for the new cluster file
+   */
+  public static void main(String[] arguments) throws Exception {
+    Path realFile = Path.of(arguments[0]);
+    int count = Integer.parseInt(arguments[2]);
+    Path file = Files.createDirectories(Path.of(arguments[3])).resolve("cluster.yaml");
+    ClusterSpec real = ClusterFile.read(realFile, file).spec().orElseThrow();
+    KeyPair hostKey = KeyUtils.generateKeyPair("ssh-ed25519", 256);
+    try (Hosts hosts = MinaHosts.ofUser(ClusterHome.beside(realFile, real.name()), HostKeyPolicy.REFUSE);
+        SshServer server = server(count, hostKey)) {
+      server.start();
+      String text = clusterFile(real, count, server.getPort());
+      ClusterSpec large = ClusterFile.decode(text, file, file).spec().orElseThrow();
+      ReplayedCluster cluster =
+          new ReplayedCluster(real, large, new Recording(hosts, Path.of(arguments[1])));
+      Map<String, NodeSpec> byLogin = new HashMap<>();
+      large.nodes().forEach(node -> byLogin.put(node.ssh().address().orElseThrow(), node));
+      server.setCommandFactory((channel, line) -> {
+        InetSocketAddress at = (InetSocketAddress) channel.getSession().getLocalAddress();
+        return new Replay(line, cluster, Objects.requireNonNull(byLogin.get(at.getAddress().getHostAddress())));
+      });
+      Path pins = ClusterHome.beside(file, large.name()).knownHosts();
+      Files.createDirectories(pins.resolveSibling(""));
+      String key = PublicKeyEntry.toString(hostKey.getPublic());
+      Files.write(pins, large.nodes().stream().map(node -> node.name() + " " + key).toList());
+      WholeFile.write(file, text, "rw-r--r--");
+      System.in.transferTo(OutputStream.nullOutputStream());
+    }
+    System.exit(0);
+  }
+
+  private static SshServer server(int count, KeyPair hostKey) {
+    SshServer server = SshServer.setUpDefaultServer();
+    server.setHost(IntStream.range(0, count).mapToObj(i -> "127.77." + suffix(i)).collect(Collectors.joining(",")));
+    server.setKeyPairProvider(KeyPairProvider.wrap(hostKey));
+    server.setPublickeyAuthenticator((_, _, _) -> true);
+    CoreModuleProperties.TCP_NODELAY.set(server, true);
+    CoreModuleProperties.IDLE_TIMEOUT.set(server, Duration.ZERO);
+    return server;
+  }
+
+  private static String suffix(int index) {
+    return index / 250 + "." + (index % 250 + 1);
+  }
+
+  private static String clusterFile(ClusterSpec real, int count, int port) {
+    StringBuilder text =
+        new StringBuilder(
+            "name: %s\nkubernetes: %s\nssh: {user: root, port: %d, key: '%s'}\nnetwork: {pods: %s}\nmasters:\n"
+                .formatted(real.name(), real.kubernetes(), port, real.masters().getFirst().ssh().key().orElseThrow(), PODS));
+    int masters = real.masters().size();
+    for (int i = 0; i < count; i++) {
+      String name = i < masters ? real.masters().get(i).name().value() : "w" + (i - masters + 1);
+      String address = i < masters ? real.masters().get(i).address().value() : "172.16." + suffix(i);
+      text.append(i == masters ? "workers:\n" : "")
+          .append("  %s: {address: %s, ssh: {address: 127.77.%s}}\n".formatted(name, address, suffix(i)));
+    }
+    return text.toString();
+  }
+
+  /** Reads one script in the form that Mainstay sends it, and prints the recorded answer. */
+  private static final class Replay extends AbstractCommandSupport {
+    private final ReplayedCluster cluster;
+    private final NodeSpec node;
+
+    Replay(String line, ReplayedCluster cluster, NodeSpec node) {
+      super(line, ThreadUtils.noClose(THREADS));
+      this.cluster = cluster;
+      this.node = node;
+    }
+
+    @Override
+    public void run() {
+      try {
+        // the baseline of bench/scale runs "true"
+        if (!getCommand().equals("true")) {
+          InputStream in = getInputStream();
+          readLine(in);
+          String command = new String(in.readNBytes(Integer.parseInt(readLine(in))), UTF_8);
+          getOutputStream().write(cluster.answer(node, command).getBytes(UTF_8));
+          getOutputStream().flush();
+        }
+        onExit(0);
+      } catch (IOException | InterruptedException | RuntimeException failed) {
+        System.err.println(node.name() + ": " + failed);
+        onExit(1);
+      }
+    }
+
+    private static String readLine(InputStream in) throws IOException {
+      StringBuilder line = new StringBuilder();
+      for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+        line.append((char) next);
+      }
+      return line.toString();
+    }
+  }
+}

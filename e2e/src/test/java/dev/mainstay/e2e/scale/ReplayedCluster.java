@@ -1,0 +1,156 @@
+package dev.mainstay.e2e.scale;
+
+import tools.jackson.databind.util.RawValue;
+import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.model.Architecture;
+import dev.mainstay.cluster.addons.NetworkManifests;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostsBlock;
+import dev.mainstay.cluster.hosts.HostsFile;
+import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.provision.HostFiles;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Mutable (a cache): turns the recorded answers of a small cluster into those of a large one that
+ * matches its cluster file. Masters play themselves, and the first worker plays every worker.
+ */
+final class ReplayedCluster {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String NOW = "@now@";
+  private static final String HOSTS_FILE = "@hosts-file@";
+
+  private final ClusterSpec real;
+  private final ClusterSpec large;
+  private final Recording recording;
+  private final HostsBlock block;
+  private final Map<List<Object>, String> answers = new ConcurrentHashMap<>();
+  private final Map<String, HostsFile> hostsFiles = new ConcurrentHashMap<>();
+
+  ReplayedCluster(ClusterSpec real, ClusterSpec large, Recording recording) {
+    this.real = real;
+    this.large = large;
+    this.recording = recording;
+    this.block = HostsBlock.of(large);
+  }
+
+  /** What {@code node} prints for {@code command}, a script with its arguments. */
+  String answer(NodeSpec node, String command) throws IOException, InterruptedException {
+    List<Object> key = List.of(node.name(), Recording.script(command).hashCode());
+    String answer = answers.get(key);
+    if (answer == null) {
+      answer = adapted(node, recording.answer(model(node), command));
+      answers.put(key, answer);
+    }
+    return answer.contains(NOW)
+        ? answer
+            .replace(NOW, String.valueOf(System.currentTimeMillis()))
+            .replace(HOSTS_FILE, hostsFile(node, command))
+        : answer;
+  }
+
+  private NodeSpec model(NodeSpec node) {
+    return node.isMaster() ? real.node(node.name()).orElseThrow() : real.workers().getFirst();
+  }
+
+  private String adapted(NodeSpec node, String recorded) {
+    if (recorded.contains("\nhosts-file ")) {
+      return observation(node, recorded);
+    }
+    return recorded.contains("\nnodes ")
+        ? decoded(decoded(recorded, "nodes", this::nodes), "description", this::description)
+        : recorded;
+  }
+
+  private String observation(NodeSpec node, String recorded) {
+    NodeSpec model = model(node);
+    HostFacts facts = HostFacts.parse(node.name(), "", recorded, 0, 0);
+    hostsFiles.put(model.name().value(), facts.hostsFile());
+    String clusterId = facts.identity().map(NodeIdentity::clusterId).orElseThrow();
+    ProxyConfig.Mode mode = node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS;
+    String answer = recorded.replace(model.address() + "\n", node.address() + "\n");
+    for (HostFile file : HostFiles.of(large, node, facts, clusterId, Optional.empty(), mode)) {
+      String there = facts.files().getOrDefault(file.path(), "");
+      answer = answer.replace("file " + there + " " + file.path() + "\n", "file " + file.sha256() + " " + file.path() + "\n");
+      if (file.path().equals(NodeIdentity.PATH)) {
+        answer = decoded(answer, "node-json", _ -> file.content());
+      }
+    }
+    answer = decoded(answer, "settled", _ -> node.address() + "\n");
+    return value(value(answer, "clock", _ -> NOW), "hosts-file", _ -> HOSTS_FILE);
+  }
+
+  /** As observe.sh prints it: without the block where the caller has that already. */
+  private String hostsFile(NodeSpec node, String command) {
+    HostsFile recorded = hostsFiles.getOrDefault(model(node).name().value(), new HostsFile(""));
+    HostsFile file = recorded.withBlock(block, recorded.generation());
+    if (!command.contains(block.lines().sha256())) {
+      return encode(file.text());
+    }
+    String[] around = file.frame().split("\uffff\n", -1);
+    return encode(around[0]) + " " + block.lines().sha256() + " " + encode(around[1]);
+  }
+
+  private String nodes(String recorded) {
+    ObjectNode list = (ObjectNode) JSON.readTree(recorded);
+    Map<String, String> byName = new ConcurrentHashMap<>();
+    list.path("items").forEach(item -> byName.put(item.at("/metadata/name").asString(), item.toString()));
+    ArrayNode items = list.putArray("items");
+    for (NodeSpec node : large.nodes()) {
+      NodeSpec model = model(node);
+      items.addRawValue(
+          new RawValue(
+              byName
+                  .getOrDefault(real.fullName(model), "")
+                  .replace(real.fullName(model), large.fullName(node))
+                  .replace('"' + model.address().value() + '"', '"' + node.address().value() + '"')));
+    }
+    return list.toString();
+  }
+
+  private String description(String recorded) {
+    JsonNode configMap = JSON.readTree(recorded);
+    JsonNode before = JSON.readTree(configMap.at("/data/cluster.json").asString());
+    BundleCache bundles = BundleCache.ofUser(System.getenv());
+    List<String> network =
+        NetworkManifests.of(large, bundles.find(large.kubernetes(), Architecture.here()).orElseThrow());
+    String manifest =
+        new ClusterDescription(large, network).manifest(before.path("clusterId").asString());
+    return ((ObjectNode) configMap).set("data", JSON.readTree(manifest).path("data")).toString();
+  }
+
+  private static String decoded(String answer, String key, UnaryOperator<String> change) {
+    return value(
+        answer, key, base64 -> encode(change.apply(new String(Base64.getDecoder().decode(base64), UTF_8))));
+  }
+
+  private static String value(String answer, String key, UnaryOperator<String> change) {
+    Matcher line = Pattern.compile("(?m)^" + key + " (.*)$").matcher(answer);
+    return line.find()
+        ? answer.substring(0, line.start(1)) + change.apply(line.group(1)) + answer.substring(line.end(1))
+        : answer;
+  }
+
+  private static String encode(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+  }
+}
