@@ -45,6 +45,7 @@ public final class ClusterFile {
           "certificates",
           "etcd",
           "upgrade",
+          "upstream",
           "delivery",
           "artifactMirror");
   // a /24, which kubeadm gives each node, without its own two addresses and that of the bridge
@@ -223,7 +224,7 @@ public final class ClusterFile {
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
     UpgradeSpec upgrade = upgrade(entries);
-    DeliverySpec delivery = new DeliveryReader(yaml).read(entries);
+    DeliverySpec delivery = new DeliveryReader(yaml, this::path).read(entries);
     nodesReader.refuseLoopback(nodes);
     domain.ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);

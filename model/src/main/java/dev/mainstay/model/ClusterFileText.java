@@ -99,6 +99,7 @@ public final class ClusterFileText {
       top.put("delivery", spec.delivery().mode().word());
     }
     spec.delivery().mirror().ifPresent(url -> top.put("artifactMirror", withoutUser(url)));
+    put(top, "upstream", spec.delivery().upstream().withoutCredentials());
     return new Dump(
             DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).setWidth(200).build())
         .dumpToString(top);

@@ -4,13 +4,15 @@ import static dev.mainstay.model.YamlFile.optional;
 
 import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.YamlFile.Value;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads {@code delivery} and {@code artifactMirror}. */
+/** Reads {@code delivery}, {@code artifactMirror} and {@code upstream}. */
 final class DeliveryReader {
   // names of files are appended to it, so it has neither query nor fragment
   private static final Pattern URL =
@@ -20,9 +22,11 @@ final class DeliveryReader {
               + "(/[!-~&&[^\"\\\\?#@]]*)?");
 
   private final YamlFile yaml;
+  private final UpstreamReader upstream;
 
-  DeliveryReader(YamlFile yaml) {
+  DeliveryReader(YamlFile yaml, Function<String, Path> paths) {
     this.yaml = yaml;
+    this.upstream = new UpstreamReader(yaml, new SecretReader(yaml, paths));
   }
 
   /** That of the file whose top level has {@code entries}. */
@@ -36,7 +40,10 @@ final class DeliveryReader {
           "pull needs a mirror",
           "put the files of mainstay bundle export on a web server, and add artifactMirror: URL");
     }
-    return new DeliverySpec(mode, mirror.flatMap(this::url));
+    return new DeliverySpec(
+        mode,
+        mirror.flatMap(this::url),
+        optional(entries, "upstream").map(upstream::read).orElse(UpstreamSpec.DEFAULT));
   }
 
   private Optional<Mode> mode(Value value) {

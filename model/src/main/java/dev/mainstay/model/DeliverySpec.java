@@ -8,9 +8,15 @@ import java.util.Optional;
  *
  * @param mirror the URL of a folder that {@code mainstay bundle export} filled, without a slash at
  *     its end; it may have a password
+ * @param upstream where the control machine gets them
  */
-public record DeliverySpec(Mode mode, Optional<String> mirror) {
+public record DeliverySpec(Mode mode, Optional<String> mirror, UpstreamSpec upstream) {
   public static final DeliverySpec DEFAULT = new DeliverySpec(Mode.AUTO, Optional.empty());
+
+  /** With Mainstay's pinned versions, from upstream's own servers. */
+  public DeliverySpec(Mode mode, Optional<String> mirror) {
+    this(mode, mirror, UpstreamSpec.DEFAULT);
+  }
 
   /** The values of {@code delivery}. */
   public enum Mode {

@@ -1,0 +1,67 @@
+package dev.mainstay.model;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * Where the cluster file says that a secret comes from. Only {@link #reveal} returns the value, so
+ * a command that does not need the secret also works without it.
+ */
+public sealed interface SecretSource {
+  /**
+   * The secret.
+   *
+   * @param key the key in the cluster file, for error messages
+   * @param environment of the process
+   * @throws Failure.InvalidFile if the variable or the file is missing or empty
+   */
+  String reveal(String key, Map<String, String> environment);
+
+  /** {@code {env: NAME}}. */
+  record FromEnvironment(String variable) implements SecretSource {
+    @Override
+    public String reveal(String key, Map<String, String> environment) {
+      String value = environment.getOrDefault(variable, "");
+      if (value.isEmpty()) {
+        throw new Failure.InvalidFile(
+            key + ": the environment variable " + variable + " is not set or is empty",
+            "export " + variable + " and run the command again");
+      }
+      return value;
+    }
+  }
+
+  /** {@code {file: PATH}}. Line breaks at the end of the file are not part of the secret. */
+  record FromFile(Path file) implements SecretSource {
+    @Override
+    public String reveal(String key, Map<String, String> environment) {
+      String advice = "write the secret into that file; paths are relative to the cluster file";
+      try {
+        String value = YamlText.read(file).replaceFirst("[\\r\\n]+\\z", "");
+        if (value.isEmpty()) {
+          throw new Failure.InvalidFile(key + ": " + file + " is empty", advice);
+        }
+        return value;
+      } catch (NoSuchFileException missing) {
+        throw new Failure.InvalidFile(key + ": " + file + " does not exist", advice);
+      } catch (IOException unreadable) {
+        throw new Failure.InvalidFile(key + ": cannot read " + file + ": " + unreadable, advice);
+      }
+    }
+  }
+
+  /** A secret that is written in the cluster file itself. */
+  record Literal(String value) implements SecretSource {
+    @Override
+    public String reveal(String key, Map<String, String> environment) {
+      return value;
+    }
+
+    @Override
+    public String toString() {
+      return "***";
+    }
+  }
+}
