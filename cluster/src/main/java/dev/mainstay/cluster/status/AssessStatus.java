@@ -70,6 +70,7 @@ public final class AssessStatus {
             .flatMap(node -> ProxyHealth.problem(spec, node, facts, healths).stream())
             .toList();
     problems.addAll(blind);
+    EndOfLife.warning(spec.kubernetes(), now).ifPresent(problems::add);
     List<NodeName> estranged = facts.estranged(spec);
     for (NodeName name : estranged) {
       boolean newer = facts.isNewer(spec, name);
