@@ -42,6 +42,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <xz.version>1.10</xz.version>
     <commons-io.version>2.20.0</commons-io.version>
     <errorprone.version>2.52.0</errorprone.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
@@ -175,6 +176,16 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpg-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>${xz.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -29,7 +29,7 @@ overrides:
   rpm:
     # names that all distributions give them
     depends: [bash, "libc.so.6(GLIBC_${GLIBC})(64bit)", "libstdc++.so.6()(64bit)", "libz.so.1()(64bit)"]
-recommends: [openssh-client]
+recommends: [ca-certificates, openssh-client]
 deb:
   compression: zstd
 rpm:

@@ -93,8 +93,8 @@ add_runtime() {
   "$JAVA_HOME/bin/jlink" "${link[@]}" --add-modules "$MODULES_OF_JAVA" --output "$2/runtime" --strip-java-debug-attributes \
     --no-header-files --no-man-pages --compress zip-0 --exclude-files '**.debuginfo,**.diz'
   rm -f "$2"/runtime/bin/{keytool,rmiregistry}
-  # some distributions keep the certificates that Java trusts elsewhere
-  [ -s "$2/runtime/lib/security/cacerts" ] || cp -L "$JAVA_HOME/lib/security/cacerts" "$2/runtime/lib/security/cacerts"
+  # jlink copies the trust store of this machine. Mainstay uses the CAs of the machine that it runs on.
+  rm -f "$2/runtime/lib/security/cacerts"
   # the archive names files with their times
   find "$2" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
   if [ "$(uname -m)" != "$(uname_of "$architecture")" ]; then

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.input.BoundedInputStream;
@@ -92,7 +93,7 @@ public final class Bundle {
     return other;
   }
 
-  /** The Kubernetes versions that bundles can be made of, oldest first. */
+  /** The pinned Kubernetes versions, oldest first. Other patch releases work too. */
   public static List<KubernetesVersion> versions() {
     return Pins.versions();
   }
@@ -103,6 +104,11 @@ public final class Bundle {
 
   public Manifest manifest() {
     return manifest;
+  }
+
+  /** Its manifest and those of the bundles that {@link #with} added. */
+  List<Manifest> manifests() {
+    return Stream.concat(Stream.of(this), others.values().stream()).map(Bundle::manifest).toList();
   }
 
   /**

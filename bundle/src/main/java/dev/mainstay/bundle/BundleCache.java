@@ -21,19 +21,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bundles of one user, one directory each, named by Kubernetes version, source and the key of
- * the pins: {@code v1.36.3-build-0123456789abcdef}. A directory under such a name is whole: it is
- * made under another name, under a lock that one process holds, written through to the disk and
- * then renamed.
+ * the pins: {@code v1.36.3-build-0123456789abcdef}, followed by overridden versions: {@code
+ * _runc-1.6.1}. A directory under such a name is whole: it is made under another name, under a lock
+ * that one process holds, written through to the disk and then renamed.
  */
 public final class BundleCache {
   private static final boolean IS_WINDOWS = File.separatorChar == '\\';
   private static final Pattern NAME =
-      Pattern.compile("v(\\d+\\.\\d+\\.\\d+)-(build|fetch)-([0-9a-f]{16})");
+      Pattern.compile("v(\\d+\\.\\d+\\.\\d+)-(build|fetch)-([0-9a-f]{16})(_.+)?");
   private static final String UNFINISHED = ".unfinished-";
 
   private final Path directory;
@@ -58,26 +59,75 @@ public final class BundleCache {
     return directory;
   }
 
-  /**
-   * The bundle of {@code version} for hosts of {@code architecture}, made from the pins that this
-   * Mainstay has; of a built and a fetched one, the one that was made last.
-   */
+  /** As {@link #find(KubernetesVersion, Architecture, Map)} without overridden versions. */
   public Optional<Bundle> find(KubernetesVersion version, Architecture architecture) {
-    return Stream.of(Source.values())
-        .flatMap(source -> find(version, architecture, source).stream())
-        .max(Comparator.comparingLong(BundleCache::made));
+    return find(version, architecture, Map.of());
   }
 
-  /** The bundle of {@code version} that came from {@code source} with the present pins. */
-  Optional<Bundle> find(KubernetesVersion version, Architecture architecture, Source source) {
+  /**
+   * The bundle of {@code version} for hosts of {@code architecture}. One with this Mainstay's pins
+   * is preferred to one that another Mainstay made, and then the one that was made last.
+   *
+   * @param overrides the cluster file's {@code upstream.versions}, which the bundle must have
+   */
+  public Optional<Bundle> find(
+      KubernetesVersion version, Architecture architecture, Map<String, String> overrides) {
     return Pins.find(version)
-        .map(pins -> directory.resolve(name(pins, architecture, source)))
+        .map(pins -> pins.overriding(overrides))
+        .flatMap(pins ->
+            Stream.of(Source.values())
+                .flatMap(source -> find(pins, architecture, source).stream())
+                .max(Comparator.comparingLong(BundleCache::made))
+                .or(() -> findEarlier(pins, architecture)));
+  }
+
+  private Optional<Bundle> find(Pins pins, Architecture architecture, Source source) {
+    return Optional.of(directory.resolve(name(pins, architecture, source)))
         .filter(path -> Files.isRegularFile(path.resolve(Bundle.MANIFEST)))
         .map(Bundle::open);
   }
 
+  private Optional<Bundle> findEarlier(Pins pins, Architecture architecture) {
+    return directories().stream()
+        .filter(path -> version(path).equals(pins.kubernetes()))
+        // An override that was removed from the cluster file must not stay in effect.
+        .filter(path -> pins.overrides().keySet().containsAll(overridden(path)))
+        .flatMap(path -> openIfReadable(path).stream())
+        .filter(bundle -> isUsable(bundle.manifest(), pins, architecture))
+        .max(Comparator.comparingLong(BundleCache::made));
+  }
+
+  /** Bundles of format 1 have Debian packages instead of host tools, and cannot be installed. */
+  private static boolean isUsable(Manifest manifest, Pins pins, Architecture architecture) {
+    return manifest.arch().equals(architecture.word())
+        && manifest.artifacts().stream().anyMatch(one -> one.name().equals(HostToolPins.ARTIFACT))
+        && pins.overrides().entrySet().stream()
+            .allMatch(wanted ->
+                BundleUpdates.version(manifest, wanted.getKey())
+                    .equals(Optional.of(wanted.getValue())));
+  }
+
+  private static Optional<Bundle> openIfReadable(Path path) {
+    try {
+      return Optional.of(Bundle.open(path));
+    } catch (BundleException damagedOrNewerFormat) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<String> overridden(Path path) {
+    return Stream.of(path.getFileName().toString().split("_", -1))
+        .skip(1)
+        .map(override -> override.replaceFirst("-.*", ""))
+        .toList();
+  }
+
   /** All bundles, also those of older pins, sorted by version and then by directory. */
   public List<Bundle> list() {
+    return directories().stream().map(Bundle::open).toList();
+  }
+
+  private List<Path> directories() {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
@@ -86,7 +136,6 @@ public final class BundleCache {
           .filter(path -> NAME.matcher(path.getFileName().toString()).matches())
           .filter(path -> Files.isRegularFile(path.resolve(Bundle.MANIFEST)))
           .sorted(Comparator.comparing(BundleCache::version).thenComparing(Path::toString))
-          .map(Bundle::open)
           .toList();
     } catch (IOException | UncheckedIOException e) {
       throw unusable(e);
@@ -109,7 +158,7 @@ public final class BundleCache {
       Pins pins, Architecture architecture, Source source, Runnable waiting, Maker maker)
       throws IOException, InterruptedException {
     // What is there can be used while another version is being made.
-    Optional<Bundle> already = find(pins.kubernetes(), architecture, source);
+    Optional<Bundle> already = find(pins, architecture, source);
     if (already.isPresent()) {
       return already.get();
     }
@@ -123,7 +172,7 @@ public final class BundleCache {
         throw new IOException("the lock of " + directory + " was lost");
       }
       // The process that was waited for may have made it.
-      Optional<Bundle> there = find(pins.kubernetes(), architecture, source);
+      Optional<Bundle> there = find(pins, architecture, source);
       if (there.isPresent()) {
         return there.get();
       }
@@ -177,7 +226,16 @@ public final class BundleCache {
   }
 
   private static String name(Pins pins, Architecture architecture, Source source) {
-    return pins.kubernetes().tag() + "-" + source.word() + "-" + pins.key(source, architecture);
+    return pins.kubernetes().tag()
+        + "-"
+        + source.word()
+        + "-"
+        + pins.key(source, architecture)
+        + pins.overrides().keySet().stream()
+            .filter(component -> !pins.isPinned(component))
+            .sorted()
+            .map(component -> "_" + component + "-" + pins.module(component))
+            .collect(Collectors.joining());
   }
 
   private static KubernetesVersion version(Path path) {

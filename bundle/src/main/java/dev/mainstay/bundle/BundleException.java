@@ -31,7 +31,7 @@ public sealed class BundleException extends RuntimeException {
    * Upstream cannot be reached, or it or what answers in its place does not give the file out. The
    * bundle may still be had in another way, which is not so after other failures.
    */
-  public static final class Unreachable extends BundleException {
+  public static sealed class Unreachable extends BundleException {
     /** As {@link BundleException#BundleException(String, String, String)}. */
     public Unreachable(String where, String what, String advice) {
       super(where, what, advice);
@@ -39,6 +39,13 @@ public sealed class BundleException extends RuntimeException {
 
     public Unreachable(String where, String what, String advice, Throwable cause) {
       super(where, what, advice, cause);
+    }
+  }
+
+  /** The server responded that it does not have the file. */
+  public static final class NotFound extends Unreachable {
+    public NotFound(String where, String what, String advice) {
+      super(where, what, advice);
     }
   }
 

@@ -21,6 +21,9 @@ public interface BundleProgress {
    */
   void part(String part, long done, long total, Duration elapsed);
 
+  /** Something that the user should know, such as the reason for a long wait. */
+  default void note(String text) {}
+
   /** All parts ended well: how long each took, in the order in which they began. */
   default void finished(List<PartTime> parts) {}
 }

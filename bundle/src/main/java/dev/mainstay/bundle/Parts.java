@@ -76,6 +76,11 @@ public final class Parts {
     return result;
   }
 
+  /** See {@link BundleProgress#note}. */
+  public synchronized void note(String text) {
+    progress.note(text);
+  }
+
   /** Tells that all parts ended well. */
   public synchronized void finish() {
     progress.finished(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -19,40 +20,28 @@ import tools.jackson.databind.json.JsonMapper;
  * pins}: {@code versions} lists the Kubernetes versions, {@code vX.Y.Z.json} names what goes with
  * one, and {@code COMPONENT-VERSION/} has the {@code go.mod} and {@code go.sum} that pin each
  * module of a component down to its checksum. A version is added by adding files there; no code
- * changes.
+ * changes. Any other patch release takes the pins of the nearest pinned release of its minor.
  *
  * @param kubernetes the Kubernetes version
  * @param modules version of each Go component, by its name; what a build compiles
  * @param images the tags that kubeadm asks for of the images that are not of Kubernetes' own
  *     version
  * @param releases upstream's release of a component where its number differs from the module's
+ * @param overrides the versions that the cluster file sets, by component
+ * @param templates for each component without a go.mod of its version, the version that has one
  */
 public record Pins(
     KubernetesVersion kubernetes,
     Map<String, String> modules,
     Map<String, String> images,
-    Map<String, String> releases) {
+    Map<String, String> releases,
+    Map<String, String> overrides,
+    Map<String, String> templates) {
   /**
    * Raised when the code puts other things into a bundle, or in another form, from the same pins:
    * bundles made before are then made anew.
    */
   private static final String RECIPE = "7";
-
-  /**
-   * Debian's packages that host tools are made of, beside those which these depend on; patchelf
-   * does not go to hosts, and runs here.
-   */
-  public static final List<String> HOST_TOOLS =
-      List.of(
-          "conntrack",
-          "haproxy",
-          "iproute2",
-          "iptables",
-          "mount",
-          "nftables",
-          "socat",
-          "util-linux",
-          "patchelf");
 
   private static final String FOLDER = "pins/";
 
@@ -60,6 +49,8 @@ public record Pins(
     modules = Map.copyOf(modules);
     images = Map.copyOf(images);
     releases = Map.copyOf(releases);
+    overrides = Map.copyOf(overrides);
+    templates = Map.copyOf(templates);
   }
 
   /** The Kubernetes versions that have pins, oldest first. */
@@ -73,36 +64,71 @@ public record Pins(
         .toList();
   }
 
-  /** The pins of {@code version}; empty when it has none. */
+  /** The pins of {@code version}; empty if its minor version is not supported. */
   static Optional<Pins> find(KubernetesVersion version) {
-    byte @Nullable [] bytes = resourceOrNull(version.tag() + ".json");
-    if (bytes == null) {
+    List<KubernetesVersion> minor =
+        versions().stream()
+            .filter(one -> one.major() == version.major() && one.minor() == version.minor())
+            .toList();
+    if (minor.isEmpty()) {
       return Optional.empty();
     }
-    JsonNode root = JsonMapper.shared().readTree(bytes);
+    KubernetesVersion nearest =
+        minor.reversed().stream()
+            .filter(one -> one.compareTo(version) <= 0)
+            .findFirst()
+            .orElse(minor.getFirst());
+    JsonNode root = JsonMapper.shared().readTree(resource(nearest.tag() + ".json"));
     return Optional.of(
         new Pins(
-            version,
-            texts(root.path("modules")),
-            texts(root.path("images")),
-            texts(root.path("releases"))));
+                version,
+                texts(root.path("modules")),
+                texts(root.path("images")),
+                texts(root.path("releases")),
+                Map.of(),
+                Map.of())
+            .with("kubernetes", version.toString()));
   }
 
   /**
    * The pins of {@code version}.
    *
-   * @throws BundleException when it has none
+   * @throws BundleException if its minor version is not supported
    */
   public static Pins of(KubernetesVersion version) {
     return find(version)
         .orElseThrow(() ->
             new BundleException(
                 "Kubernetes " + version,
-                "this Mainstay has no pinned versions for it",
-                "choose one of "
-                    + versions().stream()
-                        .map(KubernetesVersion::toString)
-                        .collect(Collectors.joining(", "))));
+                "this Mainstay does not support that minor version",
+                "choose a patch release of 1.%d to 1.%d"
+                    .formatted(versions().getFirst().minor(), versions().getLast().minor())));
+  }
+
+  /** These pins with the cluster file's {@code upstream.versions}. */
+  public Pins overriding(Map<String, String> versions) {
+    Pins pins = new Pins(kubernetes, modules, images, releases, versions, templates);
+    for (Map.Entry<String, String> version : versions.entrySet()) {
+      pins = pins.with(version.getKey(), version.getValue());
+    }
+    return pins;
+  }
+
+  /** These pins with another version of one component. */
+  public Pins with(String component, String version) {
+    if (module(component).equals(version)) {
+      return this;
+    }
+    Map<String, String> otherModules = new TreeMap<>(modules);
+    otherModules.put(component, version);
+    Map<String, String> otherTemplates = new TreeMap<>(templates);
+    otherTemplates.putIfAbsent(component, module(component));
+    return new Pins(kubernetes, otherModules, images, releases, overrides, otherTemplates);
+  }
+
+  /** Whether Mainstay has pinned exactly this version of {@code component}. */
+  public boolean isPinned(String component) {
+    return !templates.containsKey(component);
   }
 
   /** The version of the Go component {@code name}, without a leading {@code v}. */
@@ -120,18 +146,47 @@ public record Pins(
     return releases.containsKey(name) ? pinned(releases, name) : module(name);
   }
 
+  /** Of a version that is not {@linkplain #isPinned pinned}, it still needs {@code go mod tidy}. */
   public byte[] goMod(String component) {
-    return resource(component + "-" + module(component) + "/go.mod");
+    String template = template(component);
+    String text =
+        new String(resource(component + "-" + template + "/go.mod"), StandardCharsets.UTF_8);
+    if (!isPinned(component)) {
+      text =
+          text.replaceAll(
+              "(/" + component + "(/v\\d+)? v)" + Pattern.quote(template) + "\\b",
+              "$1" + module(component));
+      if (component.equals("kubernetes")) {
+        // Its libraries are released as 0.MINOR.PATCH.
+        text =
+            text.replaceAll(
+                "(=> k8s.io/\\S+ v0\\.)\\S+", "$1" + kubernetes.minor() + "." + kubernetes.patch());
+      }
+    }
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   public byte[] goSum(String component) {
-    return resource(component + "-" + module(component) + "/go.sum");
+    return resource(component + "-" + template(component) + "/go.sum");
+  }
+
+  private String template(String component) {
+    return templates.getOrDefault(component, module(component));
+  }
+
+  /** The rows of a text file among the pins; the last column may contain spaces. */
+  static List<List<String>> table(String name, int columns) {
+    return new String(resource(name), StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(line -> List.of(line.split(" ", columns)))
+        .toList();
   }
 
   /**
    * Sixteen hexadecimal digits over all that decides what a bundle from {@code source} for hosts of
-   * {@code architecture} holds, but for the Debian packages: those are what the distribution's
-   * signed archive has on the day.
+   * {@code architecture} holds. It covers the digest of packed host tools, and otherwise their
+   * minimum versions.
    */
   public String key(Source source, Architecture architecture) {
     StringBuilder all = new StringBuilder("recipe " + RECIPE + " " + source.word() + "\n");
@@ -140,7 +195,7 @@ public record Pins(
     }
     all.append(kubernetes).append('\n');
     all.append(new TreeMap<>(images)).append('\n');
-    all.append(String.join(" ", HOST_TOOLS)).append('\n');
+    all.append(HostToolPins.ofThisProgram().fingerprint(source, architecture)).append('\n');
     for (var module : new TreeMap<>(modules).entrySet()) {
       all.append(module).append('\n');
       if (source == Source.BUILD) {

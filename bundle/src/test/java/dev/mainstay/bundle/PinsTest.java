@@ -10,6 +10,7 @@ import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,9 +102,35 @@ class PinsTest {
   void sayWhichVersionsThereAre() {
     assertThatThrownBy(() -> Pins.of(new KubernetesVersion(1, 2, 3)))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining("Kubernetes 1.2.3: this Mainstay has no pinned versions for it")
-        .hasMessageContaining("choose one of")
-        .hasMessageContaining("1.36.3");
+        .hasMessageContaining("Kubernetes 1.2.3: this Mainstay does not support that minor version")
+        .hasMessageContaining("choose a patch release of 1.34 to 1.37");
+  }
+
+  @Test
+  void giveEveryPatchReleaseOfASupportedMinorItsOwnKey() {
+    for (int minor : KubernetesVersion.SUPPORTED_MINORS) {
+      Pins first = Pins.of(new KubernetesVersion(1, minor, 0));
+      Pins late = Pins.of(new KubernetesVersion(1, minor, 99));
+
+      assertThat(late.isPinned("kubernetes")).isFalse();
+      assertThat(late.module("kubernetes")).isEqualTo("1." + minor + ".99");
+      assertThat(late.key(Source.FETCH, Architecture.AMD64))
+          .isNotEqualTo(first.key(Source.FETCH, Architecture.AMD64));
+    }
+  }
+
+  @Test
+  void deriveTheGoModulesOfVersionsWithoutAPin() {
+    Pins pins =
+        Pins.of(new KubernetesVersion(1, 36, 9))
+            .overriding(Map.of("runc", "1.6.1", "containerd", "2.3.9"));
+
+    assertThat(text(pins.goMod("kubernetes"))).contains("k8s.io/kubernetes v1.36.9");
+    assertThat(text(pins.goMod("kubernetes")).lines().filter(line -> line.contains("=>")))
+        .isNotEmpty()
+        .allMatch(line -> line.endsWith(" v0.36.9"));
+    assertThat(text(pins.goMod("runc"))).contains("github.com/opencontainers/runc v1.6.1");
+    assertThat(text(pins.goMod("containerd"))).contains("containerd/containerd/v2 v2.3.9");
   }
 
   private static List<String> tools(Pins pins, String component) {

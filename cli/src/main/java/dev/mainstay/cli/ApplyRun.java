@@ -195,7 +195,7 @@ final class ApplyRun {
   private Reached plan(ClusterSpec spec, String command, OneDocument document)
       throws InterruptedException {
     boolean planIsShown = !options.yes && session.terminal().interactive();
-    PlanChanges.BundleSource bundle = new BundleSupply(session)::forApply;
+    PlanChanges.BundleSource bundle = BundleSupply.of(session, options, spec)::forApply;
     try (Hosts hosts = options.hosts(session, spec, wishes.replaced());
         ApplyChanges.Run apply =
             new ApplyChanges(hosts, options.home(session, spec), session.owner(), session.clock())

@@ -50,6 +50,10 @@ final class BundleCommand {
     String text = KubernetesVersion.DEFAULT.toString();
 
     KubernetesVersion version() {
+      return parse(text);
+    }
+
+    static KubernetesVersion parse(String text) {
       return KubernetesVersion.parse(text)
           .orElseThrow(() ->
               new Failure.Usage(
@@ -77,7 +81,7 @@ final class BundleCommand {
   @Command(name = "fetch", description = "Download upstream's released binaries and images.")
   static final class Fetch implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
-    @Mixin VersionOption version = new VersionOption();
+    @Mixin BundleChoice choice = new BundleChoice();
     @Mixin ArchitectureOption arch = new ArchitectureOption();
     private final Session session;
 
@@ -87,10 +91,9 @@ final class BundleCommand {
 
     @Override
     public Integer call() throws Exception {
+      BundleChoice.Chosen chosen = choice.resolve(session, options);
       print(
-          session,
-          options,
-          List.of(new BundleSupply(session).fetch(version.version(), arch.architecture())));
+          session, options, List.of(chosen.supply().fetch(chosen.version(), arch.architecture())));
       return ExitCode.DONE;
     }
   }
@@ -98,7 +101,7 @@ final class BundleCommand {
   @Command(name = "build", description = "Build everything from source: pinned Go modules.")
   static final class Build implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
-    @Mixin VersionOption version = new VersionOption();
+    @Mixin BundleChoice choice = new BundleChoice();
     @Mixin ArchitectureOption arch = new ArchitectureOption();
     private final Session session;
 
@@ -108,10 +111,9 @@ final class BundleCommand {
 
     @Override
     public Integer call() throws Exception {
+      BundleChoice.Chosen chosen = choice.resolve(session, options);
       print(
-          session,
-          options,
-          List.of(new BundleSupply(session).build(version.version(), arch.architecture())));
+          session, options, List.of(chosen.supply().build(chosen.version(), arch.architecture())));
       return ExitCode.DONE;
     }
   }
@@ -120,11 +122,11 @@ final class BundleCommand {
       name = "export",
       description = {
         "Write a bundle into a folder that a web server gives to hosts.",
-        "--kubernetes and --arch choose it; no cluster file is read."
+        "--kubernetes and --arch choose it."
       })
   static final class Export implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
-    @Mixin VersionOption version = new VersionOption();
+    @Mixin BundleChoice choice = new BundleChoice();
     @Mixin ArchitectureOption arch = new ArchitectureOption();
 
     @Parameters(
@@ -140,7 +142,8 @@ final class BundleCommand {
 
     @Override
     public Integer call() throws Exception {
-      Bundle bundle = new BundleSupply(session).forApply(version.version(), arch.architecture());
+      BundleChoice.Chosen chosen = choice.resolve(session, options);
+      Bundle bundle = chosen.supply().forApply(chosen.version(), arch.architecture());
       Path target = folder.toAbsolutePath().normalize();
       long bytes = ArtifactMirror.export(bundle, target);
       if (options.json()) {

@@ -1,45 +1,73 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
+import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.make.BundleBuild;
 import dev.mainstay.bundle.make.BundleFetch;
 import dev.mainstay.model.Architecture;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.UpstreamSpec;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 /** Gets the bundle that a command needs: from the cache, else upstream, else built from source. */
 final class BundleSupply {
   private final Session session;
   private final BundleCache cache;
+  private final UpstreamSpec upstream;
+  private final Optional<Path> clusterFile;
   private final Way fetch;
   private final Way build;
 
   /** One way to a bundle that the cache does not have. */
   interface Way {
-    Bundle run(KubernetesVersion version, Architecture architecture, BundleProgress progress);
+    Bundle run(Pins pins, Architecture architecture, ArtifactLock lock, BundleProgress progress);
   }
 
+  /** Without a cluster file: no mirrors, no overridden versions and no lock file. */
   BundleSupply(Session session) {
+    this(session, UpstreamSpec.DEFAULT, Optional.empty());
+  }
+
+  /**
+   * With the {@code upstream} key and the lock file of the cluster file that {@code spec} is of.
+   */
+  static BundleSupply of(Session session, GlobalOptions options, ClusterSpec spec) {
+    return new BundleSupply(
+        session, spec.delivery().upstream(), Optional.of(options.clusterFile(session)));
+  }
+
+  private BundleSupply(Session session, UpstreamSpec upstream, Optional<Path> clusterFile) {
+    Map<String, String> environment = session.environment();
     this.session = session;
-    this.cache = BundleCache.ofUser(session.environment());
+    this.cache = BundleCache.ofUser(environment);
+    this.upstream = upstream;
+    this.clusterFile = clusterFile;
     this.fetch =
-        (version, architecture, progress) ->
-            new BundleFetch(cache, Upstream.OFFICIAL, session.environment())
-                .run(version, architecture, progress);
+        (pins, architecture, lock, progress) ->
+            new BundleFetch(cache, new Upstream(upstream, environment), environment)
+                .run(pins, architecture, lock, progress);
     this.build =
-        (version, architecture, progress) ->
-            new BundleBuild(cache, session.environment()).run(version, architecture, progress);
+        (pins, architecture, _, progress) ->
+            new BundleBuild(cache, environment).run(pins, architecture, progress);
   }
 
   BundleSupply(Session session, Way fetch, Way build) {
     this.session = session;
     this.cache = BundleCache.ofUser(session.environment());
+    this.upstream = UpstreamSpec.DEFAULT;
+    this.clusterFile = Optional.empty();
     this.fetch = fetch;
     this.build = build;
   }
@@ -56,7 +84,7 @@ final class BundleSupply {
    */
   Bundle forApply(KubernetesVersion version, Architecture architecture)
       throws InterruptedException {
-    Optional<Bundle> cached = cache.find(version, architecture);
+    Optional<Bundle> cached = cached(version, architecture);
     try {
       return cached.isPresent() ? cached.get() : fetch(version, architecture);
     } catch (BundleException.Unreachable unreachable) {
@@ -77,7 +105,7 @@ final class BundleSupply {
    */
   Bundle forPlayground(KubernetesVersion version) throws InterruptedException {
     Architecture architecture = Architecture.here();
-    Optional<Bundle> cached = cache.find(version, architecture);
+    Optional<Bundle> cached = cached(version, architecture);
     if (cached.isPresent()) {
       return cached.get();
     }
@@ -94,10 +122,46 @@ final class BundleSupply {
   }
 
   Bundle fetch(KubernetesVersion version, Architecture architecture) throws InterruptedException {
-    return fetch.run(version, architecture, new BundleTalk(session.terminal(), session.clock()));
+    return make(fetch, version, architecture);
   }
 
   Bundle build(KubernetesVersion version, Architecture architecture) throws InterruptedException {
-    return build.run(version, architecture, new BundleTalk(session.terminal(), session.clock()));
+    return make(build, version, architecture);
+  }
+
+  private Optional<Bundle> cached(KubernetesVersion version, Architecture architecture) {
+    return cache
+        .find(version, architecture, upstream.versions())
+        .map(bundle -> recorded(bundle, lock()));
+  }
+
+  private Bundle make(Way way, KubernetesVersion version, Architecture architecture) {
+    Pins pins = Pins.of(version).overriding(upstream.versions());
+    ArtifactLock lock = lock();
+    return recorded(
+        way.run(pins, architecture, lock, new BundleTalk(session.terminal(), session.clock())),
+        lock);
+  }
+
+  private ArtifactLock lock() {
+    return clusterFile.map(ArtifactLock::beside).orElseGet(ArtifactLock::none);
+  }
+
+  /** A read-only directory, as in some CI jobs, is no reason to refuse a repair. */
+  private Bundle recorded(Bundle bundle, ArtifactLock lock) {
+    lock.verify(bundle);
+    try {
+      lock.save();
+    } catch (IOException unwritable) {
+      session
+          .terminal()
+          .err()
+          .println(
+              Problem.warning(
+                  "bundle",
+                  "cannot write the lock file beside the cluster file: " + unwritable,
+                  "run mainstay bundle fetch in a writable directory and commit the lock file"));
+    }
+    return bundle;
   }
 }

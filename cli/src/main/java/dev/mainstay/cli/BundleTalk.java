@@ -24,6 +24,11 @@ final class BundleTalk implements BundleProgress {
   }
 
   @Override
+  public void note(String text) {
+    terminal.err().println("  " + text);
+  }
+
+  @Override
   public void finished(List<PartTime> parts) {
     terminal.err().println("bundle ready; time by part:");
     for (PartTime part : parts) {

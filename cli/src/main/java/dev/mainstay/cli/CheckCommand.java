@@ -1,11 +1,9 @@
 package dev.mainstay.cli;
 
-import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.provision.CheckHosts;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,7 +37,6 @@ final class CheckCommand implements Callable<Integer> {
     List<Problem> problems = new ArrayList<>(decoded.problems());
     int code =
         decoded.spec().isPresent() ? ExitCode.DONE : new Failure.InvalidFile("", "").exitCode();
-    decoded.spec().flatMap(spec -> unknownVersion(spec.kubernetes())).ifPresent(problems::add);
     decoded.spec().flatMap(CheckCommand::noRoomForPods).ifPresent(problems::add);
     if (decoded.spec().isPresent() && !fileOnly) {
       try (Hosts hosts = options.hosts(session, decoded.spec().get())) {
@@ -53,21 +49,6 @@ final class CheckCommand implements Callable<Integer> {
     }
     print(problems, code);
     return code;
-  }
-
-  /** An older Mainstay may have left artifacts of other versions: that is no error yet. */
-  private static Optional<Problem> unknownVersion(KubernetesVersion version) {
-    List<KubernetesVersion> known = Bundle.versions();
-    return known.contains(version)
-        ? Optional.empty()
-        : Optional.of(
-            Problem.warning(
-                "kubernetes",
-                "this Mainstay does not bring " + version,
-                "it brings "
-                    + known.stream()
-                        .map(KubernetesVersion::toString)
-                        .collect(Collectors.joining(", "))));
   }
 
   private static Optional<Problem> noRoomForPods(ClusterSpec spec) {

@@ -140,7 +140,7 @@ final class EtcdRestoreCommand implements Callable<Integer> {
         new ApplyChanges(hosts, options.home(session, spec), session.owner(), session.clock())
             .begin(
                 spec,
-                new BundleSupply(session)::forApply,
+                BundleSupply.of(session, options, spec)::forApply,
                 new ApplyChanges.Request(
                     PlanChanges.Wishes.rebuilding(from),
                     Set.of(),

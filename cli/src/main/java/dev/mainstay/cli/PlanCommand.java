@@ -30,7 +30,7 @@ final class PlanCommand implements Callable<Integer> {
     ClusterSpec spec = options.spec(session);
     List<String> only = wishOptions.only();
     wishes.ensureKnown(spec);
-    PlanChanges.BundleSource bundle = new BundleSupply(session)::forApply;
+    PlanChanges.BundleSource bundle = BundleSupply.of(session, options, spec)::forApply;
     try (Hosts hosts = options.hosts(session, spec, wishes.replaced())) {
       Changes changes =
           new PlanChanges(

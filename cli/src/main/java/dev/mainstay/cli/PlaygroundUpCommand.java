@@ -77,7 +77,9 @@ final class PlaygroundUpCommand implements Callable<Integer> {
       ignored(asked, present, playground.hosts()).forEach(session.terminal().err()::println);
     }
     if (!hostsOnly) {
-      new BundleSupply(session)
+      present
+          .map(spec -> BundleSupply.of(session, options, spec))
+          .orElseGet(() -> new BundleSupply(session))
           .forPlayground(present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes()));
     }
     playground.up(asked, PlaygroundCommand.talk(session));

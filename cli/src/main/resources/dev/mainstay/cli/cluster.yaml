@@ -4,7 +4,8 @@ kind: Cluster
 
 # One DNS label. Names of nodes are m1.demo.internal and so on; "domain:" sets another domain.
 name: demo
-kubernetes: 1.36.3
+# Any patch release of a supported minor version.
+kubernetes: 1.36.8
 
 # How the hosts are logged into. A user that is not root needs sudo. Leave "key" out to use ssh-agent and ~/.ssh.
 ssh: {user: root}

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class BundleSupplyTest {
   private static final BundleSupply.Way BUILD =
-      (version, architecture, progress) -> {
+      (_, _, _, _) -> {
         throw new BundleException("bundle build", "it was begun", "");
       };
 
@@ -25,7 +25,7 @@ final class BundleSupplyTest {
     BundleSupply supply =
         new BundleSupply(
             captured.session(),
-            (version, architecture, progress) -> {
+            (_, _, _, _) -> {
               throw new BundleException.Unreachable(
                   "https://upstream.example/kubeadm", "no answer", "check the network");
             },

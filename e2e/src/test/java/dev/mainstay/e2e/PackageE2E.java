@@ -155,6 +155,12 @@ final class PackageE2E {
   }
 
   @Test
+  void containsNoTrustStoreOfTheBuildMachine() {
+    assertThat(installed.resolve("runtime/lib/security")).isDirectory();
+    assertThat(installed.resolve("runtime/lib/security/cacerts")).doesNotExist();
+  }
+
+  @Test
   void theZipRunsWithTheJavaThatIsThere() throws IOException {
     Path here = Files.createDirectory(folder.resolve("zip"));
     Program.local("unzip", "-q", zip.toString(), "-d", here.toString());
@@ -181,6 +187,9 @@ final class PackageE2E {
     for (JsonNode layer : manifest.path("layers")) {
       Program.local("tar", "-xf", path(blobs, layer).toString(), "-C", root.toString());
     }
+    assertThat(root.resolve("etc/ssl/certs/ca-certificates.crt"))
+        .content()
+        .contains("BEGIN CERTIFICATE");
     String said =
         apart(
             """

@@ -2,16 +2,15 @@ package dev.mainstay.bundle.download;
 
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Parts;
+import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.download.Retries.Passing;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -21,15 +20,13 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Downloads files over HTTPS.
@@ -53,21 +50,28 @@ public final class Downloads implements AutoCloseable {
   private static final int SMALL = 4 << 20;
   private static final int BUFFER = 1 << 16;
   private static final Pattern RANGE = Pattern.compile("bytes (\\d+)-\\d+/(\\d+|\\*)");
-  private static final Pattern PARAMETER = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 
   private final Network network;
   private final Path kept;
   private final HttpClient client;
 
-  /** Registry tokens by the address that asked for them and the scope. */
-  private final Map<String, String> tokens = new ConcurrentHashMap<>();
+  private final Upstream upstream;
+  private final Consumer<String> notes;
+  private final Authorizations authorizations;
 
   /**
+   * @param upstream has the credentials of mirrors
    * @param kept an existing directory for files and for parts of them, which outlives a failure
+   * @param notes is told when a server makes a download wait
    */
-  public Downloads(Network network, Path kept) {
+  public Downloads(Network network, Upstream upstream, Path kept, Consumer<String> notes) {
     this.network = network;
+    this.upstream = upstream;
     this.kept = kept;
+    this.notes = notes;
+    this.authorizations =
+        new Authorizations(
+            upstream, (uri, headers) -> bytes(uri, headers, "a token of the registry"));
     // else the JDK gives no proxy a password; it looks here before its first client
     System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
     this.client =
@@ -156,7 +160,7 @@ public final class Downloads implements AutoCloseable {
       part.add(Files.size(file));
     }
     boolean pieced = false;
-    Retries retries = new Retries(network);
+    Retries retries = retries(uri);
     while (true) {
       long before = Files.exists(file) ? Files.size(file) : 0;
       pieced |= before > 0;
@@ -232,10 +236,12 @@ public final class Downloads implements AutoCloseable {
     for (int hops = 0; hops < MOST_REDIRECTS; hops++) {
       HttpRequest.Builder request = HttpRequest.newBuilder(at);
       request.setHeader("User-Agent", "mainstay");
-      headers.forEach(request::setHeader);
-      String token = tokens.get(realm(at));
-      if (token != null) {
-        request.setHeader("Authorization", "Bearer " + token);
+      authorizations.header(at).ifPresent(its -> request.setHeader(Authorizations.HEADER, its));
+      for (Map.Entry<String, String> header : headers.entrySet()) {
+        // The credentials for a token service do not follow its redirects.
+        if (hops == 0 || !header.getKey().equals(Authorizations.HEADER)) {
+          request.setHeader(header.getKey(), header.getValue());
+        }
       }
       if (network.proxies() instanceof Proxies proxies) {
         proxies.authorization(at).ifPresent(its -> request.setHeader("Proxy-Authorization", its));
@@ -243,18 +249,19 @@ public final class Downloads implements AutoCloseable {
       HttpResponse<InputStream> response = send(request.build());
       int status = response.statusCode();
       String challenge = response.headers().firstValue("WWW-Authenticate").orElse("");
-      if (status == 401 && !asked && challenge.toLowerCase(Locale.ROOT).startsWith("bearer ")) {
+      if (status == 401 && !asked && at.getPath().matches(".*/(manifests|blobs)/.*")) {
         response.body().close();
         asked = true;
-        tokens.put(realm(at), token(challenge));
-        continue;
+        if (authorizations.answer(at, challenge)) {
+          continue;
+        }
       }
       if (status < 300 || status >= 400) {
         return response;
       }
       response.body().close();
       URI target = at.resolve(response.headers().firstValue("Location").orElse(""));
-      if (!String.valueOf(target.getScheme()).equals("https")) {
+      if (!"https".equals(target.getScheme()) && !at.getScheme().equals(target.getScheme())) {
         throw new BundleException.Unreachable(
             at.toString(),
             "it redirects to " + target + ", which is not HTTPS",
@@ -285,71 +292,40 @@ public final class Downloads implements AutoCloseable {
     }
   }
 
-  /** What one token is good for: one repository of one registry, or nothing else than one host. */
-  private static String realm(URI uri) {
-    String path = uri.getPath();
-    int end = Math.max(path.indexOf("/manifests/"), path.indexOf("/blobs/"));
-    return uri.getAuthority() + (end < 0 ? "" : path.substring(0, end));
-  }
-
-  /** https://distribution.github.io/distribution/spec/auth/token/ without a login. */
-  private String token(String challenge) throws IOException, InterruptedException {
-    Map<String, String> parameters = new HashMap<>();
-    Matcher matcher = PARAMETER.matcher(challenge);
-    while (matcher.find()) {
-      parameters.put(matcher.group(1), matcher.group(2));
-    }
-    StringBuilder address = new StringBuilder(parameters.getOrDefault("realm", ""));
-    char separator = address.indexOf("?") < 0 ? '?' : '&';
-    for (String name : new String[] {"service", "scope"}) {
-      String value = parameters.get(name);
-      if (value != null) {
-        address
-            .append(separator)
-            .append(name)
-            .append('=')
-            .append(URLEncoder.encode(value, StandardCharsets.UTF_8));
-        separator = '&';
-      }
-    }
-    URI uri;
-    try {
-      uri = URI.create(address.toString());
-    } catch (IllegalArgumentException e) {
-      throw new Passing("the registry asks for a token from nowhere: " + challenge);
-    }
-    if (!"https".equals(uri.getScheme())) {
-      throw new Passing("the registry asks for a token from " + uri + ", which is not HTTPS");
-    }
-    byte[] bytes = bytes(uri, Map.of(), "a token of the registry");
-    try {
-      JsonNode answer = JsonMapper.shared().readTree(bytes);
-      String token = answer.path("token").asString(answer.path("access_token").asString(""));
-      if (!token.isEmpty()) {
-        return token;
-      }
-    } catch (JacksonException e) {
-      // No token either.
-    }
-    throw new Passing("the registry's answer has no token: " + uri);
-  }
-
   private BundleException refused(URI uri, HttpResponse<InputStream> response, String what)
       throws IOException {
     int status = response.statusCode();
     String from =
         response.uri().equals(uri) ? "" : " (after a redirect to " + response.uri().getHost() + ")";
+    Duration wait = Retries.after(response.headers());
+    if (status == 429 && wait.isZero()) {
+      throw new Retries.RateLimited("HTTP 429" + from);
+    }
     if (status >= 500 || status == 429 || status == 408) {
-      throw new Passing("HTTP " + status + from, Retries.after(response.headers()));
+      throw new Passing("HTTP " + status + from, wait);
+    }
+    String answer = "asked for " + what + ", the answer is HTTP " + status + from;
+    if (status == 404) {
+      return new BundleException.NotFound(
+          uri.toString(),
+          answer,
+          "upstream has no such release"
+              + upstream
+                  .mirrorKey(uri)
+                  .map(key -> ", or " + key + " does not serve it")
+                  .orElse(""));
     }
     return new BundleException.Unreachable(
         uri.toString(),
-        "asked for " + what + ", the answer is HTTP " + status + from,
-        status == 404
-            ? "upstream has no such release, or the mirror lacks it"
-            : status == 401 || status == 403
-                ? "the server, or a proxy on the way, does not let this machine have it"
-                : "check the address and proxies");
+        answer,
+        status == 401 || status == 403
+            ? "the server or a proxy denies access. For a mirror, check username and password in "
+                + upstream.mirrorKey(uri).orElse("upstream.mirrors")
+            : "check the address and proxies");
+  }
+
+  private Retries retries(URI uri) {
+    return new Retries(network, text -> notes.accept(uri.getHost() + ": " + text));
   }
 
   private interface Attempt {
@@ -358,7 +334,7 @@ public final class Downloads implements AutoCloseable {
 
   private byte[] retry(URI uri, String what, Attempt attempt)
       throws IOException, InterruptedException {
-    Retries retries = new Retries(network);
+    Retries retries = retries(uri);
     while (true) {
       try {
         return attempt.run();
@@ -375,8 +351,26 @@ public final class Downloads implements AutoCloseable {
     return new BundleException.Unreachable(
         uri.toString(),
         "downloading %s %s: %s".formatted(what, retries.summary(), reason),
-        "check the network and proxies (HTTPS_PROXY) and run it again: it goes on where it was",
+        advice(uri, last),
         last);
+  }
+
+  private String advice(URI uri, IOException last) {
+    if (last instanceof SSLHandshakeException) {
+      return "if a private CA or a proxy issued the server's certificate, add that CA to the"
+          + " system's CAs or set SSL_CERT_FILE";
+    }
+    String mirror =
+        upstream
+            .mirrorKey(uri)
+            .map(key -> "check " + key)
+            .orElse("set upstream.mirrors in the cluster file");
+    return (last instanceof Retries.RateLimited
+            ? "wait until the rate limit ends"
+            : "check the network and proxies (HTTPS_PROXY)")
+        + ", or "
+        + mirror
+        + ". The next run resumes the download";
   }
 
   /** The JDK's client leaves some failures without words, and the cause has them. */

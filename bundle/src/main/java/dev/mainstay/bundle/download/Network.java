@@ -1,7 +1,6 @@
 package dev.mainstay.bundle.download;
 
 import java.net.ProxySelector;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
@@ -26,21 +25,15 @@ public record Network(
     Duration pause,
     Duration patience) {
 
-  /**
-   * This machine's: the JDK's trusted authorities, and the proxies that {@code environment} names.
-   */
+  /** With the CAs that this machine trusts and the proxies that {@code environment} names. */
   public static Network of(Map<String, String> environment) {
-    try {
-      return new Network(
-          SSLContext.getDefault(),
-          Proxies.of(environment),
-          Duration.ofSeconds(20),
-          Duration.ofSeconds(30),
-          Duration.ofSeconds(30),
-          Duration.ofSeconds(1),
-          Duration.ofMinutes(10));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK has no TLS", e);
-    }
+    return new Network(
+        TrustedCas.context(environment),
+        Proxies.of(environment),
+        Duration.ofSeconds(20),
+        Duration.ofSeconds(30),
+        Duration.ofSeconds(30),
+        Duration.ofSeconds(1),
+        Duration.ofMinutes(10));
   }
 }

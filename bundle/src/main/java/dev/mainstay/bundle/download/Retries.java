@@ -7,26 +7,47 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Mutable: when a download that failed is tried again, and when no more. A server that is busy may
- * say how long ({@code Retry-After}): that is waited for, and does not count as a try.
+ * say how long ({@code Retry-After}): that is waited for, and does not count as a try. A rate limit
+ * without that header is waited out for almost ten minutes.
  */
 public final class Retries {
   /** Tries in a row that bring nothing, before it is given up. */
   public static final int MOST = 5;
 
+  /** The waits after HTTP 429 without {@code Retry-After}, in multiples of the network's pause. */
+  private static final List<Integer> RATE_LIMIT_PAUSES = List.of(15, 30, 60, 120, 120, 120, 120);
+
   private final Network network;
+  private final Consumer<String> notes;
+  private int rateLimits;
   private int tries;
   private int failures;
   private Duration asked = Duration.ZERO;
 
-  Retries(Network network) {
+  /**
+   * Starts with no failures.
+   *
+   * @param notes is told of each wait that a server causes
+   */
+  Retries(Network network, Consumer<String> notes) {
     this.network = network;
+    this.notes = notes;
+  }
+
+  /** HTTP 429 without {@code Retry-After}. */
+  static final class RateLimited extends Passing {
+    RateLimited(String message) {
+      super(message);
+    }
   }
 
   /** A failure that another try may mend. */
-  static final class Passing extends IOException {
+  static sealed class Passing extends IOException {
     private final Duration wait;
 
     Passing(String message) {
@@ -46,6 +67,7 @@ public final class Retries {
   /** Something came: what was before does not count any more. */
   void restart() {
     tries = 0;
+    rateLimits = 0;
     failures = 0;
     asked = Duration.ZERO;
   }
@@ -53,11 +75,24 @@ public final class Retries {
   /** Waits until the next try; returns false, at once, where there is to be none. */
   boolean waitAfter(IOException failure) throws InterruptedException {
     failures++;
+    if (failure instanceof RateLimited) {
+      if (rateLimits == RATE_LIMIT_PAUSES.size()) {
+        return false;
+      }
+      Duration wait = network.pause().multipliedBy(RATE_LIMIT_PAUSES.get(rateLimits++));
+      notes.accept(
+          "rate limited (%s); retry %d of %d in %d s"
+              .formatted(
+                  failure.getMessage(), rateLimits, RATE_LIMIT_PAUSES.size(), wait.toSeconds()));
+      Thread.sleep(wait);
+      return true;
+    }
     if (failure instanceof Passing passing && !passing.wait.isZero()) {
       asked = asked.plus(passing.wait);
       if (asked.compareTo(network.patience()) > 0) {
         return false;
       }
+      notes.accept(String.valueOf(passing.getMessage()));
       Thread.sleep(passing.wait);
       return true;
     }

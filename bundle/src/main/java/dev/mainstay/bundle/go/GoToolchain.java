@@ -159,6 +159,13 @@ public final class GoToolchain {
       throws IOException, InterruptedException {
     Files.write(folder.resolve("go.mod"), pins.goMod(component.component()));
     Files.write(folder.resolve("go.sum"), pins.goSum(component.component()));
+    if (!pins.isPinned(component.component())) {
+      // Go verifies the modules that go.sum does not list against the checksum database.
+      new Command(List.of(go.toString(), "mod", "tidy"), folder, with("0"))
+          .lines(
+              "check that %s %s exists and that GOPROXY serves it"
+                  .formatted(component.component(), pins.module(component.component())));
+    }
     List<String> line =
         new ArrayList<>(
             List.of(

@@ -53,7 +53,7 @@ public final class Registry {
     int slash = name.indexOf('/');
     URI base =
         URI.create(
-            upstream.registry(name.substring(0, slash)) + "/v2/" + name.substring(slash + 1) + "/");
+            upstream.registry(name.substring(0, slash)) + "/" + name.substring(slash + 1) + "/");
     URI tagged = base.resolve("manifests/" + tag);
     byte[] bytes =
         downloads.bytes(tagged, Map.of("Accept", LISTS + "," + MANIFESTS), "image " + name);

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.make;
 
+import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -64,7 +66,7 @@ public final class BundleBuild {
     this.environment = Map.copyOf(environment);
   }
 
-  /** The Kubernetes versions that can be built, oldest first. */
+  /** The Kubernetes versions that are pinned, oldest first. */
   public static List<KubernetesVersion> versions() {
     return Pins.versions();
   }
@@ -76,7 +78,11 @@ public final class BundleBuild {
    * @throws BundleException when it cannot be built; the cache is then as it was
    */
   public Bundle run(KubernetesVersion version, Architecture architecture, BundleProgress progress) {
-    Pins pins = Pins.of(version);
+    return run(Pins.of(version), architecture, progress);
+  }
+
+  /** The same with the versions of {@code pins}, which may have overrides. */
+  public Bundle run(Pins pins, Architecture architecture, BundleProgress progress) {
     return Making.guarded(
         "bundle build",
         cache,
@@ -104,7 +110,7 @@ public final class BundleBuild {
       this.pins = pins;
       this.target = target;
       this.parts = parts;
-      this.making = new Making(pins, directory, target.architecture());
+      this.making = new Making(pins, directory, target.architecture(), ArtifactLock.none());
       this.work = making.work();
     }
 
@@ -122,7 +128,7 @@ public final class BundleBuild {
                   debian.download(SUITE, PACKAGES, Files.createDirectories(work.resolve("apt"))));
           Aside<Boolean> tools =
               Aside.start(() -> {
-                making.tools(debian, parts, environment);
+                making.tools(debian, parts);
                 return true;
               })) {
         for (GoComponent component : GoComponent.values()) {
@@ -130,6 +136,7 @@ public final class BundleBuild {
           tools.check();
           compile(component, go, component == GoComponent.RUNC ? seccomp(packages) : Map.of());
         }
+        checkImageTags();
         images(go, packages.result());
         binaries(go);
         tools.result();
@@ -137,6 +144,23 @@ public final class BundleBuild {
       Manifest manifest = making.manifest(Source.BUILD);
       parts.finish();
       return manifest;
+    }
+
+    /** A release without a pin gets etcd and CoreDNS of the nearest pinned release. */
+    private void checkImageTags() throws IOException, InterruptedException {
+      if (pins.isPinned("kubernetes")) {
+        return;
+      }
+      Path kubeadm = program(GoComponent.KUBERNETES, "kubeadm");
+      Optional<List<Contents.Image>> listed = KubeadmImages.listedBy(kubeadm, pins);
+      List<Contents.Image> needed =
+          listed.isPresent() ? listed.get() : KubeadmImages.assumedFor(kubeadm, pins);
+      if (!Contents.images(pins).containsAll(needed)) {
+        throw new BundleException(
+            "Kubernetes " + pins.kubernetes(),
+            "this release needs images whose sources Mainstay has not pinned",
+            "download it instead: mainstay bundle fetch --kubernetes " + pins.kubernetes());
+      }
     }
 
     private Map<String, String> seccomp(Aside<DebianPackages.Downloaded> packages)

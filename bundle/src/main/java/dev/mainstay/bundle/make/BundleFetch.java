@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.make;
 
+import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
@@ -9,7 +10,7 @@ import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.Source;
 import dev.mainstay.bundle.Upstream;
-import dev.mainstay.bundle.debian.DebianPackages;
+import dev.mainstay.bundle.download.Checksum;
 import dev.mainstay.bundle.download.Downloads;
 import dev.mainstay.bundle.download.Network;
 import dev.mainstay.bundle.image.Registry;
@@ -17,8 +18,10 @@ import dev.mainstay.bundle.tools.PackedTools;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,20 +41,24 @@ public final class BundleFetch {
 
   /** Where the programs come from that hosts need beside Kubernetes' own. */
   interface Tools {
-    /** Refuses, before any download, a machine on which they cannot be had. */
-    void check();
-
     /** Takes up those for hosts of {@code architecture}. */
-    void take(Architecture architecture, Making making, Parts parts)
+    void take(Architecture architecture, Making making, Downloads downloads, Parts parts)
         throws IOException, InterruptedException;
   }
 
   /**
-   * @param environment of the process; {@code HTTPS_PROXY} and {@code NO_PROXY} are honoured, and
-   *     {@code PATH} may name apt
+   * @param environment of the process; {@code HTTPS_PROXY}, {@code NO_PROXY}, {@code SSL_CERT_FILE}
+   *     and {@code SSL_CERT_DIR} are honoured
    */
   public BundleFetch(BundleCache cache, Upstream upstream, Map<String, String> environment) {
-    this(cache, upstream, Network.of(environment), tools(environment));
+    this(
+        cache,
+        upstream,
+        Network.of(environment),
+        new ToolSources(
+            new PackedTools(Objects.requireNonNull(BundleFetch.class.getClassLoader())),
+            upstream,
+            environment));
   }
 
   BundleFetch(BundleCache cache, Upstream upstream, Network network, Tools tools) {
@@ -59,41 +66,6 @@ public final class BundleFetch {
     this.upstream = upstream;
     this.network = network;
     this.tools = tools;
-  }
-
-  /** Debian's packages of today where apt gets them, or else those that came with Mainstay. */
-  private static Tools tools(Map<String, String> environment) {
-    PackedTools packed =
-        new PackedTools(Objects.requireNonNull(BundleFetch.class.getClassLoader()));
-    return packed.isThere() && !new DebianPackages(Architecture.here(), environment).isUsable()
-        ? new Packed(packed)
-        : new Apt(environment);
-  }
-
-  private record Packed(PackedTools packed) implements Tools {
-    @Override
-    public void check() {
-      // they are there
-    }
-
-    @Override
-    public void take(Architecture architecture, Making making, Parts parts)
-        throws IOException, InterruptedException {
-      making.tools(parts, (_, file) -> packed.copy(architecture, file));
-    }
-  }
-
-  private record Apt(Map<String, String> environment) implements Tools {
-    @Override
-    public void check() {
-      new DebianPackages(Architecture.here(), environment).check();
-    }
-
-    @Override
-    public void take(Architecture architecture, Making making, Parts parts)
-        throws IOException, InterruptedException {
-      making.tools(new DebianPackages(architecture, environment), parts, environment);
-    }
   }
 
   /**
@@ -105,7 +77,16 @@ public final class BundleFetch {
    *     try
    */
   public Bundle run(KubernetesVersion version, Architecture architecture, BundleProgress progress) {
-    Pins pins = Pins.of(version);
+    return run(Pins.of(version), architecture, ArtifactLock.none(), progress);
+  }
+
+  /**
+   * The same with the versions of {@code pins}, which may have overrides.
+   *
+   * @param lock checks each download before it is run or cached; the caller saves it
+   */
+  public Bundle run(
+      Pins pins, Architecture architecture, ArtifactLock lock, BundleProgress progress) {
     return Making.guarded(
         "bundle fetch",
         cache,
@@ -115,46 +96,108 @@ public final class BundleFetch {
                 architecture,
                 Source.FETCH,
                 Making.waiting(progress),
-                directory -> make(pins, architecture, directory, new Parts(progress))));
+                directory -> make(pins, architecture, lock, directory, new Parts(progress))));
   }
 
-  private Path kept() {
-    return cache.directory().resolve(".downloads");
-  }
-
-  private Manifest make(Pins pins, Architecture architecture, Path directory, Parts parts)
+  private Manifest make(
+      Pins pins, Architecture architecture, ArtifactLock lock, Path directory, Parts parts)
       throws IOException, InterruptedException {
-    tools.check();
+    upstream.checkCredentials();
     Making.requireSpace(cache.directory(), SPACE);
-    Making making = new Making(pins, directory, architecture);
-    Releases releases = new Releases(upstream, pins, architecture.word());
-    try (Downloads downloads = new Downloads(network, Files.createDirectories(kept()));
-        Aside<Boolean> debian =
-            Aside.start(() -> {
-              tools.take(architecture, making, parts);
-              return true;
-            })) {
-      programs(making, downloads, releases, pins, parts);
-      for (Releases.Release release : releases.archives()) {
-        debian.check();
-        archive(release, making, downloads, pins, parts);
-      }
-      images(making, downloads, pins, architecture, parts);
-      debian.result();
+    Making making = new Making(pins, directory, architecture, lock);
+    Path kept = Files.createDirectories(cache.directory().resolve(".downloads"));
+    try (Downloads downloads = new Downloads(network, upstream, kept, parts::note)) {
+      new Run(pins, architecture, making, downloads, parts).fetch(lock);
     }
     Manifest manifest = making.manifest(Source.FETCH);
-    BundleCache.delete(kept());
+    BundleCache.delete(kept);
     parts.finish();
     return manifest;
   }
 
-  private void programs(
-      Making making, Downloads downloads, Releases releases, Pins pins, Parts parts)
-      throws IOException, InterruptedException {
-    for (Contents.HostBinary binary : Contents.binaries()) {
-      Optional<Releases.Program> published = releases.program(binary);
+  /** One fetch. */
+  private final class Run {
+    private final Pins pins;
+    private final Architecture architecture;
+    private final Making making;
+    private final Downloads downloads;
+    private final Parts parts;
+
+    Run(Pins pins, Architecture architecture, Making making, Downloads downloads, Parts parts) {
+      this.pins = pins;
+      this.architecture = architecture;
+      this.making = making;
+      this.downloads = downloads;
+      this.parts = parts;
+    }
+
+    void fetch(ArtifactLock lock) throws IOException, InterruptedException {
+      // kubeadm comes first: it shows whether the release exists, and which images it needs.
+      Contents.HostBinary kubeadm = Contents.binaries().getFirst();
+      program(kubeadm, architecture, making);
+      List<Contents.Image> images =
+          pins.isPinned("kubernetes") ? Contents.images(pins) : imagesOfRelease(kubeadm, lock);
+      try (Aside<Boolean> debian =
+          Aside.start(() -> {
+            tools.take(architecture, making, downloads, parts);
+            return true;
+          })) {
+        for (Contents.HostBinary binary : Contents.binaries()) {
+          if (!binary.equals(kubeadm)) {
+            program(binary, architecture, making);
+          }
+        }
+        Pins versions = withEtcdOf(images);
+        for (Releases.Release release :
+            new Releases(upstream, versions, architecture.word()).archives()) {
+          debian.check();
+          archive(release, versions.release(release.component()));
+        }
+        for (Contents.Image image : images) {
+          image(image);
+        }
+        debian.result();
+      }
+    }
+
+    private List<Contents.Image> imagesOfRelease(Contents.HostBinary kubeadm, ArtifactLock lock)
+        throws IOException, InterruptedException {
+      if (KubeadmImages.isLinux()) {
+        Making local = making;
+        if (architecture != Architecture.here()) {
+          Path scratch = Files.createDirectory(making.work().resolve("local"));
+          local = new Making(pins, scratch, Architecture.here(), lock);
+          program(kubeadm, Architecture.here(), local);
+        }
+        Optional<List<Contents.Image>> listed =
+            KubeadmImages.listedBy(local.file(kubeadm.file()), pins);
+        if (listed.isPresent()) {
+          return listed.get();
+        }
+      }
+      List<Contents.Image> assumed = KubeadmImages.assumedFor(making.file(kubeadm.file()), pins);
+      parts.note(
+          "kubeadm cannot run on this machine; using the image tags of the nearest pinned release,"
+              + " which this kubeadm also contains");
+      return assumed;
+    }
+
+    /** etcdctl and etcdutl must match the server: the image 3.6.8-0 has etcd 3.6.8. */
+    private Pins withEtcdOf(List<Contents.Image> images) {
+      return images.stream()
+          .filter(image -> image.component().equals("etcd"))
+          .map(image -> pins.with("etcd", image.tag().replaceAll("^v|-\\d+$", "")))
+          .findFirst()
+          .orElse(pins);
+    }
+
+    /** Downloads {@code binary} into {@code target}, unless it is part of an archive. */
+    private void program(Contents.HostBinary binary, Architecture arch, Making target)
+        throws IOException, InterruptedException {
+      Optional<Releases.Program> published =
+          new Releases(upstream, pins, arch.word()).program(binary);
       if (published.isEmpty()) {
-        continue;
+        return;
       }
       Releases.Program program = published.get();
       Path file =
@@ -163,52 +206,68 @@ public final class BundleFetch {
               part ->
                   downloads.file(
                       program.file(),
-                      Releases.checksum(downloads, program.file(), program.checksum()),
+                      checksum(binary.component(), program.file(), program.checksum()),
                       binary.name(),
                       part));
-      Files.copy(file, making.file(binary.file()));
-      making.add(binary, "v" + pins.release(binary.component()), program.file().toString());
+      Files.copy(file, target.file(binary.file()));
+      target.add(binary, "v" + pins.release(binary.component()), program.file().toString());
     }
-  }
 
-  private void archive(
-      Releases.Release release, Making making, Downloads downloads, Pins pins, Parts parts)
-      throws IOException, InterruptedException {
-    Path file =
-        parts.run(
-            release.component() + " " + pins.release(release.component()),
-            part ->
-                downloads.file(
-                    release.archive(),
-                    Releases.checksum(downloads, release.archive(), release.checksum()),
-                    release.component(),
-                    part));
-    Path folder = Files.createDirectories(making.work().resolve(release.component()));
-    Releases.unpack(release, file, folder);
-    for (Contents.HostBinary binary : Contents.binaries()) {
-      if (binary.component().equals(release.component())) {
-        Files.move(folder.resolve(binary.name()), making.file(binary.file()));
-        making.add(binary, "v" + pins.release(release.component()), release.archive().toString());
+    private void archive(Releases.Release release, String version)
+        throws IOException, InterruptedException {
+      Path file =
+          parts.run(
+              release.component() + " " + version,
+              part ->
+                  downloads.file(
+                      release.archive(),
+                      checksum(release.component(), release.archive(), release.checksum()),
+                      release.component(),
+                      part));
+      Path folder = Files.createDirectories(making.work().resolve(release.component()));
+      Releases.unpack(release, file, folder);
+      for (Contents.HostBinary binary : Contents.binaries()) {
+        if (binary.component().equals(release.component())) {
+          Files.move(folder.resolve(binary.name()), making.file(binary.file()));
+          making.add(binary, "v" + version, release.archive().toString());
+        }
       }
     }
-  }
 
-  private void images(
-      Making making, Downloads downloads, Pins pins, Architecture architecture, Parts parts)
-      throws IOException, InterruptedException {
-    Registry registry = new Registry(downloads, upstream);
-    for (Contents.Image image : Contents.images(pins)) {
+    /** A missing checksum of a version that the user chose means that they must choose another. */
+    private Checksum checksum(String component, URI file, URI address)
+        throws IOException, InterruptedException {
+      try {
+        return Releases.checksum(downloads, file, address);
+      } catch (BundleException.NotFound missing) {
+        if (pins.isPinned(component)) {
+          throw missing;
+        }
+        boolean isKubernetes = component.equals("kubernetes");
+        throw new BundleException(
+            (isKubernetes ? "Kubernetes" : component) + " " + pins.release(component),
+            "there is no such release: " + address + " responded with HTTP 404",
+            (isKubernetes
+                    ? "choose a version from https://kubernetes.io/releases/patch-releases/"
+                    : "correct upstream.versions." + component + " in the cluster file")
+                + upstream.mirrorKey(address).map(key -> ", or add it to " + key).orElse(""),
+            missing);
+      }
+    }
+
+    private void image(Contents.Image image) throws IOException, InterruptedException {
       String digest =
           parts.run(
               "image " + image.reference(),
               part ->
-                  registry.download(
-                      image.name(),
-                      image.tag(),
-                      architecture.word(),
-                      making.file(image.file()),
-                      making.work(),
-                      part));
+                  new Registry(downloads, upstream)
+                      .download(
+                          image.name(),
+                          image.tag(),
+                          architecture.word(),
+                          making.file(image.file()),
+                          making.work(),
+                          part));
       making.add(image, image.name() + "@" + digest);
     }
   }

@@ -2,6 +2,7 @@ package dev.mainstay.bundle.make;
 
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.model.Role;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -85,6 +86,26 @@ public final class Contents {
     String file() {
       return "images/" + shortName() + ".tar";
     }
+  }
+
+  /** The images {@code references} that kubeadm listed, and flannel's. */
+  static List<Image> images(Pins pins, List<String> references) {
+    List<Image> pinned = images(pins);
+    List<Image> images = new ArrayList<>();
+    for (String reference : references) {
+      int colon = reference.lastIndexOf(':');
+      Image listed =
+          new Image(reference.substring(0, colon), reference.substring(colon + 1), "", ALL);
+      images.add(
+          pinned.stream()
+              .filter(known -> known.shortName().equals(listed.shortName()))
+              .map(
+                  known -> new Image(listed.name(), listed.tag(), known.component(), known.roles()))
+              .findFirst()
+              .orElse(listed));
+    }
+    images.add(pinned.getLast());
+    return List.copyOf(images);
   }
 
   /** All images, in the order of {@code kubeadm config images list}, and flannel's. */

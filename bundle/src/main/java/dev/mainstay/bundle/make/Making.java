@@ -1,6 +1,7 @@
 package dev.mainstay.bundle.make;
 
 import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
@@ -29,7 +30,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -41,9 +41,13 @@ final class Making {
   private final Path directory;
   private final Architecture architecture;
   private final Path work;
+  private final ArtifactLock lock;
   private final List<Artifact> artifacts = new ArrayList<>();
 
-  Making(Pins pins, Path directory, Architecture architecture) throws IOException {
+  /** {@code lock} must accept each artifact as it is added. */
+  Making(Pins pins, Path directory, Architecture architecture, ArtifactLock lock)
+      throws IOException {
+    this.lock = lock;
     this.pins = pins;
     this.directory = directory;
     this.architecture = architecture;
@@ -122,12 +126,14 @@ final class Making {
   }
 
   private synchronized void add(Artifact artifact) {
+    lock.verify(artifact);
     artifacts.add(artifact);
   }
 
   /** Writes the archive of host tools to {@code file}. */
   interface ToolsWriter {
-    HostTools.Archive write(Path work, Path file) throws IOException, InterruptedException;
+    HostTools.Archive write(Path work, Path file, Parts.Part part)
+        throws IOException, InterruptedException;
   }
 
   /** Takes up the archive with the programs that hosts need beside Kubernetes' own. */
@@ -137,7 +143,7 @@ final class Making {
         part -> {
           String path = HostTools.NAME + ".tar.gz";
           HostTools.Archive made =
-              writer.write(Files.createDirectories(work.resolve(HostTools.NAME)), file(path));
+              writer.write(Files.createDirectories(work.resolve(HostTools.NAME)), file(path), part);
           add(
               new Artifact(
                   HostTools.NAME,
@@ -157,12 +163,8 @@ final class Making {
   }
 
   /** Those of Debian's packages. */
-  void tools(DebianPackages debian, Parts parts, Map<String, String> environment)
-      throws IOException, InterruptedException {
-    tools(
-        parts,
-        (folder, file) ->
-            HostTools.download(debian, architecture, folder, environment).write(file));
+  void tools(DebianPackages debian, Parts parts) throws IOException, InterruptedException {
+    tools(parts, (folder, file, _) -> HostTools.download(debian, architecture, folder).write(file));
   }
 
   /** Removes what does not stay, and says what is there. */

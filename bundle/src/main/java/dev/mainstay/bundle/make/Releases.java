@@ -76,9 +76,9 @@ final class Releases {
     String crictl = "v" + pins.release("crictl");
     String plugins = "v" + pins.release("cni-plugins");
     String etcd = "v" + pins.release("etcd");
-    // Its files are named after the plugins' version that it goes with, v1.9.1 for v1.9.1-flannel1.
+    // Its release script names files by the first six characters of the tag: v1.9.1, but "v1.10.".
     String flannel = "v" + pins.release("cni-flannel");
-    String flannelFile = flannel.replaceFirst("-flannel\\d+$", "");
+    String flannelFile = flannel.substring(0, 6);
     Map<String, String> cni = new HashMap<>();
     Contents.CNI_PLUGINS.forEach(name -> cni.put(name, name));
     return List.of(

@@ -1,7 +1,10 @@
 package dev.mainstay.bundle.tools;
 
 import dev.mainstay.bundle.BundleException;
-import dev.mainstay.bundle.Pins;
+import dev.mainstay.bundle.HostToolPins;
+import dev.mainstay.bundle.VersionOrder;
+import dev.mainstay.bundle.debian.DebFiles;
+import dev.mainstay.bundle.debian.DebianArchive;
 import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.bundle.go.Target;
 import dev.mainstay.bundle.image.ImageTools;
@@ -10,15 +13,12 @@ import dev.mainstay.model.Architecture;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,7 +30,7 @@ import java.util.zip.GZIPOutputStream;
  * of a host's own distribution is touched. See decision 3.
  */
 public final class HostTools {
-  public static final String NAME = "host-tools";
+  public static final String NAME = HostToolPins.ARTIFACT;
 
   /** Where hosts have them: the programs look for their loader and libraries below it. */
   public static final String FOLDER = "/usr/local/lib/mainstay/tools";
@@ -40,72 +40,71 @@ public final class HostTools {
 
   private static final List<String> PROGRAMS =
       List.of(
-          "conntrack/usr/sbin/conntrack",
-          "haproxy/usr/sbin/haproxy",
-          "iproute2/usr/bin/ip",
-          "iproute2/usr/bin/ss",
-          "iptables/usr/sbin/xtables-nft-multi",
-          "mount/usr/bin/mount",
-          "mount/usr/bin/umount",
-          "mount/usr/sbin/losetup",
-          "nftables/usr/sbin/nft",
-          "socat/usr/bin/socat",
-          "util-linux/usr/bin/nsenter");
+          "usr/sbin/conntrack",
+          "usr/sbin/haproxy",
+          "usr/bin/ip",
+          "usr/bin/ss",
+          "usr/sbin/xtables-nft-multi",
+          "usr/bin/mount",
+          "usr/bin/umount",
+          "usr/sbin/losetup",
+          "usr/sbin/nft",
+          "usr/bin/socat",
+          "usr/bin/nsenter");
 
   /** What the C library loads by itself, when a thread ends. */
   private static final String UNWINDER = "libgcc_s.so.1";
 
   private static final int EXECUTABLE = 0755;
 
+  private static final String DOCS = "usr/share/doc/";
+
   private final DebianPackages.Downloaded debian;
   private final Target target;
-  private final Editor editor;
   private final Path work;
-  private final Map<String, String> environment;
+  private final DebFiles files;
 
-  /** Where a shared library is, by the name that programs call it. */
-  private final Map<String, Path> libraries = new TreeMap<>();
-
-  private HostTools(
-      DebianPackages.Downloaded debian,
-      Target target,
-      Editor editor,
-      Path work,
-      Map<String, String> environment) {
+  private HostTools(DebianPackages.Downloaded debian, Architecture architecture, Path work)
+      throws IOException {
+    HostToolPins.minimum()
+        .forEach((name, minimum) -> {
+          String version = debian.get(name).version();
+          if (VersionOrder.isOlder(version, minimum)) {
+            throw new BundleException(
+                "Debian " + debian.suite(),
+                "the archive has %s %s, but at least %s is required"
+                    .formatted(name, version, minimum),
+                "update the Debian mirror, or name another one under upstream.mirrors");
+          }
+        });
     this.debian = debian;
-    this.target = target;
-    this.editor = editor;
+    this.target = new Target(architecture);
     this.work = work;
-    this.environment = Map.copyOf(environment);
+    this.files = new DebFiles(work.resolve("files"));
   }
 
   /**
-   * Downloads them.
+   * Downloads them with apt.
    *
-   * @param debian the packages for hosts of {@code architecture}
+   * @param apt for hosts of {@code architecture}
    * @param work a directory that may be removed when the archive was written
-   * @param environment of the process
    */
-  public static HostTools download(
-      DebianPackages debian, Architecture architecture, Path work, Map<String, String> environment)
+  public static HostTools download(DebianPackages apt, Architecture architecture, Path work)
       throws IOException, InterruptedException {
-    Target target = new Target(architecture);
-    DebianPackages.Downloaded packages =
-        debian.download(SUITE, Pins.HOST_TOOLS, Files.createDirectories(work.resolve("apt")));
-    DebianPackages.Downloaded ours =
-        target.isThisMachine()
-            ? packages
-            : new DebianPackages(Architecture.here(), environment)
-                .download(
-                    SUITE,
-                    List.of(Editor.PACKAGE),
-                    Files.createDirectories(work.resolve("apt-here")));
+    List<String> names = List.copyOf(HostToolPins.minimum().keySet());
     return new HostTools(
-        packages,
-        target,
-        Editor.unpack(ours, work.resolve("editor"), environment),
-        work,
-        environment);
+        apt.download(SUITE, names, Files.createDirectories(work.resolve("apt"))),
+        architecture,
+        work);
+  }
+
+  /** The same without apt. */
+  public static HostTools download(DebianArchive archive, Architecture architecture, Path work)
+      throws IOException, InterruptedException {
+    return new HostTools(
+        archive.download(SUITE, HostToolPins.minimum().keySet(), work.resolve("keyring")),
+        architecture,
+        work);
   }
 
   /**
@@ -117,7 +116,7 @@ public final class HostTools {
   public record Archive(Path file, String version, String origin) {}
 
   /** Writes their archive, a gzipped tar, to {@code file}. */
-  public Archive write(Path file) throws IOException, InterruptedException {
+  public Archive write(Path file) throws IOException {
     try (OutputStream out =
         new GZIPOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
       layer().write(out);
@@ -129,91 +128,65 @@ public final class HostTools {
     return "Debian "
         + debian.suite()
         + ": "
-        + Pins.HOST_TOOLS.stream()
-            .filter(name -> !name.equals(Editor.PACKAGE))
+        + HostToolPins.minimum().keySet().stream()
             .map(name -> name + " " + debian.get(name).version())
             .collect(Collectors.joining(", "));
   }
 
-  private Layer layer() throws IOException, InterruptedException {
+  private Layer layer() throws IOException {
     for (DebianPackages.Deb each : debian.packages().values()) {
-      Path folder = unpacked(each.name());
-      each.unpack(folder, environment);
-      for (Path library : files(folder.resolve(target.libraries()), "*.so*")) {
-        libraries.put(library.getFileName().toString(), library);
-      }
+      files.add(each, this::mayBeNeeded);
     }
     Layer layer = new Layer();
-    List<Path> programs = new ArrayList<>();
     Path edited = Files.createDirectories(work.resolve("bin"));
-    for (String program : PROGRAMS) {
-      Path from = unpacked("").resolve(program);
-      Path to = edited.resolve(from.getFileName());
-      Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-      layer.file("bin/" + to.getFileName(), to, EXECUTABLE);
-      programs.add(to);
-    }
-    List<Path> extensions =
-        files(unpacked("iptables").resolve(target.libraries()).resolve("xtables"), "*.so");
-    extensions.forEach(each -> layer.file("lib/xtables/" + each.getFileName(), each, EXECUTABLE));
-    TreeSet<Path> taken = new TreeSet<>(extensions);
-    for (Path library : needed(Stream.concat(programs.stream(), extensions.stream()).toList())) {
-      layer.file("lib/" + library.getFileName(), library, EXECUTABLE);
-      taken.add(library);
-    }
     String lib = FOLDER + "/lib";
-    editor.run(
-        Stream.concat(
-                Stream.of(
-                    "--set-interpreter",
-                    lib + "/" + target.loader(),
-                    "--force-rpath",
-                    "--set-rpath",
-                    lib),
-                programs.stream().map(Path::toString))
-            .toList());
+    for (String program : PROGRAMS) {
+      byte[] relocated =
+          new ElfFile(files.content(program)).relocated(lib + "/" + target.loader(), lib);
+      layer.file(
+          "bin/" + name(program),
+          Files.write(edited.resolve(name(program)), relocated),
+          EXECUTABLE);
+    }
+    List<String> extensions =
+        files.paths().stream()
+            .filter(path -> path.startsWith(library("xtables/")) && path.endsWith(".so"))
+            .toList();
+    Set<String> taken = new TreeSet<>(extensions);
+    taken.addAll(needed(Stream.concat(PROGRAMS.stream(), extensions.stream()).toList()));
+    for (String path : taken) {
+      layer.file("lib/" + path.substring(library("").length()), files.content(path), EXECUTABLE);
+    }
     iptables(layer);
     licences(taken, layer);
     return layer;
   }
 
-  private Path unpacked(String name) {
-    return work.resolve("packages").resolve(name);
+  /** A program's path may be a link to another file in its directory, as that of socat is. */
+  private boolean mayBeNeeded(String path) {
+    return PROGRAMS.stream().anyMatch(path::startsWith)
+        || (path.startsWith(library("")) && !path.startsWith(library("gconv/")))
+        || path.matches(DOCS + "[^/]+(/copyright)?");
   }
 
-  private static List<Path> files(Path folder, String names) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, names)) {
-      List<Path> files = new ArrayList<>();
-      found.forEach(files::add);
-      return files.stream().sorted().toList();
-    }
+  private static String name(String path) {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
+  private String library(String name) {
+    return target.libraries() + "/" + name;
   }
 
   /** All libraries that {@code programs} cannot start without, the loader among them. */
-  private Iterable<Path> needed(List<Path> programs) throws IOException, InterruptedException {
-    TreeSet<String> names = new TreeSet<>(List.of(UNWINDER));
-    List<Path> next = new ArrayList<>(programs);
-    next.add(library(UNWINDER));
-    while (!next.isEmpty()) {
-      List<String> line = new ArrayList<>(List.of("--print-needed"));
-      next.forEach(file -> line.add(file.toString()));
-      next = editor.run(line).stream().filter(names::add).map(this::library).toList();
+  private Set<String> needed(List<String> programs) throws IOException {
+    Set<String> libraries = new TreeSet<>(List.of(library(UNWINDER)));
+    Deque<String> pending = new ArrayDeque<>(programs);
+    pending.addAll(libraries);
+    while (!pending.isEmpty()) {
+      new ElfFile(files.content(pending.removeFirst()))
+          .needed().stream().map(this::library).filter(libraries::add).forEach(pending::add);
     }
-    return names.stream().map(this::library).toList();
-  }
-
-  private Path library(String name) {
-    Path found = libraries.get(name);
-    if (found == null) {
-      throw new BundleException(
-          "Debian " + debian.suite(),
-          "none of the packages has " + name,
-          "report it: Mainstay's list of packages has to be changed");
-    }
-    return found;
+    return libraries;
   }
 
   /** It looks for its extensions where it was compiled to, unless it is told. */
@@ -232,19 +205,14 @@ public final class HostTools {
   }
 
   /** The terms and the version of each package that a file was {@code taken} from. */
-  private void licences(Set<Path> taken, Layer layer) throws IOException {
-    TreeSet<String> names = new TreeSet<>(Pins.HOST_TOOLS);
-    names.remove(Editor.PACKAGE);
-    taken.forEach(file -> names.add(unpacked("").relativize(file).getName(0).toString()));
+  private void licences(Set<String> taken, Layer layer) throws IOException {
+    TreeSet<String> names = new TreeSet<>(HostToolPins.minimum().keySet());
+    taken.forEach(path -> names.add(files.owner(path)));
     StringBuilder versions = new StringBuilder();
     for (String name : names) {
       versions.append(name).append(' ').append(debian.get(name).version()).append('\n');
-      Path about = unpacked(name).resolve("usr/share/doc").resolve(name);
-      if (Files.isSymbolicLink(about)) { // packages of one source share it
-        String other = Files.readSymbolicLink(about).getFileName().toString();
-        about = unpacked(other).resolve("usr/share/doc").resolve(other);
-      }
-      layer.file("share/doc/" + name + "/copyright", about.resolve("copyright"), 0644);
+      layer.file(
+          "share/doc/" + name + "/copyright", files.content(DOCS + name + "/copyright"), 0644);
     }
     layer.file("share/doc/packages", Files.writeString(work.resolve("versions"), versions), 0644);
   }

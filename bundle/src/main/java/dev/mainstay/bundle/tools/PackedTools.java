@@ -2,6 +2,8 @@ package dev.mainstay.bundle.tools;
 
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
+import dev.mainstay.bundle.Digests;
+import dev.mainstay.bundle.HostToolPins;
 import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.model.Architecture;
 import java.io.BufferedOutputStream;
@@ -23,8 +25,6 @@ import java.util.jar.JarOutputStream;
  * one needs no apt, and may have another system than Linux.
  */
 public final class PackedTools {
-  private static final String FOLDER = "dev/mainstay/bundle/tools/packed/";
-
   /** The same jar from the same files. */
   private static final LocalDateTime TIME = LocalDateTime.of(1980, 1, 1, 0, 0);
 
@@ -45,11 +45,7 @@ public final class PackedTools {
       for (Architecture architecture : Architecture.values()) {
         Path folder = Files.createDirectory(work.resolve(architecture.word()));
         archives.add(
-            HostTools.download(
-                    new DebianPackages(architecture, environment),
-                    architecture,
-                    folder,
-                    environment)
+            HostTools.download(new DebianPackages(architecture, environment), architecture, folder)
                 .write(work.resolve(architecture.word() + ".tar.gz")));
       }
       write(jar, archives);
@@ -66,9 +62,12 @@ public final class PackedTools {
     try (JarOutputStream out =
         new JarOutputStream(new BufferedOutputStream(Files.newOutputStream(jar)))) {
       for (HostTools.Archive archive : archives) {
-        String name = FOLDER + archive.file().getFileName();
+        String word = archive.file().getFileName().toString().replace(".tar.gz", "");
+        String name = name(Architecture.of(word).orElseThrow());
         out.putNextEntry(timed(name + ".about"));
         out.write((archive.version() + "\n" + archive.origin()).getBytes(StandardCharsets.UTF_8));
+        out.putNextEntry(timed(name + ".sha256"));
+        out.write(Digests.of(archive.file()).getBytes(StandardCharsets.UTF_8));
         out.putNextEntry(timed(name));
         Files.copy(archive.file(), out);
       }
@@ -98,7 +97,7 @@ public final class PackedTools {
   }
 
   private static String name(Architecture architecture) {
-    return FOLDER + architecture.word() + ".tar.gz";
+    return HostToolPins.packedResource(architecture);
   }
 
   private InputStream open(String name) throws IOException {

@@ -10,7 +10,6 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
 import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.PartTime;
-import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.Source;
 import dev.mainstay.bundle.download.FakeProxy;
@@ -83,15 +82,7 @@ public class BundleFetchIT {
   }
 
   private Bundle fetch(BundleProgress progress, Network network) {
-    BundleFetch.Tools none =
-        new BundleFetch.Tools() {
-          @Override
-          public void check() {}
-
-          @Override
-          public void take(Architecture architecture, Making making, Parts parts) {}
-        };
-    return new BundleFetch(cache, upstream.upstream(), network, none)
+    return new BundleFetch(cache, upstream.upstream(), network, (_, _, _, _) -> {})
         .run(VERSION, Architecture.AMD64, progress);
   }
 

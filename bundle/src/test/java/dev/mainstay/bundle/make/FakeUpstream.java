@@ -8,6 +8,7 @@ import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.download.Network;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.UpstreamSpec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,6 +72,8 @@ public final class FakeUpstream implements AutoCloseable {
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpsServer server;
   private final SSLContext trust;
+  private volatile String login = "";
+  private volatile boolean hasTokens = true;
 
   /**
    * @param keys from {@link #certificate}
@@ -89,11 +93,11 @@ public final class FakeUpstream implements AutoCloseable {
     server.setExecutor(executor);
     server.createContext("/", this::serve);
     server.start();
-    release(Pins.of(version));
+    release(Pins.of(version), "amd64");
   }
 
   /** A new certificate; the JDK makes them only with its own program. */
-  static KeyStore certificate(Path directory)
+  public static KeyStore certificate(Path directory)
       throws IOException, GeneralSecurityException, InterruptedException {
     Path file = directory.resolve("server.p12");
     Process keytool =
@@ -129,8 +133,9 @@ public final class FakeUpstream implements AutoCloseable {
     return keys;
   }
 
-  private void release(Pins pins) throws IOException {
-    Releases releases = new Releases(upstream(), pins, "amd64");
+  /** Publishes everything that {@code pins} name. */
+  void release(Pins pins, String arch) throws IOException {
+    Releases releases = new Releases(upstream(), pins, arch);
     for (Contents.HostBinary binary : Contents.binaries()) {
       byte[] content = program(binary.name());
       releases
@@ -159,7 +164,7 @@ public final class FakeUpstream implements AutoCloseable {
     }
   }
 
-  private void image(String name, String tag) {
+  void image(String name, String tag) {
     String base = "/v2" + name.substring(name.indexOf('/')) + "/";
     byte[] layer = program("layer of " + name);
     byte[] config = utf8("{\"os\":\"linux\",\"architecture\":\"amd64\",\"of\":\"" + name + "\"}");
@@ -181,7 +186,8 @@ public final class FakeUpstream implements AutoCloseable {
             """
             {"schemaVersion":2,"mediaType":"application/vnd.oci.image.index.v1+json","manifests":[
              {"digest":"%s","platform":{"os":"linux","architecture":"s390x"}},
-             {"digest":"%s","platform":{"os":"linux","architecture":"amd64"}}]}\
+             {"digest":"%s","platform":{"os":"linux","architecture":"amd64"}},
+             {"digest":"%2$s","platform":{"os":"linux","architecture":"arm64"}}]}\
             """
                 .formatted(DIGEST + "0".repeat(64), DIGEST + Digests.of(manifest))));
   }
@@ -217,8 +223,41 @@ public final class FakeUpstream implements AutoCloseable {
   }
 
   Upstream upstream() {
-    URI here = address("localhost");
-    return new Upstream(here, here, Map.of("registry.k8s.io", here, "ghcr.io", here));
+    return upstream("", Optional.empty(), Map.of());
+  }
+
+  /** This server as the mirror of all hosts but Debian's, below {@code path}. */
+  Upstream upstream(
+      String path, Optional<UpstreamSpec.Login> login, Map<String, String> environment) {
+    UpstreamSpec.Mirror here =
+        new UpstreamSpec.Mirror(URI.create(address("localhost") + path), login);
+    return new Upstream(
+        new UpstreamSpec(
+            Map.of(),
+            Map.of(
+                "dl.k8s.io", here, "github.com", here, "registry.k8s.io", here, "ghcr.io", here)),
+        environment);
+  }
+
+  /** Publishes {@code content} at {@code path} together with its checksum. */
+  void publish(String path, byte[] content) {
+    files.put(path, content);
+    files.put(path + ".sha256", utf8(Digests.of(content)));
+  }
+
+  /** Moves all content below {@code path}, and requires {@code basic} for files and tokens. */
+  void protect(String path, String basic) {
+    for (String name : List.copyOf(files.keySet())) {
+      String moved = name.startsWith("/v2/") ? "/v2" + path + name.substring(3) : path + name;
+      files.put(moved, content(name));
+      files.remove(name);
+    }
+    login = basic;
+  }
+
+  /** Makes the registry accept the login itself instead of a token. */
+  void withoutTokens() {
+    hasTokens = false;
   }
 
   URI address(String host) {
@@ -318,6 +357,15 @@ public final class FakeUpstream implements AutoCloseable {
     String authorization = header(exchange, "Authorization");
     requests.add(new Request(path, range, authorization));
     try (exchange) {
+      boolean wantsToken = hasTokens && path.startsWith("/v2/");
+      if (!login.isEmpty()
+          && !wantsToken
+          && !path.startsWith("/storage/")
+          && !authorization.equals(login)) {
+        exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"fake\"");
+        send(exchange, 401, utf8("log in"));
+        return;
+      }
       if (path.equals("/token")) {
         send(exchange, 200, utf8("{\"token\":\"" + TOKEN + "\"}"));
         return;
@@ -331,7 +379,7 @@ public final class FakeUpstream implements AutoCloseable {
       if (fault != null && fault.answer(exchange, content)) {
         return;
       }
-      if (path.startsWith("/v2/") && !authorization.equals("Bearer " + TOKEN)) {
+      if (wantsToken && !authorization.equals("Bearer " + TOKEN)) {
         exchange
             .getResponseHeaders()
             .set(

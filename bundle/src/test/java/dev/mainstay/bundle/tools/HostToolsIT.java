@@ -27,8 +27,7 @@ final class HostToolsIT {
   void runWhereThereIsNothingButAShell(Architecture architecture) throws Exception {
     Assumptions.assumeTrue(run("id", "-u").equals("0"), "chroot needs root");
     HostTools tools =
-        HostTools.download(
-            new DebianPackages(architecture, ENVIRONMENT), architecture, work, ENVIRONMENT);
+        HostTools.download(new DebianPackages(architecture, ENVIRONMENT), architecture, work);
     Path root = work.resolve("root");
     Path folder = Files.createDirectories(root.resolve(HostTools.FOLDER.substring(1)));
     Path archive = work.resolve("tools.tar.gz");

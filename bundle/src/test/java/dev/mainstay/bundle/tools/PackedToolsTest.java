@@ -2,6 +2,9 @@ package dev.mainstay.bundle.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.bundle.Digests;
+import dev.mainstay.bundle.HostToolPins;
+import dev.mainstay.bundle.Source;
 import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.net.URL;
@@ -42,6 +45,25 @@ final class PackedToolsTest {
         assertThat(got.version()).isEqualTo("1:3.0~" + architecture);
         assertThat(got.origin()).endsWith("with\nseveral lines");
       }
+    }
+  }
+
+  @Test
+  void theCacheKeyCoversTheirDigest() throws IOException {
+    HostTools.Archive archive = archive(Architecture.AMD64);
+    String before = fingerprint(archive, "before.jar");
+    Files.writeString(archive.file(), "a fixed HAProxy");
+
+    assertThat(fingerprint(archive, "after.jar"))
+        .isNotEqualTo(before)
+        .isEqualTo(Digests.of(archive.file()));
+  }
+
+  private String fingerprint(HostTools.Archive archive, String name) throws IOException {
+    Path jar = folder.resolve(name);
+    PackedTools.write(jar, List.of(archive));
+    try (URLClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
+      return new HostToolPins(classes).fingerprint(Source.FETCH, Architecture.AMD64);
     }
   }
 

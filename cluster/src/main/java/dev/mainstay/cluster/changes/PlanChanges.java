@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.certificates.HostCertificates;
@@ -261,6 +262,7 @@ public final class PlanChanges {
     List<Problem> warnings = new ArrayList<>(problems);
     warnings.addAll(renewal.problems());
     warnings.addAll(found.notes());
+    warnings.addAll(BundleUpdates.warnings(bundle, spec.delivery().upstream()));
     for (NodeSpec node : spec.nodes()) {
       facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand(spec)));
     }

@@ -134,7 +134,7 @@ public final class UpgradePath {
    * masters on the way to it. Workers may skip minors. Masters never begin another one before the
    * last is done with: kubeadm would refuse it in the middle.
    *
-   * @param known the versions that there are bundles of
+   * @param known the versions to choose from for a minor between the masters' and the file's
    * @param replaced nodes whose machines are made anew, whatever they run
    * @throws Failure.Refused if a node is ahead of the file, a minor on the way is not known, or a
    *     worker is too old for the masters' next version
@@ -157,7 +157,7 @@ public final class UpgradePath {
             .min(Comparator.naturalOrder())
             .map(lowest ->
                 unfinished(spec, facts, lowest, replaced)
-                    .filter(known::contains)
+                    .filter(KubernetesVersion::isSupported)
                     .orElseGet(() -> towards(spec.kubernetes(), lowest, known)))
             .orElse(spec.kubernetes());
     refuseOldWorkers(masters, workers, next);

@@ -118,6 +118,18 @@ final class UpgradePathTest {
   }
 
   @Test
+  void finishesAnUpgradeToAPatchReleaseWithoutAPin() {
+    FakeHost m1 = FakeHost.of(SPEC, "m1");
+    m1.stage = Stage.PROVISIONED;
+    m1.kubelet = "v1.35.4";
+    m1.upgradesTo = Optional.of(version("1.35.77"));
+
+    assertThat(next(SPEC.with(version("1.36.77")), m1, Optional.empty()))
+        .isEqualTo(version("1.35.77"));
+    assertThat(next("1.36.77", "v1.35.77")).isEqualTo(version("1.36.77"));
+  }
+
+  @Test
   void aMasterThatIsYetToBeFinishedTakesNoOtherBack() {
     ClusterSpec three = Fixture.spec(3, 0).with(version("1.37.2"));
     List<HostFacts> hosts = new ArrayList<>();
