@@ -1,0 +1,133 @@
+package dev.mainstay.e2e;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.Base64;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
+/**
+ * A company's mirror on the loopback interface: HTTPS with a private CA, a login for files, and
+ * tokens for registries. It serves the directory that {@link UpstreamRelease} writes.
+ */
+final class UpstreamServer implements AutoCloseable {
+  static final String PASSWORD = "open-sesame";
+
+  /** The environment variable from which {@link #clusterFileKeys} takes the password. */
+  static final String PASSWORD_VARIABLE = "MIRROR_PASSWORD";
+
+  private static final String USER = "ci";
+  private static final String STORE_PASSWORD = "changeit";
+  private static final List<String> HOSTS =
+      List.of("dl.k8s.io", "github.com", "registry.k8s.io", "ghcr.io");
+
+  private final Path root;
+  private final Path caFile;
+  private final String token = UUID.randomUUID().toString();
+  private final HttpsServer server;
+
+  /** Serves {@code root} and keeps its keys in the existing directory {@code work}. */
+  UpstreamServer(Path root, Path work) throws IOException, GeneralSecurityException {
+    this.root = root;
+    Path store = work.resolve("mirror.p12");
+    Program.local(
+        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+        "-genkeypair",
+        "-alias",
+        "mirror",
+        "-keyalg",
+        "EC",
+        "-dname",
+        "CN=mirror",
+        "-ext",
+        "san=ip:127.0.0.1",
+        "-keystore",
+        store.toString(),
+        "-storepass",
+        STORE_PASSWORD);
+    KeyStore keys = KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray());
+    this.caFile =
+        Files.writeString(
+            work.resolve("mirror-ca.pem"),
+            "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+                .formatted(
+                    Base64.getMimeEncoder()
+                        .encodeToString(keys.getCertificate("mirror").getEncoded())));
+    KeyManagerFactory identity = KeyManagerFactory.getInstance("PKIX");
+    identity.init(keys, STORE_PASSWORD.toCharArray());
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(identity.getKeyManagers(), null, null);
+    this.server =
+        HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(tls));
+    server.createContext("/", this::serve);
+    server.start();
+  }
+
+  /** The value for {@code SSL_CERT_FILE}. */
+  Path caFile() {
+    return caFile;
+  }
+
+  /** The {@code upstream} key of a cluster file that uses this mirror. */
+  String clusterFileKeys() {
+    return HOSTS.stream()
+        .map(host ->
+            "    %s: {url: \"%s/%s\", username: %s, password: {env: %s}}\n"
+                .formatted(host, url(), host, USER, PASSWORD_VARIABLE))
+        .collect(Collectors.joining("", "upstream:\n  mirrors:\n", ""));
+  }
+
+  private String url() {
+    return "https://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  private void serve(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    boolean isRegistry = path.startsWith("/v2/");
+    String login = Base64.getEncoder().encodeToString(utf8(USER + ":" + PASSWORD));
+    String required = isRegistry ? "Bearer " + token : "Basic " + login;
+    Path file = root.resolve(path.replaceFirst("^/(v2/)?", ""));
+    try (exchange) {
+      if (!required.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+        exchange
+            .getResponseHeaders()
+            .set(
+                "WWW-Authenticate",
+                isRegistry
+                    ? "Bearer realm=\"" + url() + "/token\",service=\"mirror\""
+                    : "Basic realm=\"mirror\"");
+        exchange.sendResponseHeaders(401, -1);
+      } else if (path.equals("/token")) {
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(utf8("{\"token\": \"" + token + "\"}"));
+      } else if (Files.isRegularFile(file)) {
+        exchange.sendResponseHeaders(200, Files.size(file));
+        Files.copy(file, exchange.getResponseBody());
+      } else {
+        exchange.sendResponseHeaders(404, -1);
+      }
+    }
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
