@@ -14,6 +14,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -27,6 +28,8 @@ final class ApplyRun {
   private static final String REMOVABLE = "removable";
   private static final String DRAIN_TIMEOUT = "drainTimeout";
   private static final String ONLY = "only";
+
+  private static final int MOST_PLANS = 4;
 
   private final Session session;
   private final GlobalOptions options;
@@ -155,7 +158,7 @@ final class ApplyRun {
   private int run(ClusterSpec spec, String command, OneDocument document, StopSignal interrupted)
       throws InterruptedException {
     try {
-      Reached reached = plan(spec, command, document);
+      Reached reached = plan(spec, command, document, interrupted);
       // who was replaced or taken out is so
       ApplyRun rest =
           new ApplyRun(
@@ -171,7 +174,7 @@ final class ApplyRun {
           && only.isEmpty()
           && reached.version().compareTo(spec.kubernetes()) < 0) {
         KubernetesVersion before = reached.version();
-        reached = rest.plan(spec, command, document);
+        reached = rest.plan(spec, command, document, interrupted);
         // a version that an earlier run began may be finished first
         if (reached.version().compareTo(before) < (stays ? 1 : 0)) {
           throw new IllegalStateException("the cluster stays at " + before);
@@ -189,10 +192,37 @@ final class ApplyRun {
    *
    * @param isDone whether all of it is done, though there may be hosts that did not answer
    * @param version the one that its nodes have by then
+   * @param remaining what to plan next, if the plan succeeded and was partial
    */
-  private record Reached(int code, boolean isDone, KubernetesVersion version) {}
+  private record Reached(
+      int code,
+      boolean isDone,
+      KubernetesVersion version,
+      Optional<ApplyChanges.Request> remaining) {}
 
-  private Reached plan(ClusterSpec spec, String command, OneDocument document)
+  /** Plans and runs; after a partial plan again, so that success means that nothing is left. */
+  private Reached plan(
+      ClusterSpec spec, String command, OneDocument document, StopSignal interrupted)
+      throws InterruptedException {
+    Reached reached = planOnce(spec, command, document, false);
+    for (int plans = 1; reached.remaining().isPresent(); plans++) {
+      if (interrupted.isRequested()) {
+        return new Reached(ExitCode.INTERRUPTED, false, reached.version(), Optional.empty());
+      }
+      if (plans == MOST_PLANS) {
+        throw new Failure.Failed(
+            "the cluster still needs repairs, or its API is down again, after " + plans + " plans",
+            "mainstay status shows the cause; then run mainstay apply again");
+      }
+      ApplyChanges.Request rest = reached.remaining().get();
+      reached =
+          wishing(rest.wishes(), rest.removable(), only).planOnce(spec, command, document, true);
+    }
+    return reached;
+  }
+
+  private Reached planOnce(
+      ClusterSpec spec, String command, OneDocument document, boolean followsPartial)
       throws InterruptedException {
     boolean planIsShown = !options.yes && session.terminal().interactive();
     PlanChanges.BundleSource bundle = new BundleSupply(session)::forApply;
@@ -207,6 +237,12 @@ final class ApplyRun {
           .unknown()
           .forEach(name -> err.println(name + " is neither in the file nor in the cluster"));
       ClusterSpec next = apply.changes().spec();
+      if (followsPartial
+          && apply.changes().plan().isEmpty()
+          && apply.changes().unreachable().isEmpty()) {
+        err.println(words(command, apply.changes()).done());
+        return new Reached(ExitCode.DONE, true, next.kubernetes(), Optional.empty());
+      }
       AtomicBoolean isDone = new AtomicBoolean(apply.changes().plan().isEmpty());
       int code =
           new PlanRun(
@@ -220,7 +256,12 @@ final class ApplyRun {
                     isDone.set(result.isDone());
                     return result;
                   });
-      return new Reached(code, isDone.get(), next.kubernetes());
+      boolean goesOn = isDone.get() && only.isEmpty() && apply.changes().isPartial();
+      return new Reached(
+          code,
+          isDone.get(),
+          next.kubernetes(),
+          goesOn ? Optional.of(apply.remaining()) : Optional.empty());
     }
   }
 
@@ -230,8 +271,10 @@ final class ApplyRun {
         PlanText.nothing(changes, only),
         "Apply this plan?",
         only.isEmpty()
-            ? "the cluster is what the file says. Its endpoint on every node: https://"
-                + changes.spec().endpoint()
+            ? (changes.isPartial()
+                    ? "planning the remaining changes"
+                    : "the cluster is what the file says. Its endpoint on every node: https://"
+                        + changes.spec().endpoint())
                 + (changes.movesMasters()
                     ? "\nmasters have new addresses, also for you: mainstay kubeconfig --merge"
                     : "")

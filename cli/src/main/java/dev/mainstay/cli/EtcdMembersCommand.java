@@ -40,7 +40,7 @@ final class EtcdMembersCommand implements Callable<Integer> {
       return ExitCode.DOWN;
     }
     return members.healthy() == members.voters()
-            && members.problems().isEmpty()
+            && !members.hasFaults()
             && members.unreachable().isEmpty()
         ? ExitCode.DONE
         : ExitCode.DEGRADED;

@@ -73,6 +73,14 @@ final class ScriptsTest {
           "provision/stop-listening",
           "provision/sync-time", // writes into a file of its own, and takes it away
           "access/sign-user",
+          "addons/edits",
+          "certificates/approve-requests", // changes the cluster, not the host
+          "certificates/serving-requests",
+          "certificates/shared-files",
+          "changes/admission",
+          "plan/budgets",
+          "provision/path-mtu",
+          "status/kubelets",
           "plan/undrain");
 
   private static String own(String name) throws IOException {

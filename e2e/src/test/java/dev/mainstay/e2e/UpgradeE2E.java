@@ -6,6 +6,7 @@ import dev.mainstay.e2e.Program.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,6 +63,23 @@ final class UpgradeE2E {
   }
 
   @Test
+  @Order(0)
+  void aCopyOfAManifestOrAWebhookStopsTheUpgradeBeforeItBegins() throws IOException {
+    String manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml";
+    CLUSTER.on("m2", "cp " + manifest + " " + manifest + ".bak");
+    Result copied = upgradeWith("v: 1", "");
+    CLUSTER.on("m2", "rm " + manifest + ".bak");
+    assertThat(copied.exit()).as(copied.toString()).isEqualTo(6);
+    assertThat(copied.err()).contains("m2: " + manifest + ".bak");
+    CLUSTER.kubectl(FaultsE2E.WEBHOOK.formatted("Validating"));
+    Result rejected = upgradeWith("v: 1", "");
+    CLUSTER.kubectl("delete validatingwebhookconfiguration guard");
+    assertThat(rejected.exit()).as(rejected.toString()).isEqualTo(6);
+    assertThat(rejected.err()).contains("guard.example.com", "nothing was changed");
+    CLUSTER.isHealthy(Duration.ofMinutes(1));
+  }
+
+  @Test
   @Order(1)
   void aMasterThatTheNewVersionDoesNotServeOnKeepsTheOldOne() throws IOException {
     String started =
@@ -79,6 +97,11 @@ final class UpgradeE2E {
         .containsPattern("kube-apiserver: .*unrecognized feature gate: SidecarContainers")
         .containsPattern("kube-proxy: .*unrecognized feature gate: SidecarContainers");
     assertThat(CLUSTER.kubectl(started)).isEqualTo(running);
+    assertThat(
+            CLUSTER.on(
+                "m2", "ctr -n k8s.io images ls -q 'labels.\"io.cri-containerd.pinned\"==pinned'"))
+        .as("a rollback needs the old images")
+        .contains("kube-apiserver:v1.36.3", "kube-apiserver:v" + NEXT);
     // an API that 1.37 no longer has, of which the apiserver speaks when it begins
     Result failed = upgradeWith("runtime-config: scheduling.k8s.io/v1alpha2=true", "");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);

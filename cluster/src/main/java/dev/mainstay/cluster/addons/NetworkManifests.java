@@ -36,6 +36,11 @@ public final class NetworkManifests {
                   spec.network().pods().isDualStack() && spec.network().pods().first().isIpv6()
                       ? ", --public-ipv6=$(HOST_IP)"
                       : "")
+              .replace("@MTU@", flannelMtu(spec.network(), ", \"MTU\": %d"))
+              // flannel reads its configuration once, so a new MTU has to replace its pods
+              .replace(
+                  "@ANNOTATIONS@",
+                  flannelMtu(spec.network(), "\n      annotations: {mainstay.dev/mtu: \"%d\"}"))
               .replace("@NETWORK@", flannelNetwork(spec.network().pods()))
               .replace("@ENDPOINT_NAME@", spec.domain().endpointName())
               .replace("@ENDPOINT_PORT@", String.valueOf(ClusterSpec.ENDPOINT_PORT))
@@ -62,6 +67,13 @@ public final class NetworkManifests {
     return ipv4.isEmpty()
         ? "\"EnableIPv4\": false, " + ipv6
         : ipv4 + (ipv6.isEmpty() ? "" : ", " + ipv6);
+  }
+
+  /** {@code format} with the MTU that flannel is given; empty if the cluster file sets none. */
+  private static String flannelMtu(NetworkSpec network, String format) {
+    // flannel subtracts 50 bytes for its tunnel, but over IPv6 the tunnel needs 70
+    int reserve = network.pods().of(true).isPresent() ? 20 : 0;
+    return network.mtu().isEmpty() ? "" : format.formatted(network.mtu().getAsInt() - reserve);
   }
 
   private static String flannelImage(Bundle bundle) {

@@ -3,7 +3,9 @@ package dev.mainstay.cluster.certificates;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What a step does by which certificates are renewed. */
 public sealed interface CertificateAction extends Action.OfCertificates {
@@ -45,6 +47,44 @@ public sealed interface CertificateAction extends Action.OfCertificates {
       SERVES,
       /** It waits for others to make a quorum with, whose certificates ended too. */
       WAITS_FOR_QUORUM
+    }
+  }
+
+  /**
+   * Replaces damaged certificates, keys and kubeconfigs of a node, except those that the kubelet
+   * keeps in its own directory.
+   *
+   * @param shared the node that has a complete copy of each CA or service account file to restore
+   * @param reissued what to issue again, as {@code repair.sh} names it
+   */
+  record Repair(NodeSpec node, Map<String, NodeSpec> shared, List<String> reissued)
+      implements CertificateAction {
+    public Repair {
+      shared = Map.copyOf(shared);
+      reissued = List.copyOf(reissued);
+    }
+
+    @Override
+    public boolean renewsCertificates() {
+      return true;
+    }
+
+    @Override
+    public Set<String> restoredFiles() {
+      return shared.keySet();
+    }
+  }
+
+  /**
+   * Approves the requests of the cluster's own kubelets for serving certificates.
+   *
+   * @param requests decides which requests are genuine
+   * @param awaited the nodes that must have a certificate for their address afterwards
+   */
+  record ApproveRequests(ServingRequests requests, List<NodeSpec> awaited)
+      implements CertificateAction {
+    public ApproveRequests {
+      awaited = List.copyOf(awaited);
     }
   }
 

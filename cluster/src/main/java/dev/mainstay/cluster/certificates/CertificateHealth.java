@@ -55,6 +55,9 @@ public final class CertificateHealth {
    */
   public static List<Problem> problems(String where, HostCertificates host, Instant now) {
     List<Problem> problems = new ArrayList<>();
+    if (!host.damage().files().isEmpty()) {
+      problems.add(Problem.error(where, host.damage().describe(_ -> true), RENEW));
+    }
     leaf(where, host, now).ifPresent(problems::add);
     authority(where, host, now).ifPresent(problems::add);
     host.outdated().stream()
@@ -89,9 +92,13 @@ public final class CertificateHealth {
                 .thenComparing(Map.Entry::getKey))
         .map(first -> {
           Instant end = first.getValue().notAfter();
+          String advice =
+              first.getKey().endsWith("/kubelet-server-current.pem")
+                  ? "run mainstay apply, which approves the kubelet's request for a new one"
+                  : RENEW;
           return first.getValue().hasEnded(now)
-              ? Problem.error(where, "a certificate ended " + end + ": " + first.getKey(), RENEW)
-              : Problem.warning(where, "a certificate ends " + end + ": " + first.getKey(), RENEW);
+              ? Problem.error(where, "a certificate ended " + end + ": " + first.getKey(), advice)
+              : Problem.warning(where, "a certificate ends " + end + ": " + first.getKey(), advice);
         });
   }
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,13 +19,15 @@ import java.util.TreeMap;
  * @param looked whether the ports could be looked at: the host needs openssl for it
  * @param authorityKeys the private keys of authorities that lie on the host, by file
  * @param outdated the components that run with an older client certificate than lies on disk
+ * @param damage the files that the node needs and cannot use
  */
 public record HostCertificates(
     Map<String, Certificate> onDisk,
     Map<Integer, Certificate> served,
     boolean looked,
     Set<String> authorityKeys,
-    Set<String> outdated) {
+    Set<String> outdated,
+    Damage damage) {
   public static final HostCertificates NONE =
       new HostCertificates(Map.of(), Map.of(), true, Set.of(), Set.of());
 
@@ -44,6 +47,21 @@ public record HostCertificates(
     served = Map.copyOf(served);
     authorityKeys = Set.copyOf(authorityKeys);
     outdated = Set.copyOf(outdated);
+  }
+
+  /** The certificates of a host without damaged files. */
+  public HostCertificates(
+      Map<String, Certificate> onDisk,
+      Map<Integer, Certificate> served,
+      boolean looked,
+      Set<String> authorityKeys,
+      Set<String> outdated) {
+    this(onDisk, served, looked, authorityKeys, outdated, Damage.NONE);
+  }
+
+  /** The kubelet's serving certificate, if the cluster has signed one. */
+  Optional<Certificate> signedKubeletServer() {
+    return Optional.ofNullable(onDisk.get(KUBELET_SIGNED_SERVER));
   }
 
   /** The end of the certificate that ends first, authorities left out. */
@@ -69,13 +87,26 @@ public record HostCertificates(
     Map<Integer, Certificate> served = new TreeMap<>();
     Set<String> keys = new HashSet<>();
     Set<String> outdated = new HashSet<>();
+    Map<String, Damage.Kind> damaged = new TreeMap<>();
+    Set<String> spares = new HashSet<>();
     boolean looked = true;
     boolean whole = false;
     for (String line : text.split("\n", -1)) {
       String[] words = line.strip().split(" ", -1);
       switch (words[0]) {
         case "certificate", "kubeconfig" ->
-            Certificate.decode(word(words, 2)).ifPresent(one -> onDisk.put(words[1], one));
+            Certificate.decode(word(words, 2))
+                .ifPresentOrElse(
+                    one -> onDisk.put(words[1], one),
+                    () -> {
+                      if (isRequired(word(words, 1))) {
+                        damaged.putIfAbsent(words[1], Damage.Kind.INVALID);
+                      }
+                    });
+        case "damaged" ->
+            damaged.put(
+                word(words, 2), Damage.Kind.valueOf(word(words, 1).toUpperCase(Locale.ROOT)));
+        case "spare" -> spares.add(word(words, 1));
         case "served" ->
             Certificate.decode(word(words, 2))
                 .ifPresent(one -> served.put(Integer.valueOf(words[1]), one));
@@ -91,7 +122,15 @@ public record HostCertificates(
     if (!whole) {
       throw new IllegalArgumentException("the list of certificates broke off");
     }
-    return new HostCertificates(onDisk, served, looked, keys, outdated);
+    return new HostCertificates(
+        onDisk, served, looked, keys, outdated, new Damage(damaged, spares));
+  }
+
+  /** Whether {@code file} is one of kubeadm's or the kubelet's, and not the owner's. */
+  private static boolean isRequired(String file) {
+    return KubeadmCertificate.ofFile(file).isPresent()
+        || Damage.isShared(file)
+        || List.of(KUBELET_CLIENT, KUBELET_SERVER, KUBELET_SIGNED_SERVER).contains(file);
   }
 
   private static String word(String[] words, int index) {

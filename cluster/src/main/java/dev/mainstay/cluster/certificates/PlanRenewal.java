@@ -28,6 +28,7 @@ import java.util.Set;
  * Which certificates have to be renewed, and in which order: a pure function of what was seen.
  *
  * <pre>
+ * 0. files that are missing, empty or truncated: {@link PlanRepairs}
  * 1. kubelets whose certificate ended, side by side: without one a kubelet starts nothing, and so
  *    not the controllers that step 2 restarts; a master's key signs, no API is needed
  * 2. masters one at a time, those whose API or etcd member is cut off by an ended certificate
@@ -66,6 +67,20 @@ public final class PlanRenewal {
       problems = List.copyOf(problems);
     }
 
+    /** The steps that replace damaged files; they wait for no other step. May be empty. */
+    public List<Phase<Action>> repairs() {
+      return phases.stream()
+          .map(phase ->
+              new Phase<>(
+                  phase.path(),
+                  phase.title(),
+                  phase.steps().stream()
+                      .filter(step -> step.reason() == StepReason.CERTIFICATE_DAMAGED)
+                      .toList()))
+          .filter(phase -> !phase.steps().isEmpty())
+          .toList();
+    }
+
     public Set<String> ids() {
       Set<String> ids = new HashSet<>();
       phases.forEach(phase -> phase.steps().forEach(step -> ids.add(step.id())));
@@ -78,6 +93,7 @@ public final class PlanRenewal {
   private final Extent extent;
   private final DueDate due;
   private final Instant now;
+  private final PlanRepairs repairs;
   private final List<Problem> problems = new ArrayList<>();
 
   private PlanRenewal(
@@ -91,6 +107,7 @@ public final class PlanRenewal {
     this.extent = extent;
     this.due = due;
     this.now = now;
+    this.repairs = new PlanRepairs(spec, seen, problems);
   }
 
   /** What is due by the rule. */
@@ -108,13 +125,17 @@ public final class PlanRenewal {
   }
 
   private Renewal renewal() {
+    List<Step<Action>> repaired = repairs.steps();
+    Set<String> first = new HashSet<>();
+    repaired.forEach(step -> first.add(step.id()));
     List<Step<Action>> kubelets = new ArrayList<>();
-    spec.nodes().forEach(node -> kubelet(node).ifPresent(kubelets::add));
+    spec.nodes()
+        .forEach(node -> kubelet(node).ifPresent(step -> kubelets.add(step.alsoAfter(first))));
     List<Step<Action>> masters = new ArrayList<>();
     Set<NodeSpec> serving = new HashSet<>(members());
     serving.removeIf(master -> !seen.containsKey(master.name()) || isCutOff(master));
     for (NodeSpec master : cutOffFirst()) {
-      Set<String> after = new HashSet<>();
+      Set<String> after = new HashSet<>(first);
       if (!masters.isEmpty()) {
         after.add(masters.getLast().id());
       }
@@ -129,6 +150,7 @@ public final class PlanRenewal {
     }
     return new Renewal(
         List.of(
+            new Phase<>(PlanRepairs.PHASE, "damaged certificates, keys and kubeconfigs", repaired),
             new Phase<>(KUBELETS, "kubelets' certificates", kubelets),
             new Phase<>(MASTERS, "certificates, one master at a time", masters)),
         problems,
@@ -145,7 +167,8 @@ public final class PlanRenewal {
     return spec.masters().stream()
         .filter(master ->
             !seen.containsKey(master.name())
-                || of(master).of(KubeadmCertificate.ETCD_SERVER).isPresent())
+                || of(master).of(KubeadmCertificate.ETCD_SERVER).isPresent()
+                || of(master).damage().has(KubeadmCertificate.ETCD_SERVER))
         .toList();
   }
 
@@ -175,7 +198,9 @@ public final class PlanRenewal {
     boolean ended = false;
     for (KubeletCertificate one : KubeletCertificate.values()) {
       Certificate certificate = host.onDisk().get(one.file());
-      if (certificate != null
+      if (host.damage().has(one)) {
+        overdue.add(one);
+      } else if (certificate != null
           && (one == KubeletCertificate.CLIENT
               ? DueDate.isOverdueOfKubelet(certificate, now)
               : DueDate.RULE.isDue(certificate, now) && !host.clusterSignsKubeletServer())) {
@@ -186,6 +211,7 @@ public final class PlanRenewal {
     if (overdue.isEmpty()) {
       return Optional.empty();
     }
+    String damaged = host.damage().describe(file -> file.startsWith("/var/lib/kubelet/"));
     Optional<NodeSpec> signer = signer();
     if (signer.isEmpty() && overdue.remove(KubeletCertificate.CLIENT)) {
       problems.add(
@@ -203,10 +229,13 @@ public final class PlanRenewal {
         new Step<>(
             KUBELETS + "/" + node.name(),
             node.name().value(),
-            ended ? StepReason.CERTIFICATE_ENDED : StepReason.CERTIFICATE_DUE,
+            overdue.stream().anyMatch(host.damage()::has)
+                ? StepReason.CERTIFICATE_DAMAGED
+                : ended ? StepReason.CERTIFICATE_ENDED : StepReason.CERTIFICATE_DUE,
             "renew kubelet's "
                 + String.join(" and ", overdue.stream().map(KubeletCertificate::word).toList())
-                + " certificate and restart kubelet",
+                + " certificate and restart kubelet"
+                + (damaged.isEmpty() ? "" : ": " + damaged),
             Disruption.NODE,
             Set.of(),
             new CertificateAction.RenewKubelet(node, signer, overdue)));
@@ -214,12 +243,13 @@ public final class PlanRenewal {
 
   private Optional<NodeSpec> signer() {
     return spec.masters().stream()
-        .filter(master -> of(master).hasKeyOf(Authority.CLUSTER))
+        .filter(master -> repairs.canSign(master, Authority.CLUSTER))
         .filter(master ->
             of(master)
                 .of(Authority.CLUSTER)
                 .map(authority -> !authority.hasEnded(now))
-                .orElse(false))
+                // it is restored first
+                .orElse(true))
         .findFirst();
   }
 
@@ -227,12 +257,15 @@ public final class PlanRenewal {
 
   private Optional<Step<Action>> master(NodeSpec master, Set<NodeSpec> serving, Set<String> after) {
     HostCertificates host = of(master);
+    if (host.damage().files().keySet().stream().anyMatch(Damage::isShared)) {
+      return Optional.empty(); // whether it can sign is known only after the repair
+    }
     List<KubeadmCertificate> names = new ArrayList<>();
     boolean ended = false;
     boolean isDue = false;
     for (KubeadmCertificate name : KubeadmCertificate.values()) {
       Optional<Certificate> certificate = host.of(name);
-      if (certificate.isEmpty()) {
+      if (certificate.isEmpty() || host.damage().has(name)) {
         continue; // super-admin.conf lies on the first master alone
       }
       boolean byDate = due.isDue(certificate.get(), now);

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.cluster.nodes.KnownLogins;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.engine.Apply;
@@ -20,6 +21,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.time.Clock;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -192,6 +194,33 @@ public final class ApplyChanges {
     /** Stops this run after the steps that are running; it stops itself where the lock is lost. */
     public StopSignal stop() {
       return stop;
+    }
+
+    /**
+     * The part of the request that this run's plan does not fulfil: what to begin the next run with
+     * after a plan that {@linkplain Changes#isPartial is partial}.
+     */
+    public Request remaining() {
+      PlanChanges.Wishes wishes = request.wishes();
+      Set<NodeName> replaced = new HashSet<>(wishes.replaced());
+      Set<NodeName> rebooted = new HashSet<>(wishes.rebooted());
+      Set<NodeName> removable = new HashSet<>(request.removable());
+      for (Step<Action> step : changes.plan().steps()) {
+        if (step.reason() == StepReason.REBOOT_ASKED) {
+          rebooted.removeIf(name -> name.value().equals(step.node()));
+        } else if (step.reason() == StepReason.NODE_UNWANTED) {
+          removable.removeIf(name -> name.value().equals(step.node()));
+        }
+      }
+      if (!changes.isOfRepairs()) {
+        replaced.clear();
+      }
+      return new Request(
+          new PlanChanges.Wishes(replaced, wishes.drainTimeout(), rebooted)
+              .rebooting(wishes.rebootsRequired()),
+          removable,
+          request.planIsShown(),
+          request.only());
     }
 
     /** Nodes that the request would remove, and that are neither in the file nor in the cluster. */

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -235,6 +236,21 @@ final class ChangeGuard {
           throw new Failure.Refused(
               name + " has lost its etcd's data",
               "nothing was changed; " + HostFacts.madeAnew(name));
+        });
+  }
+
+  /** A member with corrupt data never starts, so a run would wait for it in vain. */
+  static void refuseCorruptData(ClusterSpec spec, ClusterFacts facts, Set<NodeName> replaced) {
+    spec.masters().stream()
+        .filter(
+            master -> !replaced.contains(master.name()) && NodeFaults.hasCorruptData(facts, master))
+        // an upgrade that was interrupted repairs the manifests, or rolls them back
+        .filter(master -> facts.host(master.name()).filter(HostFacts::isInUpgrade).isEmpty())
+        .flatMap(master -> NodeFaults.etcdCrash(spec, facts, master).stream())
+        .findFirst()
+        .ifPresent(crash -> {
+          throw new Failure.Refused(
+              crash.where() + ": " + crash.what(), "nothing was changed; " + crash.advice());
         });
   }
 

@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A plan together with what it follows from. */
 public final class Changes {
@@ -27,6 +30,7 @@ public final class Changes {
   private final Bundle bundle;
   private final Plan<Action> plan;
   private final List<Problem> problems;
+  private final boolean isOfRepairs;
 
   Changes(
       ClusterSpec spec,
@@ -34,11 +38,62 @@ public final class Changes {
       Bundle bundle,
       Plan<Action> plan,
       List<Problem> problems) {
+    this(spec, facts, bundle, plan, problems, false);
+  }
+
+  private Changes(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Bundle bundle,
+      Plan<Action> plan,
+      List<Problem> problems,
+      boolean isOfRepairs) {
+    this.isOfRepairs = isOfRepairs;
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
     this.plan = plan;
     this.problems = List.copyOf(problems);
+  }
+
+  /** Changes that only repair what keeps nodes from running, and leave the rest to another plan. */
+  static Changes ofRepairs(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Bundle bundle,
+      Plan<Action> plan,
+      List<Problem> problems) {
+    return new Changes(spec, facts, bundle, plan, problems, true);
+  }
+
+  /**
+   * Whether the cluster may still differ from the file after this plan has succeeded: the plan was
+   * made while no API server responded, or it only repairs certificates or images. Plan again then.
+   */
+  public boolean isPartial() {
+    return isOfRepairs || isApiDown();
+  }
+
+  boolean isOfRepairs() {
+    return isOfRepairs;
+  }
+
+  private boolean isApiDown() {
+    return facts.api().isEmpty()
+        && spec.masters().stream().anyMatch(master -> facts.stage(master) == Stage.PROVISIONED);
+  }
+
+  /**
+   * Whether the plan begins an upgrade or a reboot without an API. It then knows nothing of
+   * admission webhooks and disruption budgets, and cannot store the control plane's settings.
+   */
+  boolean restartsNodesUnchecked() {
+    return isApiDown()
+        && facts.hosts().values().stream().noneMatch(HostFacts::isInUpgrade)
+        && plan.steps().stream()
+            .anyMatch(step ->
+                step.reason() == StepReason.VERSION_DIFFERS
+                    || step.reason() == StepReason.REBOOT_ASKED);
   }
 
   public ClusterSpec spec() {
@@ -117,12 +172,22 @@ public final class Changes {
                     + " once), or leave --only out; mainstay plan shows all of it");
           });
     }
-    return new Changes(spec, facts, bundle, plan.only(part), problems);
+    return new Changes(spec, facts, bundle, plan.only(part), problems, isOfRepairs);
   }
 
   /** What is worth knowing and stops nothing. */
   public List<Problem> warnings() {
-    return problems;
+    if (!isPartial()) {
+      return problems;
+    }
+    Problem partial =
+        Problem.warning(
+            spec.name().value(),
+            isOfRepairs
+                ? "this plan only repairs what keeps nodes from running"
+                : "no API server responds, so this plan may be incomplete",
+            "apply plans the remaining changes afterwards");
+    return Stream.concat(problems.stream(), Stream.of(partial)).toList();
   }
 
   /** The nodes that the cluster has and the file has not, which the plan takes out, sorted. */

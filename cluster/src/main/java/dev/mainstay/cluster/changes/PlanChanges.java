@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
+import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.certificates.PlanRenewal;
@@ -13,15 +14,18 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.FindRemovals;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.FindLonePods;
+import dev.mainstay.cluster.provision.CheckMtu;
 import dev.mainstay.cluster.provision.CheckPorts;
+import dev.mainstay.cluster.provision.PlanMissingImages;
 import dev.mainstay.cluster.provision.Preflight;
 import dev.mainstay.cluster.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.upgrade.Reboots;
 import dev.mainstay.cluster.upgrade.UpgradePath;
+import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
@@ -53,6 +57,8 @@ public final class PlanChanges {
       Set.of(
           "certificates/kubelet",
           "certificates/renew",
+          "certificates/repair",
+          "certificates/serving",
           "cluster/addons",
           "cluster/settings",
           "cluster/verify",
@@ -155,6 +161,7 @@ public final class PlanChanges {
 
   // an answer that a busy host gives late is no finding; longer is, and a plan says that it waits
   private static final Duration MOMENT = Duration.ofSeconds(5);
+  private static final Duration API_RESTART = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Hosts hosts;
@@ -188,8 +195,13 @@ public final class PlanChanges {
    */
   public Changes plan(ClusterSpec spec, BundleSource source, Wishes wishes)
       throws InterruptedException {
-    Changes first = look(spec, source, wishes);
-    return patiently(first, () -> look(spec, source, wishes), MOMENT, PAUSE);
+    Changes changes = look(spec, source, wishes);
+    long end = System.nanoTime() + API_RESTART.toNanos();
+    while (changes.restartsNodesUnchecked() && System.nanoTime() < end) {
+      Thread.sleep(PAUSE);
+      changes = look(spec, source, wishes);
+    }
+    return patiently(changes, () -> look(spec, source, wishes), MOMENT, PAUSE);
   }
 
   /** Another look at the hosts and the cluster. */
@@ -233,6 +245,7 @@ public final class PlanChanges {
         });
     ChangeGuard.refuseInRestore(seen, wishes.replaced());
     ChangeGuard.refuseWithoutData(wanted, seen, wishes.replaced());
+    ChangeGuard.refuseCorruptData(wanted, seen, wishes.replaced());
     ChangeGuard.refuseUnreachable(wanted, seen);
     ClusterSpec spec =
         wanted.with(UpgradePath.next(wanted, seen, Bundle.versions(), wishes.replaced()));
@@ -240,6 +253,7 @@ public final class PlanChanges {
         new FindRemovals(observe, logins).find(spec, seen, wishes.replaced());
     ClusterFacts facts = found.facts();
     List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
+    problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     if (problems.stream().noneMatch(Problem::isError)) {
       problems.addAll(new CheckPorts(hosts).check(spec, facts));
     }
@@ -248,18 +262,36 @@ public final class PlanChanges {
       throw preflightFailed(errors);
     }
     Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
+    NodeFaults.all(spec, facts).forEach(fault -> problems.add(fault.asWarning()));
+    Map<NodeName, HostCertificates> ofNodes = ofNodes(spec, facts, certificates);
+    PlanRenewal.Renewal renewal = PlanRenewal.ofDue(spec, ofNodes, observe.clock().instant());
+    ClusterDescription description =
+        new ClusterDescription(spec, NetworkManifests.of(spec, bundle));
+    Planner planner =
+        new Planner(
+            spec,
+            facts,
+            bundle,
+            description,
+            wishes.backup().map(ClusterBackup::clusterId).orElseGet(freshId),
+            wishes.drainTimeout());
+    List<Problem> warnings = new ArrayList<>(problems);
+    warnings.addAll(renewal.problems());
+    List<Phase<Action>> repairs = new ArrayList<>(renewal.repairs());
+    repairs.add(
+        PlanMissingImages.plan(
+            spec, facts, (version, host) -> source.forAll(version, List.of(host)), warnings));
+    repairs.removeIf(phase -> phase.steps().isEmpty());
+    // before the check for disk space: a control plane that is down must not wait for an upgrade
+    if (!repairs.isEmpty() && rebuild.isEmpty()) {
+      return Changes.ofRepairs(spec, facts, bundle, planner.planOnly(repairs), warnings);
+    }
     int further =
         UpgradePath.after(spec.kubernetes(), wanted.kubernetes(), Bundle.versions()).size();
     List<Problem> full = UpgradePath.lackingRoom(spec, facts, bundle, further);
     if (!full.isEmpty()) {
       throw preflightFailed(full);
     }
-    ClusterDescription description =
-        new ClusterDescription(spec, NetworkManifests.of(spec, bundle));
-    PlanRenewal.Renewal renewal =
-        PlanRenewal.ofDue(spec, ofNodes(spec, facts, certificates), observe.clock().instant());
-    List<Problem> warnings = new ArrayList<>(problems);
-    warnings.addAll(renewal.problems());
     warnings.addAll(found.notes());
     for (NodeSpec node : spec.nodes()) {
       facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand(spec)));
@@ -282,19 +314,16 @@ public final class PlanChanges {
     Reboots reboots = Reboots.of(spec, facts, wishes.rebooted(), wishes.rebootsRequired());
     reboots.warning().ifPresent(warnings::add);
     Plan<Action> plan =
-        new Planner(
-                spec,
-                facts,
-                bundle,
-                description,
-                wishes.backup().map(ClusterBackup::clusterId).orElseGet(freshId),
-                wishes.drainTimeout())
+        planner
+            .approving(
+                new FindServingRequests(hosts)
+                    .step(spec, facts, ofNodes, observe.clock().instant(), warnings))
             .renewing(renewal)
             .rebuilding(rebuild)
             // once is enough, however many versions the way has
             .rebooting(spec.equals(wanted) ? reboots.nodes() : Set.of())
             .plan();
-    warnings.addAll(new FindLonePods(hosts).find(spec, facts, plan));
+    warnings.addAll(new ReviewPlan(hosts, spec, facts, plan).warnings());
     return new Changes(spec, facts, bundle, plan, warnings);
   }
 

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.addons.PlanAddons;
+import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeIdentity;
@@ -75,6 +76,7 @@ public final class Planner {
   private final PlanAddons addons;
   private final PlanUpgrade upgrade;
   private Set<NodeName> rebooted = Set.of();
+  private Optional<Step<Action>> approval = Optional.empty();
   private Optional<Rebuild> rebuild = Optional.empty();
   private PlanRenewal.Renewal renewal = PlanRenewal.Renewal.NONE;
 
@@ -115,6 +117,22 @@ public final class Planner {
     this.renewal = renewal;
     draft.know(renewal.ids());
     return this;
+  }
+
+  /** Puts the approval of serving certificates into the plan, after all that changes kubelets. */
+  Planner approving(Optional<Step<Action>> step) {
+    this.approval = step;
+    return this;
+  }
+
+  /**
+   * The plan of {@code repairs} alone: what else differs can be observed only after them.
+   *
+   * @throws Failure.Refused if the hosts are not this cluster's
+   */
+  Plan<Action> planOnly(List<Phase<Action>> repairs) {
+    guard.refuseWhatIsNotOurs();
+    return new Plan<>(repairs);
   }
 
   /** Lets the cluster begin with what {@code from} has, where there is one. */
@@ -210,6 +228,7 @@ public final class Planner {
               settled,
               amendments.quorumIsLost()));
     }
+    approval.ifPresent(step -> draft.add(FindServingRequests.PHASE, step.alsoAfter(draft.ids())));
     verify();
     return new Plan<>(phases());
   }
@@ -421,6 +440,7 @@ public final class Planner {
     phases.add(draft.phase(PlanJoins.WORKERS, "workers, side by side"));
     phases.add(draft.phase(PlanJoins.REGISTER, "nodes that the cluster has forgotten"));
     phases.add(draft.phase(PlanAddons.ADDONS, "network and description"));
+    phases.add(draft.phase(FindServingRequests.PHASE, "serving certificates of kubelets"));
     phases.add(draft.phase(VerifyCluster.ID, VerifyCluster.TITLE));
     phases.stream()
         .map(Phase::path)

@@ -3,8 +3,10 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Step;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -79,6 +81,10 @@ public final class ProveCertificates {
     changes.plan().steps().stream()
         .filter(step -> step.action().renewsCertificates())
         .forEach(step -> renewed.add(new NodeName(step.node())));
+    Set<String> restored = new HashSet<>();
+    for (Step<Action> step : changes.plan().steps()) {
+      step.action().restoredFiles().forEach(file -> restored.add(step.node() + file));
+    }
     RemoteScripts remote = new RemoteScripts(hosts);
     List<Fingerprint> all = new ArrayList<>();
     List<String> silent = new ArrayList<>();
@@ -99,6 +105,7 @@ public final class ProveCertificates {
                       was,
                       after.getOrDefault(file, ""),
                       KUBELETS_OWN.stream().anyMatch(file::startsWith)
+                          || restored.contains(node.value() + file)
                           || (renewed.contains(node) && !isAuthority(file)))));
     }
     return Optional.of(new Proof(all, silent));

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.hosts.DiskUsage;
+import dev.mainstay.cluster.hosts.EtcdCrash;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
 import dev.mainstay.model.NodeName;
@@ -28,6 +30,8 @@ import tools.jackson.databind.ObjectMapper;
  * @param peers whom its member does not reach; empty where it says nothing of that
  * @param fileRevision the revision of the database on disk, where no etcd runs
  * @param restore how far the last restore or recovery came here
+ * @param disk the file system of its data directory
+ * @param crash the error that it exited with, if it does not respond
  */
 public record EtcdFacts(
     NodeName node,
@@ -39,11 +43,40 @@ public record EtcdFacts(
     List<Member> members,
     Optional<UnreachedPeers> peers,
     OptionalLong fileRevision,
-    Optional<Restoring> restore) {
+    Optional<Restoring> restore,
+    Optional<DiskUsage> disk,
+    Optional<EtcdCrash> crash) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public EtcdFacts {
     members = List.copyOf(members);
+  }
+
+  /** Facts of a member that has not crashed, and whose disk is not known. */
+  public EtcdFacts(
+      NodeName node,
+      Stage stage,
+      String clusterId,
+      boolean hasData,
+      boolean healthy,
+      Optional<Status> status,
+      List<Member> members,
+      Optional<UnreachedPeers> peers,
+      OptionalLong fileRevision,
+      Optional<Restoring> restore) {
+    this(
+        node,
+        stage,
+        clusterId,
+        hasData,
+        healthy,
+        status,
+        members,
+        peers,
+        fileRevision,
+        restore,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /**
@@ -171,7 +204,9 @@ public record EtcdFacts(
         members(tree(all, "members")),
         UnreachedPeers.find(text),
         file.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(file)),
-        Restoring.parse(all.getOrDefault("restore", "")));
+        Restoring.parse(all.getOrDefault("restore", "")),
+        DiskUsage.parse(all.getOrDefault("disk", "")),
+        Optional.ofNullable(all.get("etcd-crash")).map(EtcdCrash::parse));
   }
 
   private static Optional<Status> status(JsonNode answer) {

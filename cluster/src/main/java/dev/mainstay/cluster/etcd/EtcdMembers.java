@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.hosts.DiskUsage;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
@@ -43,6 +44,11 @@ public record EtcdMembers(
    */
   public boolean hasQuorum() {
     return healthy > 0;
+  }
+
+  /** Whether there is a problem other than a warning about a disk that is filling up. */
+  public boolean hasFaults() {
+    return !problems.stream().allMatch(DiskUsage::isEarlyWarning);
   }
 
   /** What a member may do. */

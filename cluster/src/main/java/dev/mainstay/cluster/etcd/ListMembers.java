@@ -2,6 +2,8 @@ package dev.mainstay.cluster.etcd;
 
 import dev.mainstay.cluster.etcd.EtcdMembers.Role;
 import dev.mainstay.cluster.etcd.EtcdMembers.Row;
+import dev.mainstay.cluster.hosts.DiskUsage;
+import dev.mainstay.cluster.hosts.EtcdCrash;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
@@ -48,6 +50,8 @@ public final class ListMembers {
       member.ifPresent(one -> listed.add(one.id()));
       Optional<Problem> restore = restoreThatBrokeOff(view, master);
       restore.ifPresent(problems::add);
+      problems.addAll(
+          DiskUsage.problems(master, view.of(master).flatMap(EtcdFacts::disk).stream().toList()));
       // what a restore holds answers nobody
       boolean mayAnswer =
           view.of(master)
@@ -61,7 +65,7 @@ public final class ListMembers {
       if (member.isEmpty() && view.status(master).isEmpty()) {
         if (mayAnswer
             && view.of(master).map(one -> one.stage() == Stage.PROVISIONED).orElse(false)) {
-          problems.add(doesNotAnswer(master));
+          problems.add(doesNotAnswer(view, master));
         }
         continue;
       }
@@ -168,7 +172,7 @@ public final class ListMembers {
     String where = master.name().value();
     if (view.of(master).isPresent() && view.status(master).isEmpty()) {
       if (mayAnswer) {
-        problems.add(doesNotAnswer(master));
+        problems.add(doesNotAnswer(view, master));
       }
     } else if (view.of(master).isPresent() && !view.of(master).get().healthy()) {
       problems.add(
@@ -190,7 +194,19 @@ public final class ListMembers {
     }
   }
 
-  private static Problem doesNotAnswer(NodeSpec master) {
+  private static Problem doesNotAnswer(EtcdView view, NodeSpec master) {
+    Optional<EtcdCrash> crash = view.of(master).flatMap(EtcdFacts::crash);
+    if (crash.isPresent()) {
+      boolean othersHaveData =
+          view.spec().masters().stream()
+              .filter(other -> !other.equals(master))
+              .anyMatch(other ->
+                  view.of(other)
+                      .flatMap(EtcdFacts::crash)
+                      .filter(EtcdCrash::isDataCorrupt)
+                      .isEmpty());
+      return crash.get().problem(master.name(), !view.healthy().isEmpty(), othersHaveData);
+    }
     return Problem.error(
         master.name().value(),
         "its etcd does not answer",

@@ -44,6 +44,7 @@ import java.util.TreeMap;
  * @param wantsReboot whether its packages want the host rebooted
  * @param roundTrips how far it is from the other masters
  * @param settings what its owner has set
+ * @param runtime what runs on it, and its disks
  */
 public record HostFacts(
     NodeName node,
@@ -82,7 +83,8 @@ public record HostFacts(
     Optional<KubernetesVersion> upgradesTo,
     boolean wantsReboot,
     RoundTrips roundTrips,
-    HostSettings settings) {
+    HostSettings settings,
+    NodeRuntime runtime) {
 
   /** Where the manifests of a master that is about to leave lie aside. */
   public static final String RETIRED = "/var/lib/mainstay/retired";
@@ -179,7 +181,8 @@ public record HostFacts(
         upgradesTo,
         wantsReboot,
         roundTrips,
-        settings);
+        settings,
+        runtime);
   }
 
   /**
@@ -198,6 +201,13 @@ public record HostFacts(
                     "to keep it, write it into the cluster file: apply sets the flags that stand"
                         + " there, and an upgrade makes this file anew"))
             .toList();
+  }
+
+  /** The components that do not run as their manifests specify, unless a run is changing them. */
+  public List<StaticPodState.Stale> staleComponents() {
+    return !isProvisioned() || isInRestore() || isInUpgrade()
+        ? List.of()
+        : runtime.staticPods().stale();
   }
 
   /** Whether its pods get nameservers that they can reach. */
@@ -262,6 +272,7 @@ public record HostFacts(
     list(all, "mode").forEach(mode -> modes.put(after(mode), before(mode)));
     String stage = decoded(all, "stage").replace("\0", "").strip();
     Set<String> traces = Set.copyOf(list(all, "trace"));
+    Bindings bindings = bindings(all);
     return new HostFacts(
         node,
         fingerprint,
@@ -291,7 +302,7 @@ public record HostFacts(
         traces,
         one(all, "cluster-endpoint"),
         list(all, "foreign-node").stream().findFirst(),
-        bindings(all),
+        bindings,
         one(all, "etcd-data-lost").equals("1"),
         UnreachedPeers.find(text),
         one(all, "ready").equals("1"),
@@ -310,7 +321,8 @@ public record HostFacts(
             all.containsKey("other-network"),
             list(all, "changed"),
             list(all, "nameservers-gone").stream().findFirst(),
-            keyed(all, "hazard")));
+            keyed(all, "hazard")),
+        NodeRuntime.parse(all, bindings.manifests()));
   }
 
   private static Bindings bindings(Map<String, List<String>> all) {

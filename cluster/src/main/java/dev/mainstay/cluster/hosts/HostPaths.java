@@ -37,6 +37,8 @@ public final class HostPaths {
           "/etc/crictl.yaml",
           "/etc/mainstay/heal-hosts.sh",
           "/etc/mainstay/ipv6.sh",
+          "/etc/mainstay/mtu.sh",
+          "/etc/systemd/system/mainstay-mtu.service",
           // the last name of its folder wins
           "/etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg",
           "/etc/modules-load.d/mainstay.conf",

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes;
 import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsFile;
+import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.ComponentFlags;
 import dev.mainstay.cluster.kubeadm.StaticPod;
@@ -145,6 +146,10 @@ public record NodeDrift(
       if (bindings.etcdSeesOtherHosts()) {
         containers.add("etcd");
         differs.add("etcd sees an old /etc/hosts, which was replaced and not rewritten in place");
+      }
+      for (StaticPodState.Stale stale : host.staleComponents()) {
+        containers.add(stale.component());
+        differs.add(stale.difference());
       }
       if (containers.contains("etcd")) {
         // without its etcd the apiserver answers nobody and refuses nobody: kubelet would wait for

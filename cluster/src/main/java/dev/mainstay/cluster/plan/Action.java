@@ -2,6 +2,7 @@ package dev.mainstay.cluster.plan;
 
 import dev.mainstay.model.NodeSpec;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a step of a plan does. Each feature has a family of its own, sealed under its marker here,
@@ -11,6 +12,11 @@ public sealed interface Action {
   /** Whether certificates of the step's node are renewed on purpose. */
   default boolean renewsCertificates() {
     return false;
+  }
+
+  /** The damaged CA and service account files that it restores on the step's node. */
+  default Set<String> restoredFiles() {
+    return Set.of();
   }
 
   /** Whether the step's node is no longer one of the cluster once it is done. */

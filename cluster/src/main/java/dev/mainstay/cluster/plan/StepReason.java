@@ -46,6 +46,10 @@ public enum StepReason implements Reason {
   CERTIFICATE_DUE,
   /** A certificate no longer counts. */
   CERTIFICATE_ENDED,
+  /** A certificate, key or kubeconfig is missing, empty or truncated. */
+  CERTIFICATE_DAMAGED,
+  /** A kubelet's request for a serving certificate needs approval. */
+  CERTIFICATE_REQUESTED,
   /** The apiserver's certificate is not for all names that the file wants. */
   CERTIFICATE_LACKS_NAMES,
   /** A component runs with an older certificate than lies on disk. */

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.provision;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -17,11 +18,13 @@ public final class CheckHosts {
   private final Observe observe;
   private final CheckPorts ports;
   private final CheckDisks disks;
+  private final CheckMtu mtu;
 
   public CheckHosts(Hosts hosts, Clock clock) {
     this.observe = new Observe(hosts, clock);
     this.ports = new CheckPorts(hosts);
     this.disks = new CheckDisks(hosts);
+    this.mtu = new CheckMtu(hosts);
   }
 
   /**
@@ -34,6 +37,9 @@ public final class CheckHosts {
     List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
     problems.addAll(ports.check(spec, facts));
     problems.addAll(disks.check(spec, facts));
+    problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
+    problems.addAll(mtu.betweenNodes(spec, facts));
+    problems.addAll(NodeFaults.all(spec, facts));
     if (!facts.unreachable().isEmpty()) {
       throw new Failure.Unreachable(
           facts.unreachable().entrySet().stream()

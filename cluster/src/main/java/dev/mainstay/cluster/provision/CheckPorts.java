@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds firewalls between hosts: each host tries the ports that its node will need of the others.
@@ -104,6 +105,16 @@ public final class CheckPorts {
       List<Said> said = onAll(reached, node -> reach(spec, facts, node, reached, listeners));
       problems.addAll(problems(spec, reached, fresh, said));
       fresh.forEach(node -> closedToSecondFamily(facts, node, said).ifPresent(problems::add));
+      List<NodeSpec> listening =
+          fresh.stream()
+              .filter(node ->
+                  Optional.ofNullable(listeners.get(node.name()))
+                      .filter(listener -> listener.ports().contains(PODS.toString()))
+                      .isPresent())
+              .toList();
+      if (problems.stream().noneMatch(Problem::isError) && !listening.isEmpty()) {
+        problems.addAll(new CheckMtu(hosts).toNewHosts(spec, facts, reached, listening));
+      }
       return problems;
     } finally {
       onAll(
@@ -118,9 +129,12 @@ public final class CheckPorts {
   private static RemoteCommand listen(ClusterSpec spec, NodeSpec node, List<NodeSpec> all) {
     return RemoteCommand.of(
         Scripts.script("provision/listen"),
-        all.stream()
-            .filter(other -> !other.equals(node))
-            .flatMap(other -> needed(spec, other, node).stream())
+        Stream.concat(
+                all.stream()
+                    .filter(other -> !other.equals(node))
+                    .flatMap(other -> needed(spec, other, node).stream()),
+                // CheckMtu needs its echo with any network plugin
+                Stream.of(PODS))
             .map(Port::toString)
             .distinct()
             .toArray(String[]::new));

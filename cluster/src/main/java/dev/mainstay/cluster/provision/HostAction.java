@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.provision;
 
 import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
@@ -31,6 +32,13 @@ public sealed interface HostAction extends Action.OfHosts {
    *     there
    */
   record Configure(NodeSpec node, HostDrift drift, String hostsBefore) implements HostAction {}
+
+  /**
+   * Sends and imports images that a master's static pods need, and lets the kubelet start them.
+   *
+   * @param images by the bundle that has them, which may be of another version than the plan's
+   */
+  record RestoreImages(NodeSpec node, Map<Bundle, List<Artifact>> images) implements HostAction {}
 
   /** Gives images that were sent to containerd. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements HostAction {}

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  *     which it knows its apiserver: it would not start again
  * @param kernel parameters of the kernel that others have set otherwise, with their values
  * @param unsettled whether an earlier run wrote files and did not act upon them
+ * @param hasNewDropIns whether containerd must restart to read changes in {@link #DROP_INS}
  */
 public record HostDrift(
     List<HostFile> files,
@@ -45,7 +46,11 @@ public record HostDrift(
     Optional<String> proxyElsewhere,
     boolean authorityLost,
     List<String> kernel,
-    boolean unsettled) {
+    boolean unsettled,
+    boolean hasNewDropIns) {
+  /** The directory from which containerd imports the owner's configuration. */
+  public static final String DROP_INS = "/etc/containerd/conf.d";
+
   private static final String AUTHORITY = "/etc/kubernetes/pki/ca.crt";
   private static final String KUBELET = "kubelet";
   private static final String CONTAINERD = "containerd";
@@ -55,6 +60,8 @@ public record HostDrift(
       Map.of(
           EtcdBackupFiles.TIMER,
           EtcdBackupFiles.TIMER_UNIT,
+          MtuFiles.SERVICE,
+          MtuFiles.UNIT,
           MasterWatch.APISERVER.service(),
           MasterWatch.APISERVER.unit(),
           MasterWatch.ETCD.service(),
@@ -107,7 +114,8 @@ public record HostDrift(
             : Optional.empty(),
         node.isMaster() && host.isProvisioned() && authorityLost(host),
         host.isNode() ? kernel(spec, host) : List.of(),
-        host.unsettled());
+        host.unsettled(),
+        host.runtime().hasNewDropIns());
   }
 
   /** Without these, pods reach no other node, or services none of their pods. */
@@ -186,7 +194,8 @@ public record HostDrift(
         && proxyElsewhere.isEmpty()
         && !authorityLost
         && kernel.isEmpty()
-        && !unsettled;
+        && !unsettled
+        && !hasNewDropIns;
   }
 
   /** What is not as it should be, a phrase each; the hosts block first. */
@@ -203,6 +212,9 @@ public record HostDrift(
         .filter(_ -> hosts.isEmpty())
         .ifPresent(where -> phrases.add("the local proxy, which still forwards to " + where));
     kernel.forEach(parameter -> phrases.add("the kernel's " + parameter));
+    if (hasNewDropIns) {
+      phrases.add("containerd, which restarts to read the changes in " + DROP_INS);
+    }
     if (unsettled) {
       phrases.add("what an earlier run wrote and did not act upon");
     }
@@ -229,6 +241,7 @@ public record HostDrift(
 
   /** Whether what pods depend on is restarted with another configuration than it has now. */
   boolean changesNode() {
-    return files.stream().anyMatch(file -> HostFiles.PODS_DEPEND_ON.contains(file.path()));
+    return hasNewDropIns
+        || files.stream().anyMatch(file -> HostFiles.PODS_DEPEND_ON.contains(file.path()));
   }
 }

@@ -118,6 +118,7 @@ public final class HostFiles {
     if (spec.network().pods().of(true).isPresent()) {
       files.add(new HostFile(IPV6, "755", Scripts.onHost("provision/ipv6")));
     }
+    files.addAll(MtuFiles.of(spec.network()));
     files.add(proxyUnit());
     files.add(new HostFile(HEAL_HOSTS, "755", Scripts.onHost("provision/heal-hosts")));
     files.add(hostsUnit(spec.network()));
@@ -148,6 +149,7 @@ public final class HostFiles {
         version = 3
         root = "/var/lib/containerd"
         state = "/run/containerd"
+        imports = ["DROP_INS/*.toml"]
 
         [plugins.'io.containerd.cri.v1.images']
           snapshotter = "overlayfs"
@@ -171,6 +173,7 @@ public final class HostFiles {
               [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
                 SystemdCgroup = true
         """
+            .replace("DROP_INS", HostDrift.DROP_INS)
             .replace("PAUSE", pauseImage)
             .replace("MIRRORS", HostPaths.REGISTRIES)
             .replace("RESTRICT", String.valueOf(!facts.capSysResource())));

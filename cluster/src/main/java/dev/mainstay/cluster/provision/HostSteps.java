@@ -12,16 +12,19 @@ import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Prepares hosts: artifacts, files and units, images. */
 public final class HostSteps {
   private static final Duration CONFIGURING = Duration.ofMinutes(12);
   private static final Duration IMPORTING = Duration.ofMinutes(20);
 
+  private final DeliverySpec delivery;
   private final RemoteScripts remote;
   private final DeliverArtifacts deliver;
 
   public HostSteps(DeliverySpec delivery, Bundle bundle, RemoteScripts remote) {
+    this.delivery = delivery;
     this.remote = remote;
     this.deliver = new DeliverArtifacts(delivery, bundle, remote, System::nanoTime);
   }
@@ -29,14 +32,34 @@ public final class HostSteps {
   /** Carries {@code action} out; false where its effect held already. */
   public boolean run(Action.OfHosts action, Progress progress) throws InterruptedException {
     return switch ((HostAction) action) {
-      case HostAction.Deliver delivery -> {
-        deliver.run(delivery, progress);
+      case HostAction.RestoreImages restore -> restoreImages(restore, progress);
+      case HostAction.Deliver artifacts -> {
+        deliver.run(artifacts, progress);
         yield true;
       }
       case HostAction.Configure configure -> configure(configure);
       case HostAction.ImportImages(NodeSpec node, List<Artifact> images) ->
           importImages(node, images);
     };
+  }
+
+  private boolean restoreImages(HostAction.RestoreImages restore, Progress progress)
+      throws InterruptedException {
+    NodeSpec node = restore.node();
+    for (Map.Entry<Bundle, List<Artifact>> source : restore.images().entrySet()) {
+      new DeliverArtifacts(delivery, source.getKey(), remote, System::nanoTime)
+          .run(new HostAction.Deliver(node, source.getValue(), true, 1, Map.of()), progress);
+      importImages(node, source.getValue());
+    }
+    progress.at("waiting for its static pods");
+    remote.run(
+        node,
+        "starting static pods",
+        "provision/start-static-pods",
+        List.of(),
+        Stdin.EMPTY,
+        CONFIGURING);
+    return true;
   }
 
   private boolean configure(HostAction.Configure configure) throws InterruptedException {

@@ -17,6 +17,15 @@ final class Advice {
         "No space left on device",
         "make room on the host (df -h), then run the same command again");
     symptoms.put(
+        "without the mirror pod",
+        "repair the admission webhook or policy that is named, or exempt the namespace kube-system"
+            + " from it; then run the same command again");
+    symptoms.put(
+        "may define the same pod",
+        "move the second file out of /etc/kubernetes/manifests, then run the same command again");
+    symptoms.put(
+        "cannot load the drop-in", "correct or remove that file, then run the same command again");
+    symptoms.put(
         "did not arrive whole", "the connection to the host was slow or broke; run it again");
     symptoms.put(
         "alive, though the control machine does not reach it",

@@ -10,12 +10,15 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.hosts.PathLimit;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.nodes.ExpectedRemovals;
 import dev.mainstay.cluster.nodes.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
+import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
@@ -32,6 +35,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +62,22 @@ public final class AssessStatus {
       Map<NodeName, HostHealth> healths,
       Map<NodeName, HostCertificates> certificates,
       Instant now) {
-    List<Problem> problems = new ArrayList<>();
+    return status(spec, facts, healths, certificates, now, List.of());
+  }
+
+  /** The same with the problems that {@code probes} of the cluster found. */
+  static ClusterStatus status(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Map<NodeName, HostHealth> healths,
+      Map<NodeName, HostCertificates> certificates,
+      Instant now,
+      List<Problem> probes) {
+    List<Problem> problems = new ArrayList<>(NodeFaults.all(spec, facts));
+    problems.addAll(probes);
+    Map<NodeName, List<PathLimit>> limits = new HashMap<>();
+    healths.forEach((node, health) -> limits.put(node, health.pathLimits()));
+    problems.addAll(NodeFaults.pathLimits(spec, facts, limits));
     List<NodeStatus> nodes = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       HostHealth health = healths.getOrDefault(node.name(), HostHealth.NONE);
@@ -352,7 +371,8 @@ public final class AssessStatus {
         proxyActive,
         named(health.backends(), where),
         hostsBlock,
-        certificates.earliestExpiry());
+        // a damaged certificate counts as expired
+        certificates.damage().files().isEmpty() ? certificates.earliestExpiry() : Optional.of(now));
   }
 
   /** A master's way to itself carries the master's name, as its way to any other would. */
@@ -421,6 +441,13 @@ public final class AssessStatus {
         .filter(_ -> facts.doubled(spec, node).isEmpty())
         .ifPresent(move -> differs.add(move.toString()));
     differs.addAll(nodeDrift.phrases());
+    for (StaticPodState.Stale stale : host.staleComponents()) {
+      differs.remove(stale.difference());
+      problems.add(Problem.error(where, stale.difference(), ADVICE));
+    }
+    if (drift.hasNewDropIns()) {
+      differs.add("containerd has not read the latest changes in " + HostDrift.DROP_INS);
+    }
     differs.forEach(what -> problems.add(Problem.warning(where, what, ADVICE)));
     return problems;
   }

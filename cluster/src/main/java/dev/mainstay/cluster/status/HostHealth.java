@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.hosts.PathLimit;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
 import dev.mainstay.model.Address;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Set;
  * @param backup what came of the backups of etcd that it makes by itself, once it has tried
  * @param pods the address of one pod of each range that pods there have addresses of, by its
  *     namespace and name
+ * @param pathLimits the nodes that full-size packets of pods do not reach from here
  */
 public record HostHealth(
     List<BackendStatus> backends,
@@ -29,12 +31,13 @@ public record HostHealth(
     boolean serving,
     boolean reachesServices,
     Optional<OwnBackup> backup,
-    Map<Address, String> pods) {
+    Map<Address, String> pods,
+    List<PathLimit> pathLimits) {
   /** A master, as its own proxy calls it. */
   static final String SELF = "self";
 
   static final HostHealth NONE =
-      new HostHealth(List.of(), Set.of(), false, true, Optional.empty(), Map.of());
+      new HostHealth(List.of(), Set.of(), false, true, Optional.empty(), Map.of(), List.of());
   // the others' proxies need three probes, a second apart, to see a master that came back
   private static final Duration A_WHILE = Duration.ofSeconds(10);
 
@@ -51,6 +54,7 @@ public record HostHealth(
     backends = List.copyOf(backends);
     lost = Set.copyOf(lost);
     pods = Map.copyOf(pods);
+    pathLimits = List.copyOf(pathLimits);
   }
 
   public static HostHealth parse(String text) {
@@ -93,7 +97,13 @@ public record HostHealth(
       backends.replaceAll(one -> one.name().equals(SELF) ? new BackendStatus(SELF, false) : one);
     }
     return new HostHealth(
-        backends, lost, serving, text.lines().noneMatch("services silent"::equals), backup, pods);
+        backends,
+        lost,
+        serving,
+        text.lines().noneMatch("services silent"::equals),
+        backup,
+        pods,
+        PathLimit.parseAll(text));
   }
 
   /** {@code seconds} are empty where HAProxy does not count them: for a server without checks. */

@@ -11,11 +11,13 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -75,8 +77,9 @@ public final class ShowStatus {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
     ClusterFacts facts = observe(spec, patience, healths, certificates);
+    List<Problem> kubelets = new ProbeKubelets(hosts).check(spec, facts);
     return new Look(
-        facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant()));
+        facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), kubelets));
   }
 
   private ClusterFacts observe(

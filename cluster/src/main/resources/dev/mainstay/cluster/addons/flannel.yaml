@@ -39,7 +39,7 @@ data:
       ]
     }
   net-conf.json: |
-    {@NETWORK@, "EnableNFTables": false, "Backend": {"Type": "vxlan"}}
+    {@NETWORK@, "EnableNFTables": false, "Backend": {"Type": "vxlan"@MTU@}}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -54,7 +54,7 @@ spec:
     rollingUpdate: {maxUnavailable: "20%"}
   template:
     metadata:
-      labels: {k8s-app: flannel, tier: node}
+      labels: {k8s-app: flannel, tier: node}@ANNOTATIONS@
     spec:
       hostNetwork: true
       priorityClassName: system-node-critical

@@ -4,6 +4,7 @@ take_input "$1"
 one_at_a_time
 shift
 pki=/var/lib/kubelet/pki
+mkdir -p $pki
 case " $* " in *" client "*)
   # as kubelet's own store names them (client-go, util/certificate, certificate_store.go)
   pair=$pki/kubelet-client-$(date +%Y-%m-%d-%H-%M-%S).pem
@@ -19,7 +20,7 @@ case " $* " in *" client "*)
   fi ;;
 esac
 # kubelet signs a new one for itself when it starts and finds none
-case " $* " in *" server "*) rm -f $pki/kubelet.crt $pki/kubelet.key ;; esac
+case " $* " in *" server "*) rm -f $pki/kubelet.crt $pki/kubelet.key $pki/kubelet-server-current.pem ;; esac
 systemctl reset-failed kubelet.service 2> /dev/null || true
 systemctl restart kubelet.service
 tries=0

@@ -1,5 +1,5 @@
 # Says what etcd is like on this host, one KEY VALUE a line; changes nothing. Works without a quorum, and without etcd.
-# Needs: snapshot restore
+# Needs: faults snapshot restore
 set +e
 if [ -e /run/mainstay/step.lock ]; then
   flock -s -w 600 /run/mainstay/step.lock true || die "a step of an earlier run has been running on this host for 10 minutes"
@@ -28,4 +28,6 @@ if [ ! -s "${answers:-/nowhere}/status" ] && [ -f /var/lib/etcd/member/snap/db ]
   # an etcd that runs without answering has the file to itself: then the time is over without a word
   say file-revision "$(timeout 20 etcdutl snapshot status /var/lib/etcd/member/snap/db -w json 2> /dev/null | number_of revision)"
 fi
+disk_usage /var/lib/etcd
+[ -s "${answers:-/nowhere}/status" ] || etcd_crash
 say end ok

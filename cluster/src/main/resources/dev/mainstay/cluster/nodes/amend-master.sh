@@ -5,7 +5,7 @@
 #
 # Flags that a component refuses stop nothing. A master that served, has not moved, and does not serve with its new files gets the old
 # ones again.
-# Needs: components control-plane images
+# Needs: components control-plane images running
 take_input "$1"
 one_at_a_time
 name=$2 address=$3 was=$4 grace=$5 containers=${6//,/ }
@@ -166,6 +166,8 @@ for controller in $controllers; do
 done
 watched=
 rm -f "$folder"/old/*
+# shellcheck disable=SC2086  # words
+verify_running $restarted
 until_true "kubelet does not report $address" has_address
 if [ "$was" != - ]; then restart_host_network_pods "$name" kubectl_here; fi
 # shellcheck disable=SC2086  # words

@@ -20,6 +20,7 @@ mounted=$(awk '$2 ~ "^/(etc/kubernetes|etc/mainstay|var/lib/mainstay|var/lib/cni
 if [ -e /run/mainstay/drill/fault ]; then
   bash /run/mainstay/drill/heal.sh || [ "$(cat /run/mainstay/drill/fault)" != master-black-hole ] || die "the drill that goes on here cannot be healed"
 fi
+[ ! -e /etc/systemd/system/mainstay-mtu.service ] || systemctl disable -q --now mainstay-mtu.service || true
 stop_units mainstay-drill-heal.timer mainstay-drill-heal.service
 rm -rf /run/mainstay/drill
 systemctl is-active -q containerd.service || systemctl start containerd.service 2>/dev/null || true
@@ -78,7 +79,7 @@ if [ -s /var/lib/mainstay/packages ]; then
     echo "some packages stay, because others need them now" >&2
   }
 fi
-rm -f /etc/systemd/system/containerd.service /etc/systemd/system/kubelet.service /etc/systemd/system/mainstay-proxy.service \
+rm -f /etc/systemd/system/mainstay-mtu.service /etc/systemd/system/containerd.service /etc/systemd/system/kubelet.service /etc/systemd/system/mainstay-proxy.service \
   /etc/systemd/system/mainstay-hosts.service /etc/systemd/system/mainstay-etcd-backup.service /etc/systemd/system/mainstay-etcd-backup.timer \
   /etc/systemd/system/mainstay-apiserver-watch.service /etc/systemd/system/mainstay-etcd-watch.service \
   /etc/systemd/system/containerd.service.d/mainstay-proxy.conf /etc/systemd/system/kubelet.service.d/50-mainstay-etcd.conf /etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg \

@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: observe/network
+# Needs: faults observe/network observe/runtime provision/containerd running upgrade/pins
 set +e
 patience=$1
 shift
@@ -186,7 +186,7 @@ content stage /etc/mainstay/stage
 # few processes: on a host under load each start of one counts
 sha256sum "${paths[@]}" 2>/dev/null | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
-systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-etcd-backup.timer systemd-networkd.service NetworkManager.service |
+systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-etcd-backup.timer mainstay-mtu.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
@@ -206,7 +206,8 @@ if [ -f /var/lib/mainstay/installed ]; then
     awk 'NR == FNR {is[$0] = 1; next} ($2 " " $3 " " $4) in is {print "artifact " $1}' - /var/lib/mainstay/installed
 fi
 if [ -f /var/lib/mainstay/imported ] && [ -S /run/containerd/containerd.sock ]; then
-  ctr -n k8s.io images ls -q 2>/dev/null | awk 'NR == FNR {is[$0] = 1; next} $2 in is {print "artifact " $1}' - /var/lib/mainstay/imported
+  images=$(ctr -n k8s.io images ls -q 2>/dev/null) && missing_images "${images:--}"
+  awk 'NR == FNR {is[$0] = 1; next} $2 in is {print "artifact " $1}' - /var/lib/mainstay/imported <<< "$images"
 fi
 # what waits to be installed or to be passed on, by its name: it is verified before it is used
 for file in /var/lib/mainstay/{artifacts,shared}/*; do
@@ -262,6 +263,14 @@ if [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
   say advertises "$(sed -n 's/^ *- --advertise-address=//p' /etc/kubernetes/manifests/kube-apiserver.yaml)"
   api_serves && ready=1 && say ready 1
   [ -n "$ready" ] || case $(etcd_says /health) in *'ALARM CORRUPT'*) say hazard "etcd-corrupt -" ;; esac
+fi
+if [ -e /etc/mainstay/stage ]; then
+  other_manifests
+  running_components
+  disk_usage /var/lib/etcd /var/lib/kubelet /var/lib/containerd /var/lib/mainstay /var/log /etc/kubernetes
+  [ -n "$ready" ] || etcd_crash
+  link_mtu
+  has_new_drop_ins && say new-drop-ins 1
 fi
 kubelet=/usr/local/bin/kubelet
 if [ -x $kubelet ]; then

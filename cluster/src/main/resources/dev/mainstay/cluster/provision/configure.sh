@@ -1,6 +1,7 @@
 # Writes files and brings the units up. Standard input: MODE PATH BASE64 a line. /etc/hosts is rewritten in
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy or -.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
+# Needs: provision/containerd
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay
@@ -66,6 +67,8 @@ while read -r mode path data; do
       systemctl stop "$(basename "$path" .timer).service" 2> /dev/null || true # gone already
       ;;
     esac
+    # The unit needs its script to stop.
+    case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     # what it said of its last run would raise alarms for ever; one that runs would say it once more
     case $path in */mainstay-etcd-backup.timer) forget_backup_metrics ;; esac
     echo "$path" >> $unsettled
@@ -141,10 +144,12 @@ keep_running() {
   fi
 }
 keep_running mainstay-etcd-backup.timer
+keep_running mainstay-mtu.service /etc/mainstay/mtu.sh
 keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh
 if has_changed /etc/mainstay/containerd.toml || has_changed /etc/systemd/system/containerd.service ||
-  has_changed /etc/systemd/system/containerd.service.d/mainstay-proxy.conf || has_changed /etc/mainstay/containerd-proxy.env; then
+  has_changed /etc/systemd/system/containerd.service.d/mainstay-proxy.conf || has_changed /etc/mainstay/containerd-proxy.env || has_new_drop_ins; then
+  check_drop_ins
   systemctl restart containerd.service
 elif ! systemctl is-active -q containerd.service; then
   systemctl start containerd.service

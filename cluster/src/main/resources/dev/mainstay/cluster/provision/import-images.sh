@@ -3,14 +3,12 @@ one_at_a_time
 touch /var/lib/mainstay/imported
 # where a disk is nearly full kubelet deletes images that nobody uses yet, unless they are pinned
 label=io.cri-containerd.pinned
-# containerd itself pins that of pause which it uses, and CoreDNS may have to start on another node before it is upgraded
-pinned=$(ctr -n k8s.io images ls -q "labels.\"$label\"==pinned" | grep -v -e /pause: -e /coredns:) || true
+# Older images stay pinned for a rollback. The upgrade unpins them after it has verified the node.
 while [ $# -ge 2 ]; do
   archive=/var/lib/mainstay/artifacts/$1
   [ -f "$archive" ] || die "$2 is not among the artifacts that arrived; run the same command again"
   ctr -n k8s.io images import --local "$archive" > /dev/null
   ctr -n k8s.io images ls -q "name==$2" | grep -qxF "$2" || die "containerd does not list $2 after its import"
-  for old in $(grep -F "${2%:*}:" <<< "$pinned"); do ctr -n k8s.io images label "$old" $label= > /dev/null; done
   ctr -n k8s.io images label "$2" $label=pinned > /dev/null
   grep -v " $2\$" /var/lib/mainstay/imported > /var/lib/mainstay/imported.new || true
   echo "$1 $2" >> /var/lib/mainstay/imported.new

@@ -35,7 +35,7 @@ while (my @ready = $sockets->can_read) {
     if ($socket->socktype == SOCK_STREAM) {
       my $other = $socket->accept;
       close $other if $other;
-    } elsif (defined(my $from = $socket->recv(my $text, 64))) {
+    } elsif (defined(my $from = $socket->recv(my $text, 65535))) {
       $socket->send($text, 0, $from);
     }
   }
@@ -79,8 +79,11 @@ while True:
         if one.type == socket.SOCK_STREAM:
             one.accept()[0].close()
         else:
-            text, sender = one.recvfrom(64)
-            one.sendto(text, sender)
+            text, sender = one.recvfrom(65535)
+            try:
+                one.sendto(text, sender)
+            except OSError:
+                pass
 EOF
 else
   echo no-listener

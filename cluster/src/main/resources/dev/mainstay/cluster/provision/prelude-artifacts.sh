@@ -7,9 +7,9 @@ shared_port=7446
 # bytes, as they are ("plain") or compressed ("gzip"); what came compressed stays beside it, in $store/$1.gz.part.
 take_artifact() {
   local form bytes file=$store/$1
-  read -r -t 300 form bytes || die "$2 did not arrive whole" 75
+  read -r -t "${stall_seconds:-300}" form bytes || not_whole "$2" "$3"
   # into the file first and the digest from there: half the work of a pipe through both
-  take_bytes "$bytes" "$file.part" || not_whole "$2" "$3"
+  "${receive:-take_bytes}" "$bytes" "$file.part" || not_whole "$2" "$3"
   if [ "$form" = gzip ]; then
     mv "$file.part" "$file.gz.part"
     gzip -dc < "$file.gz.part" > "$file.part" || not_whole "$2" "$3"
@@ -29,7 +29,7 @@ not_whole() {
   rm -f "$store"/*.part
   free=$(df -PB1 "$store" | awk 'NR == 2 {print $4}')
   [ "$free" -gt "$2" ] || die "No space left on device: $1 needs $(($2 / 1048576)) MiB, $store has $((free / 1048576)) free"
-  die "$1 did not arrive whole" 75
+  die "$1 did not arrive whole${stall_hint:-}" 75
 }
 is_sharing() { [ -e $shared/word ] && systemctl is-active -q mainstay-share.service; }
 # a node whose list of them was lost has nobody else's programs in their places

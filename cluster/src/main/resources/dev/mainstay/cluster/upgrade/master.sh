@@ -4,7 +4,7 @@
 #
 # kubeadm alone replaces one static pod after the other and waits for kubelet in between, for minutes. Here kubelet rests meanwhile, all
 # static pods change at once, and kubeadm finds them as it wants them. A kubelet of another minor would restart them all anyhow.
-# Needs: addons/kube-proxy components control-plane images provision/artifacts upgrade/begin upgrade/kubelet upgrade/prepare upgrade/verify
+# Needs: addons/kube-proxy admission components control-plane images provision/artifacts running upgrade/begin upgrade/kubelet upgrade/pins upgrade/prepare upgrade/verify
 take_input "$1"
 one_at_a_time
 version=$2 name=$3
@@ -26,6 +26,7 @@ if [ ! -e $work/ready ]; then
   for component in $components; do cp -p $manifests/$component.yaml $work/old/; done
   [ ! -d /etc/mainstay/apiserver ] || cp -rp /etc/mainstay/apiserver $work/old/files
   for binary in kubelet kubectl; do keep_binary $binary $work/old/$binary; done
+  pin_images_of $work/old/*.yaml
   sync -f $work
   touch $work/ready
 fi
@@ -132,12 +133,24 @@ until_true "its etcd is not healthy" etcd_serves
 watch_component kube-apiserver $work/swapped
 until_true "its apiserver is not ready" api_is_ready
 until_true "its kubelet does not report $version" node_is_new
-until_true "its apiserver's pod does not report $version" pod_is_new
 # they may have ended while the apiserver was away, and wait for their next start
 deadline=$((SECONDS + 180))
 for component in kube-controller-manager kube-scheduler; do
   watch_component $component $work/swapped
   until_true "its $component is not healthy" controller_serves $component
+done
+# shellcheck disable=SC2086  # words
+verify_running $components
+# kubeadm cannot continue without the mirror pod. The master itself is healthy, so it keeps the new version whatever happens here.
+deadline=$((SECONDS + 180)) next_dry_run=$((SECONDS + 30))
+until pod_is_new; do
+  rejection=
+  if [ $SECONDS -ge $next_dry_run ]; then
+    rejection=$(mirror_pod_rejection "$name")
+    next_dry_run=$((SECONDS + 15))
+  fi
+  [ -z "$rejection" ] && [ $SECONDS -lt $deadline ] ||
+    die "this master is healthy and keeps $version, but kubeadm cannot finish the upgrade without the mirror pod kube-apiserver-$name: ${rejection:-the kubelet has not created it}"
 done
 has=$(configuration_of_cluster | sed -n 's/^kubernetesVersion: //p')
 before=$(digest < $config)
@@ -160,3 +173,4 @@ rm -rf $work
 # a backup that began while etcd was away failed, and the next may be a day off
 if systemctl is-failed -q mainstay-etcd-backup.service; then systemctl start --no-block mainstay-etcd-backup.service; fi
 verify_upgraded "$lasting_before"
+unpin_old_images "$version"

@@ -267,6 +267,7 @@ final class ChangeStepsTest {
                 Optional.empty(),
                 false,
                 List.of(),
+                false,
                 false),
             "seen"));
     FakeHosts.Ran ran = hosts.ran.getFirst();

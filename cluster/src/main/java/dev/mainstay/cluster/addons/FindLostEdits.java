@@ -1,0 +1,82 @@
+package dev.mainstay.cluster.addons;
+
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Secret;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the hand edits of CoreDNS and kube-proxy that a plan would overwrite. Changes nothing. */
+public final class FindLostEdits {
+  private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+  private final RemoteScripts remote;
+
+  public FindLostEdits(Hosts hosts) {
+    this.remote = new RemoteScripts(hosts);
+  }
+
+  /** The add-ons that {@code action} generates again, by the names that kubeadm uses. */
+  public static List<String> overwrittenBy(Action action) {
+    if (action instanceof AddonAction.UploadConfig upload) {
+      return upload.addons();
+    }
+    return action instanceof AddonAction.ConfigureKubeProxy ? List.of("kube-proxy") : List.of();
+  }
+
+  /** A warning for each object of {@code addons} that was edited by hand. */
+  public List<Problem> find(
+      ClusterSpec spec, ClusterFacts facts, KubeadmConfig.HostTraits traits, Set<String> addons)
+      throws InterruptedException {
+    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    if (addons.isEmpty() || masters.isEmpty()) {
+      return List.of();
+    }
+    ClusterSpec applied = facts.api().flatMap(ClusterApi::recorded).orElse(spec);
+    ClusterSpec before = spec.with(applied.kubernetes()).with(applied.settings());
+    List<String> arguments = new ArrayList<>(List.of(applied.kubernetes().tag()));
+    arguments.addAll(new TreeSet<>(addons));
+    String output;
+    try {
+      output =
+          remote.feed(
+              masters.getFirst(),
+              "reading the add-ons",
+              "addons/edits",
+              Secret.of(KubeadmConfig.ofKubeProxy(before, masters.getFirst(), traits)),
+              arguments,
+              DEADLINE);
+    } catch (Failure failed) {
+      return List.of(
+          Problem.warning(
+              String.join(", ", new TreeSet<>(addons)),
+              "this plan overwrites any hand edits, and looking for them failed: "
+                  + failed.getMessage(),
+              "run mainstay plan again"));
+    }
+    List<Problem> problems = new ArrayList<>();
+    AddonEdits.find(output, spec.settings().kubeProxy())
+        .forEach((object, edits) ->
+            problems.add(
+                Problem.warning(
+                    object.contains("kube-proxy") ? "kube-proxy" : "coredns",
+                    "%s was changed by hand, and this plan overwrites it. These edits will be lost: %s"
+                        .formatted(object, String.join("; ", edits)),
+                    object.equals("ConfigMap kube-proxy")
+                        ? "to keep them, write them under kubeProxy: in the cluster file"
+                        : "repeat them after the run: kubeadm generates this object again")));
+    return problems;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.mainstay.cluster.certificates;
+
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds out whether kubelets need their serving certificates approved. Changes nothing. */
+public final class FindServingRequests {
+  public static final String PHASE = "certificates/serving";
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  private final Queries queries;
+
+  public FindServingRequests(Hosts hosts) {
+    this.queries = new Queries(hosts);
+  }
+
+  /**
+   * The step that approves requests, without its dependencies; empty if every reachable node has
+   * its certificate and has not asked for another.
+   *
+   * @param certificates of each reachable host; none for a host that has yet to join
+   * @param warnings receives one for each request that will not be approved
+   */
+  public Optional<Step<Action>> step(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Map<NodeName, HostCertificates> certificates,
+      Instant now,
+      List<Problem> warnings) {
+    if (!ServingRequests.areEnabled(spec)) {
+      return Optional.empty();
+    }
+    ServingRequests requests = new ServingRequests(spec, facts);
+    List<ServingRequests.Pending> pending =
+        Observe.ready(spec, facts.hosts()).stream()
+            .limit(1)
+            .map(
+                master -> queries.run(master, "certificates/serving-requests", List.of(), DEADLINE))
+            .flatMap(json -> requests.pending(json).stream())
+            .toList();
+    for (ServingRequests.Pending request : pending) {
+      if (!request.isGenuine()) {
+        warnings.add(
+            Problem.warning(
+                request.node().name().value(),
+                "its request %s for a serving certificate is not approved: %s"
+                    .formatted(request.name(), request.objection()),
+                "inspect it with kubectl describe csr %s, then approve or deny it"
+                    .formatted(request.name())));
+      }
+    }
+    List<NodeSpec> awaited =
+        spec.nodes().stream()
+            .filter(node ->
+                Optional.ofNullable(certificates.get(node.name()))
+                    .filter(its -> !requests.isServed(node, its, now))
+                    .isPresent())
+            .toList();
+    if (awaited.isEmpty() && pending.stream().noneMatch(ServingRequests.Pending::isGenuine)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Step<>(
+            PHASE,
+            "",
+            StepReason.CERTIFICATE_REQUESTED,
+            "approve the kubelets' requests for serving certificates, after checking their names"
+                + " and addresses",
+            Disruption.NONE,
+            Set.of(),
+            new CertificateAction.ApproveRequests(requests, awaited)));
+  }
+}

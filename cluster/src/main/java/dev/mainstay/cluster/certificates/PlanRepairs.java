@@ -1,0 +1,146 @@
+package dev.mainstay.cluster.certificates;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Plans the replacement of damaged files under {@code /etc/kubernetes}: pure. CA and service
+ * account files are copied from a node that has them, because new ones would invalidate every
+ * certificate or token. All other files are reissued. No step stops etcd or an API server, so the
+ * steps of different nodes run in parallel.
+ */
+final class PlanRepairs {
+  static final String PHASE = "certificates/repair";
+  private static final String KUBELET_CONF = "/etc/kubernetes/kubelet.conf";
+
+  private final ClusterSpec spec;
+  private final Map<NodeName, HostCertificates> seen;
+  private final List<Problem> problems;
+
+  /**
+   * Plans nothing yet.
+   *
+   * @param problems receives an error for each file that cannot be replaced
+   */
+  PlanRepairs(ClusterSpec spec, Map<NodeName, HostCertificates> seen, List<Problem> problems) {
+    this.spec = spec;
+    this.seen = seen;
+    this.problems = problems;
+  }
+
+  /** One step for each node that has a file to replace. */
+  List<Step<Action>> steps() {
+    return spec.nodes().stream().flatMap(node -> step(node).stream()).toList();
+  }
+
+  /** Whether {@code master} can sign with {@code authority} once its files are repaired. */
+  boolean canSign(NodeSpec master, KubeadmCertificate.Authority authority) {
+    return Stream.of(authority.certificate(), authority.key())
+        .allMatch(file ->
+            hasIntact(master, file)
+                || (of(master).damage().has(file) && source(master, file).isPresent()));
+  }
+
+  private HostCertificates of(NodeSpec node) {
+    return seen.getOrDefault(node.name(), HostCertificates.NONE);
+  }
+
+  private Optional<Step<Action>> step(NodeSpec node) {
+    Damage damage = of(node).damage();
+    if (damage.files().isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, NodeSpec> shared = new TreeMap<>();
+    for (String file : damage.files().keySet()) {
+      if (Damage.isShared(file)) {
+        source(node, file)
+            .ifPresentOrElse(
+                source -> shared.put(file, source),
+                () ->
+                    problems.add(
+                        Problem.error(
+                            node.name().value(),
+                            damage.describe(file::equals) + ", and no reachable node has a copy",
+                            "copy it back from a backup of /etc/kubernetes/pki. A new one would"
+                                + " invalidate the cluster's certificates or tokens")));
+      }
+    }
+    List<String> reissued = new ArrayList<>();
+    for (KubeadmCertificate name : KubeadmCertificate.values()) {
+      if (damage.has(name) && canSign(node, name.authority())) {
+        reissued.add(name.word());
+      } else if (damage.has(name)) {
+        problems.add(
+            Problem.error(
+                node.name().value(),
+                "%s is damaged, and this master cannot sign with %s"
+                    .formatted(name.word(), name.authority().key()),
+                "issue it where that key is, and copy it to the master"));
+      }
+    }
+    String ca = KubeadmCertificate.Authority.CLUSTER.certificate();
+    if (damage.has(KUBELET_CONF) && (!damage.has(ca) || shared.containsKey(ca))) {
+      reissued.add("kubelet.conf");
+    }
+    if (shared.isEmpty() && reissued.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> parts = new ArrayList<>();
+    shared.forEach((file, source) ->
+        parts.add(
+            "restore %s from %s"
+                .formatted(file, source.equals(node) ? "a copy on the host" : source.name())));
+    if (!reissued.isEmpty()) {
+      parts.add("reissue " + String.join(", ", reissued));
+    }
+    return Optional.of(
+        new Step<>(
+            PlanDraft.id(PHASE, node),
+            node.name().value(),
+            StepReason.CERTIFICATE_DAMAGED,
+            "%s, and restart the kubelet: %s"
+                .formatted(
+                    String.join(", ", parts), damage.describe(file -> file.startsWith("/etc/"))),
+            Disruption.NODE,
+            Set.of(),
+            new CertificateAction.Repair(node, shared, reissued)));
+  }
+
+  /**
+   * The node to copy {@code file} from. A master never takes it from a worker: whoever controls a
+   * worker must not choose the CA that the control plane trusts.
+   */
+  private Optional<NodeSpec> source(NodeSpec node, String file) {
+    return spec.masters().stream()
+        .filter(master -> hasIntact(master, file))
+        .findFirst()
+        .or(() ->
+            Stream.concat(Stream.of(node), spec.masters().stream())
+                .filter(one -> of(one).damage().spares().contains(file))
+                .findFirst());
+  }
+
+  private boolean hasIntact(NodeSpec master, String file) {
+    HostCertificates host = of(master);
+    // A master that has joined has the service account files, unless it reports them as damaged.
+    boolean exists =
+        file.contains("/sa.")
+            ? host.of(KubeadmCertificate.APISERVER).isPresent()
+            : host.onDisk().containsKey(file) || host.authorityKeys().contains(file);
+    return exists && !host.damage().has(file);
+  }
+}

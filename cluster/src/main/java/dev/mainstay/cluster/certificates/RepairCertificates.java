@@ -1,0 +1,58 @@
+package dev.mainstay.cluster.certificates;
+
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.Stdin;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Restores a node's CA and service account files from a copy, and reissues its other files. */
+final class RepairCertificates {
+  private static final Duration DEADLINE = Duration.ofMinutes(12);
+
+  private final ClusterSpec spec;
+  private final RemoteScripts remote;
+
+  RepairCertificates(ClusterSpec spec, RemoteScripts remote) {
+    this.spec = spec;
+    this.remote = remote;
+  }
+
+  boolean repair(CertificateAction.Repair repair) throws InterruptedException {
+    NodeSpec node = repair.node();
+    StringBuilder files = new StringBuilder();
+    for (Map.Entry<String, NodeSpec> file : repair.shared().entrySet()) {
+      files.append(
+          remote.run(
+              file.getValue(),
+              "reading " + file.getKey(),
+              "certificates/shared-files",
+              List.of(file.getKey()),
+              Stdin.EMPTY,
+              DEADLINE));
+    }
+    if (node.isMaster()) {
+      files.append(
+          new HostFile("/run/mainstay/repair.yaml", "600", KubeadmConfig.ofCluster(spec, node))
+              .line());
+    }
+    String endpoint = "https://" + spec.endpoint();
+    List<String> arguments =
+        new ArrayList<>(List.of(node.isMaster() ? "https://127.0.0.1:6443" : endpoint, endpoint));
+    arguments.addAll(repair.reissued());
+    remote.feed(
+        node,
+        "replacing damaged certificates",
+        "certificates/repair",
+        Secret.of(files.toString()),
+        arguments,
+        DEADLINE);
+    return true;
+  }
+}

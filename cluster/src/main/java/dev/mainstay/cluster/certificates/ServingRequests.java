@@ -1,0 +1,147 @@
+package dev.mainstay.cluster.certificates;
+
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+
+/**
+ * Decides which requests for serving certificates of kubelets may be approved: pure. With {@code
+ * serverTLSBootstrap} Kubernetes approves none by itself, because it cannot tell whether a node
+ * owns the names that it asks for. The checks are those recommended in
+ * https://kubernetes.io/docs/reference/access-authn-authz/kubelet-tls-bootstrapping/#certificate-rotation
+ *
+ * <p>The cluster's CA signs these certificates, so one for a foreign name or address would let a
+ * node impersonate another node or the API server.
+ */
+public final class ServingRequests {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Set<String> USAGES =
+      Set.of("digital signature", "key encipherment", "server auth");
+
+  private final ClusterSpec spec;
+  private final ClusterFacts facts;
+  private final Map<String, NodeSpec> nodesByUser = new HashMap<>();
+  private final Set<Address> nodeAddresses = new HashSet<>();
+
+  public ServingRequests(ClusterSpec spec, ClusterFacts facts) {
+    this.spec = spec;
+    this.facts = facts;
+    for (NodeSpec node : spec.nodes()) {
+      nodesByUser.put("system:node:" + spec.fullName(node), node);
+      nodeAddresses.add(node.address());
+    }
+  }
+
+  /** Whether the cluster file lets kubelets request their serving certificates. */
+  public static boolean areEnabled(ClusterSpec spec) {
+    return Boolean.TRUE.equals(spec.settings().kubelet().get("serverTLSBootstrap"));
+  }
+
+  /**
+   * A request of one of the cluster's nodes that is neither approved nor denied.
+   *
+   * @param name of the CertificateSigningRequest
+   * @param objection why it must not be approved; empty if it is genuine
+   */
+  record Pending(String name, NodeSpec node, String objection) {
+    boolean isGenuine() {
+      return objection.isEmpty();
+    }
+  }
+
+  /** The pending requests in a CertificateSigningRequestList that nodes of the file have made. */
+  List<Pending> pending(String json) {
+    List<Pending> pending = new ArrayList<>();
+    for (JsonNode item : JSON.readTree(json.isBlank() ? "{}" : json).path("items")) {
+      NodeSpec node = nodesByUser.get(item.at("/spec/username").asString(""));
+      if (node != null
+          && item.at("/status/conditions").isEmpty()
+          && item.at("/spec/signerName").asString("").equals("kubernetes.io/kubelet-serving")) {
+        pending.add(
+            new Pending(
+                item.at("/metadata/name").asString(""), node, objection(node, item.path("spec"))));
+      }
+    }
+    return pending;
+  }
+
+  private String objection(NodeSpec node, JsonNode spec) {
+    String pem =
+        new String(
+            Base64.getDecoder().decode(spec.path("request").asString("")),
+            StandardCharsets.US_ASCII);
+    Optional<SigningRequest> request = SigningRequest.parse(pem);
+    if (request.isEmpty()) {
+      return "it is malformed";
+    }
+    if (!request
+        .get()
+        .subject()
+        .equals("CN=" + spec.path("username").asString("") + ",O=system:nodes")) {
+      return "its subject is " + request.get().subject();
+    }
+    if (!spec.path("usages").valueStream().map(JsonNode::asString).allMatch(USAGES::contains)) {
+      return "its usages are " + spec.path("usages");
+    }
+    return request.get().names().stream()
+        .filter(name -> !belongsTo(node, name))
+        .findFirst()
+        .map(name -> "it asks for %s, which does not belong to %s".formatted(name, node.name()))
+        .orElse("");
+  }
+
+  private boolean belongsTo(NodeSpec node, String name) {
+    return name.equals("DNS:" + spec.fullName(node))
+        || address(name).filter(address -> owns(node, address)).isPresent();
+  }
+
+  /** Besides its address in the file a node may have one of another IP family, or behind NAT. */
+  private boolean owns(NodeSpec node, Address address) {
+    return address.equals(node.address())
+        || (isLocal(node, address)
+            && !nodeAddresses.contains(address)
+            && !address.value().matches("127[.].*|::1")
+            // kube-proxy in IPVS mode puts the addresses of Services on every host
+            && !spec.network().services().contains(address)
+            && !spec.network().pods().contains(address));
+  }
+
+  private boolean isLocal(NodeSpec node, Address address) {
+    return facts
+        .host(node.name())
+        .filter(host -> host.bindings().local().contains(address.value()))
+        .isPresent();
+  }
+
+  /** Whether {@code node}'s kubelet has a valid certificate from the cluster for its address. */
+  boolean isServed(NodeSpec node, HostCertificates certificates, Instant now) {
+    return certificates
+        .signedKubeletServer()
+        .filter(certificate -> !certificate.hasEnded(now))
+        .filter(certificate ->
+            // behind NAT the kubelet does not know the address in the file
+            !isLocal(node, node.address())
+                || certificate.names().stream()
+                    .anyMatch(name -> address(name).equals(Optional.of(node.address()))))
+        .isPresent();
+  }
+
+  private static Optional<Address> address(String name) {
+    return name.startsWith("IP:")
+        ? Address.parse(name.substring("IP:".length()))
+        : Optional.empty();
+  }
+}

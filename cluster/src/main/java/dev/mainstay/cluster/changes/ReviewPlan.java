@@ -1,0 +1,175 @@
+package dev.mainstay.cluster.changes;
+
+import dev.mainstay.cluster.addons.AddonAction;
+import dev.mainstay.cluster.addons.FindLostEdits;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.nodes.NodeSteps;
+import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.ClusterHealth;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.FindBlockingBudgets;
+import dev.mainstay.cluster.plan.FindLonePods;
+import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.upgrade.PlanUpgrade;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Checks a plan against the running cluster before anything stops. Changes nothing.
+ *
+ * <pre>
+ * 1. refuse if a second manifest would override a static pod that the plan replaces
+ * 2. refuse if admission control rejects pods that the plan replaces
+ * 3. warn of drains that cannot finish
+ * 4. warn of hand edits of the add-ons that will be lost
+ * </pre>
+ */
+final class ReviewPlan {
+  private static final Duration DEADLINE = Duration.ofMinutes(2);
+  private static final String CONTROL_PLANE = "control-plane";
+  private static final String ADMISSION_ADVICE =
+      "repair the webhook or policy, or exempt the namespaces kube-system and kube-flannel from it"
+          + " (kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,"
+          + "validatingadmissionpolicybindings)";
+
+  private final Hosts hosts;
+  private final ClusterSpec spec;
+  private final ClusterFacts facts;
+  private final Plan<Action> plan;
+
+  ReviewPlan(Hosts hosts, ClusterSpec spec, ClusterFacts facts, Plan<Action> plan) {
+    this.hosts = hosts;
+    this.spec = spec;
+    this.facts = facts;
+    this.plan = plan;
+  }
+
+  /**
+   * What the user should know before the plan runs.
+   *
+   * @throws Failure.Refused if the plan cannot have its effect, or would leave the cluster without
+   *     pods that it needs
+   */
+  List<Problem> warnings() throws InterruptedException {
+    refuseDuplicateManifests();
+    List<Problem> warnings = new ArrayList<>(checkAdmission());
+    warnings.addAll(new FindLonePods(hosts).find(spec, facts, plan));
+    warnings.addAll(new FindBlockingBudgets(hosts).find(spec, facts, plan));
+    warnings.addAll(
+        new FindLostEdits(hosts).find(spec, facts, NodeSteps.traits(facts), overwrittenAddons()));
+    return warnings;
+  }
+
+  private boolean has(String phase) {
+    return plan.phases().stream()
+        .anyMatch(one -> one.path().equals(phase) && !one.steps().isEmpty());
+  }
+
+  private Set<String> overwrittenAddons() {
+    Set<String> addons = new TreeSet<>(has(PlanUpgrade.MASTERS) ? ClusterHealth.ADDONS : List.of());
+    plan.steps().forEach(step -> addons.addAll(FindLostEdits.overwrittenBy(step.action())));
+    addons.removeIf(addon -> facts.api().filter(api -> api.hasWorkload(addon)).isEmpty());
+    return addons;
+  }
+
+  private void refuseDuplicateManifests() {
+    Set<String> ids = plan.steps().stream().map(Step::id).collect(Collectors.toSet());
+    List<String> problems = new ArrayList<>();
+    for (NodeSpec master : spec.masters()) {
+      Set<String> replaced = new HashSet<>();
+      if (ids.contains(PlanDraft.id(PlanUpgrade.MASTERS, master))) {
+        facts
+            .host(master.name())
+            .ifPresent(host -> replaced.addAll(host.bindings().manifests().keySet()));
+      }
+      for (Step<Action> step : plan.steps()) {
+        if (step.action() instanceof NodeAction.AmendMaster amend && amend.node().equals(master)) {
+          replaced.addAll(amend.containers());
+        }
+      }
+      facts.host(master.name()).stream()
+          .flatMap(host -> host.runtime().staticPods().duplicates().stream())
+          .filter(duplicate -> replaced.contains(duplicate.pod()))
+          .forEach(duplicate ->
+              problems.add(master.name() + ": " + duplicate.problem(master.name()).what()));
+    }
+    if (!problems.isEmpty()) {
+      throw new Failure.Refused(
+          String.join("\n", problems),
+          "nothing was changed. Move each extra file out of /etc/kubernetes/manifests, then run the"
+              + " same command again");
+    }
+  }
+
+  private List<Problem> checkAdmission() {
+    // Their controllers delete the old pod first, so a rejection would leave nodes without one.
+    Set<String> replaced = overwrittenAddons();
+    if (has(PlanUpgrade.MASTERS)) {
+      replaced.add(CONTROL_PLANE);
+    }
+    if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL
+        && plan.steps().stream()
+            .anyMatch(step -> step.action() instanceof AddonAction.ApplyNetwork)) {
+      replaced.add("flannel");
+    }
+    Set<String> subjects = new TreeSet<>(replaced);
+    if (has(PlanJoins.MASTERS) || has(PlanJoins.WORKERS)) {
+      subjects.addAll(List.of("kube-proxy", "flannel"));
+    }
+    if (plan.steps().stream().anyMatch(step -> step.action().drains().isPresent())) {
+      subjects.add("coredns");
+    }
+    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    if (subjects.isEmpty() || masters.isEmpty()) {
+      return List.of();
+    }
+    List<String> arguments = new ArrayList<>(List.of(spec.fullName(masters.getFirst())));
+    arguments.addAll(subjects);
+    Map<String, String> rejections = new TreeMap<>();
+    new Queries(hosts)
+        .run(masters.getFirst(), "changes/admission", arguments, DEADLINE)
+        .lines()
+        .map(line -> line.split(" ", 2))
+        .filter(words -> words.length == 2)
+        .forEach(words -> rejections.putIfAbsent(words[0], words[1]));
+    // The webhook may be down only because an upgrade was interrupted, which has to be finished.
+    boolean resumes = facts.hosts().values().stream().anyMatch(HostFacts::isInUpgrade);
+    if (!resumes && rejections.keySet().stream().anyMatch(replaced::contains)) {
+      throw new Failure.Refused(
+          rejections.entrySet().stream()
+              .map(rejection -> "  " + rejection.getKey() + ": " + rejection.getValue())
+              .collect(
+                  Collectors.joining(
+                      "\n",
+                      "admission control rejects a dry run of what this plan has to replace:\n",
+                      "")),
+          "nothing was changed. First " + ADMISSION_ADVICE);
+    }
+    return rejections.entrySet().stream()
+        .map(rejection ->
+            Problem.warning(
+                rejection.getKey(),
+                "admission control rejects its new pods: " + rejection.getValue(),
+                ADMISSION_ADVICE))
+        .toList();
+  }
+}

@@ -1,0 +1,51 @@
+package dev.mainstay.cluster.hosts;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * What runs on a node and what it runs on, as far as that can differ from its configuration. A host
+ * that is not a node has {@link #NONE}.
+ *
+ * @param missingImages images that manifests of the control plane name and containerd does not have
+ * @param etcdCrash the error that etcd exited with, if it does not respond
+ * @param linkMtu the MTU of the interface that carries flannel's tunnel; empty without a tunnel
+ * @param hasNewDropIns whether containerd's drop-ins changed since containerd started
+ */
+public record NodeRuntime(
+    StaticPodState staticPods,
+    Set<String> missingImages,
+    List<DiskUsage> disks,
+    Optional<EtcdCrash> etcdCrash,
+    OptionalInt linkMtu,
+    boolean hasNewDropIns) {
+  public static final NodeRuntime NONE = parse(Map.of(), Map.of());
+
+  public NodeRuntime {
+    missingImages = Set.copyOf(missingImages);
+    disks = List.copyOf(disks);
+  }
+
+  /**
+   * Reads the output of {@code observe.sh}. Every key is optional.
+   *
+   * @param lines the values of the output by key
+   * @param manifests the text of kubeadm's manifests by component
+   */
+  public static NodeRuntime parse(Map<String, List<String>> lines, Map<String, String> manifests) {
+    return new NodeRuntime(
+        StaticPodState.parse(manifests, values(lines, "other-manifest"), values(lines, "running")),
+        Set.copyOf(values(lines, "missing-image")),
+        values(lines, "disk").stream().flatMap(line -> DiskUsage.parse(line).stream()).toList(),
+        values(lines, "etcd-crash").stream().findFirst().map(EtcdCrash::parse),
+        values(lines, "link-mtu").stream().mapToInt(Integer::parseInt).findFirst(),
+        lines.containsKey("new-drop-ins"));
+  }
+
+  private static List<String> values(Map<String, List<String>> lines, String key) {
+    return lines.getOrDefault(key, List.of());
+  }
+}

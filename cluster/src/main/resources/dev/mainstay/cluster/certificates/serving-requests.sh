@@ -1,0 +1,2 @@
+# Prints the CertificateSigningRequests for serving certificates of kubelets, as JSON. Changes nothing.
+kubectl_here --request-timeout 20s get --raw '/apis/certificates.k8s.io/v1/certificatesigningrequests?fieldSelector=spec.signerName%3Dkubernetes.io/kubelet-serving'

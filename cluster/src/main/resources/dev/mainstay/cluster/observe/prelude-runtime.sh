@@ -1,0 +1,40 @@
+# The part of observe.sh that NodeRuntime reads.
+# "other-manifest PATH CONTENT", both in base64, for each file that the kubelet reads as a static pod besides kubeadm's own four.
+other_manifests() {
+  local file
+  for file in /etc/kubernetes/manifests/*; do
+    case ${file##*/} in etcd.yaml | kube-apiserver.yaml | kube-controller-manager.yaml | kube-scheduler.yaml) continue ;; esac
+    [ ! -f "$file" ] || echo "other-manifest $(printf %s "$file" | base64 -w0) $(head -c 100000 "$file" | base64 -w0)"
+  done
+}
+# "running COMPONENT MANIFEST_AGE_SECONDS IMAGE COMMAND_LINE" for each running component of the control plane; the last in base64.
+# It finds them as static_process does, but with few processes, because status runs it within a time limit.
+running_components() {
+  local processes changed manifest component pid name cgroup image
+  [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
+  processes=$(pgrep -lx 'etcd|kube-apiserver|kube-controller|kube-scheduler')
+  stat -c '%Z %n' /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml | while read -r changed manifest; do
+    component=${manifest##*/} component=${component%.yaml}
+    while read -r pid name; do
+      [ "$name" = "${component:0:15}" ] || continue
+      read -r -d '' cgroup < "/proc/$pid/cgroup"
+      [[ ${cgroup:-} =~ pod[0-9a-f]{32}([^0-9a-f]|$) ]] || continue
+      find_image_of_process "$pid"
+      echo "running $component $((EPOCHSECONDS - changed)) ${image:--} $(base64 -w0 < "/proc/$pid/cmdline")"
+      break
+    done <<< "$processes"
+  done
+} 2> /dev/null
+# "missing-image IMAGE" for each image that the control plane, or the rollback of an interrupted upgrade, needs. $1: containerd's images.
+missing_images() {
+  [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
+  manifest_images /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml /var/lib/mainstay/upgrade/old/{etcd,kube-*}.yaml |
+    grep -vxF "$1" | sed 's/^/missing-image /'
+}
+# "link-mtu BYTES" of the interface that carries flannel's tunnel.
+link_mtu() {
+  local file
+  for file in /sys/class/net/flannel{.1,-v6.1}/lower_*/mtu; do
+    [ ! -f "$file" ] || { echo "link-mtu $(< "$file")"; return 0; }
+  done
+}

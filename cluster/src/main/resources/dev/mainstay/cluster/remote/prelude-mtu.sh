@@ -1,0 +1,53 @@
+# Measures the largest IP packet that reaches another host. A path that drops large packets without an ICMP error passes every small
+# probe, and then stalls TLS handshakes and transfers.
+# Whether an IP packet of $3 bytes reaches address $2 within a second. $1: "udp" for the echo of listen.sh, or "tcp" for kube-proxy's
+# health port, which responds once it has the whole request. $patience, if set, is the time to wait for the response.
+packet_passes() {
+  local payload=$(($3 - 28)) port=8472 padding
+  case $2 in *:*) payload=$((payload - 20)) ;; esac
+  if [ "$1" = tcp ]; then
+    port=10256 payload=$((payload - 12))
+    [ "$(< /proc/sys/net/ipv4/tcp_timestamps)" = 0 ] || payload=$((payload - 12))
+  fi
+  printf -v padding '%*s' $((payload - 32)) ''
+  # dd writes it in one piece, which bash does not.
+  # shellcheck disable=SC2016  # expanded by the inner shell
+  timeout 1 bash -c 'exec 7<> "$1" && printf "GET /healthz HTTP/1.0\r\nPad: %s\r\n\r\n" "$3" | dd bs="$2" count=1 iflag=fullblock status=none >&7 && read -r -t "$4" -N 1 _ <&7' \
+    - "/dev/$1/$2/$port" "$payload" "${padding// /x}" "${patience:-1}" 2> /dev/null
+}
+# Prints the size of the largest packet that reaches address $2 by protocol $1, if it is less than $3. Prints nothing if $3 bytes pass,
+# or if not even a small packet does: that is a closed port or a host that is down.
+path_limit() {
+  local passes=500 fails=$3 step size passed began patience=1
+  ! packet_passes "$@" || return 0
+  began=${EPOCHREALTIME/./}
+  packet_passes "$1" "$2" $passes || return 0
+  # Every round waits for packets that are lost. The small probe shows how long a response can take.
+  patience=$((200 + 2 * (${EPOCHREALTIME/./} - began) / 1000))
+  patience=0.$((patience < 999 ? patience : 999))
+  while [ $((fails - passes)) -gt 1 ]; do
+    step=$(((fails - passes + 11) / 12))
+    # The full size is tried in every round: it passes once the kernel has learned the path's MTU from an ICMP error.
+    passed=$(for size in $(seq $((passes + step)) $step $((fails - 1))) "$3"; do { ! packet_passes "$1" "$2" "$size" || echo "$size"; } & done | sort -n | tail -n 1)
+    [ "$passed" != "$3" ] || return 0
+    passes=${passed:-$passes}
+    fails=$((passes + step < fails ? passes + step : fails))
+  done
+  # A host that went down during the search fails every size.
+  packet_passes "$1" "$2" "$passes" || return 0
+  echo "$passes"
+}
+# Prints "path-limit ADDRESS PASSES EXPECTED" for each node that full-size packets do not reach through flannel's tunnel. ADDRESS is the
+# first one of that node's pod network, and the sizes include the tunnel's headers. Tries $1 nodes at most, chosen at random.
+tunnel_limits() {
+  local tunnel=flannel.1 family=4 overhead=50 mtu network
+  [ -e /sys/class/net/$tunnel ] || tunnel=flannel-v6.1 family=6 overhead=70
+  [ -e /sys/class/net/$tunnel ] || return 0
+  mtu=$(< /sys/class/net/$tunnel/mtu)
+  ip -$family route show dev $tunnel 2> /dev/null | grep ' via ' | shuf -n "$1" | {
+    while read -r network _; do
+      { passes=$(path_limit tcp "${network%/*}" "$mtu"); [ -z "$passes" ] || echo "path-limit ${network%/*} $((passes + overhead)) $((mtu + overhead))"; } &
+    done
+    wait
+  }
+}

@@ -1,0 +1,53 @@
+package dev.mainstay.cluster.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.ScriptSandbox;
+import dev.mainstay.cluster.remote.Scripts;
+import org.junit.jupiter.api.Test;
+
+final class ImagePinsIT extends ScriptSandbox {
+  private static final String HOST =
+      """
+      mkdir -p /var/lib/mainstay/artifacts /etc/kubernetes/manifests
+      printf 'a k8s/%s\\n' pause:1 etcd:3.6 kube-apiserver:v1 kube-proxy:v1 > /var/lib/mainstay/imported
+      cat > /usr/local/bin/ctr << 'EOF'
+      #!/bin/bash
+      case $* in
+        *'images ls'*) cut -d' ' -f2 /var/lib/mainstay/imported; echo k8s/kube-apiserver:v2 ;;
+        *'containers ls'*) echo 'id k8s/kube-proxy:v1 runc' ;;
+        *'images label'*) echo "$5 $6" ;;
+      esac >> "$([ "$4" = label ] && echo /run/labels || echo /dev/stdout)"
+      EOF
+      """;
+
+  @Test
+  void anImportLeavesTheOldImagesPinned() throws Exception {
+    Result result =
+        sandbox(
+            HOST
+                + "touch /var/lib/mainstay/artifacts/b; "
+                + script("provision/import-images")
+                + " b k8s/kube-apiserver:v2; cat /run/labels");
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo("k8s/kube-apiserver:v2 io.cri-containerd.pinned=pinned\n");
+  }
+
+  @Test
+  void aVerifiedNodeUnpinsOnlyWhatNothingUses() throws Exception {
+    Result result =
+        sandbox(
+            HOST
+                + Scripts.shared("upgrade/pins")
+                + """
+                printf 'b k8s/%s\\n' pause:2 etcd:3.7 kube-apiserver:v2 kube-proxy:v2 >> /var/lib/mainstay/imported
+                echo '    image: k8s/etcd:3.6' > /etc/kubernetes/manifests/etcd.yaml
+                unpin_old_images v2
+                cat /run/labels
+                """);
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo("k8s/kube-apiserver:v1 io.cri-containerd.pinned=\n");
+  }
+}
