@@ -81,6 +81,7 @@ final class ScriptsTest {
           "plan/budgets",
           "provision/path-mtu",
           "status/kubelets",
+          "status/tunnel-mtu",
           "plan/undrain");
 
   private static String own(String name) throws IOException {

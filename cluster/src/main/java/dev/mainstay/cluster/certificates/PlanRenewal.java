@@ -18,11 +18,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Which certificates have to be renewed, and in which order: a pure function of what was seen.
@@ -126,11 +129,18 @@ public final class PlanRenewal {
 
   private Renewal renewal() {
     List<Step<Action>> repaired = repairs.steps();
+    Map<String, String> repairOf = new HashMap<>();
+    repaired.forEach(step -> repairOf.put(step.node(), step.id()));
     Set<String> first = new HashSet<>();
-    repaired.forEach(step -> first.add(step.id()));
+    spec.masters()
+        .forEach(
+            master -> Stream.ofNullable(repairOf.get(master.name().value())).forEach(first::add));
     List<Step<Action>> kubelets = new ArrayList<>();
-    spec.nodes()
-        .forEach(node -> kubelet(node).ifPresent(step -> kubelets.add(step.alsoAfter(first))));
+    for (NodeSpec node : spec.nodes()) {
+      Set<String> own =
+          Stream.ofNullable(repairOf.get(node.name().value())).collect(Collectors.toSet());
+      kubelet(node).ifPresent(step -> kubelets.add(step.alsoAfter(first).alsoAfter(own)));
+    }
     List<Step<Action>> masters = new ArrayList<>();
     Set<NodeSpec> serving = new HashSet<>(members());
     serving.removeIf(master -> !seen.containsKey(master.name()) || isCutOff(master));

@@ -248,8 +248,13 @@ public final class ApplyChanges {
               lock);
       Map<Step<Action>, StepResult> results =
           new Apply<>(steps, listeners, stop, WINDOW, System::nanoTime).run(changes.plan());
-      forgetRemoved(results);
-      if (request.only().isEmpty() && results.values().stream().allMatch(StepResult::isDone)) {
+      // a plan of repairs removes and replaces no node
+      if (!changes.isOfRepairs()) {
+        forgetRemoved(results);
+      }
+      if (!changes.isOfRepairs()
+          && request.only().isEmpty()
+          && results.values().stream().allMatch(StepResult::isDone)) {
         logins.remember(changes.spec(), Set.of());
       }
       return new Result(results, new ProveCertificates(hosts).prove(changes));

@@ -10,7 +10,6 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.PathLimit;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.nodes.ExpectedRemovals;
@@ -35,7 +34,6 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -75,9 +73,6 @@ public final class AssessStatus {
       List<Problem> probes) {
     List<Problem> problems = new ArrayList<>(NodeFaults.all(spec, facts));
     problems.addAll(probes);
-    Map<NodeName, List<PathLimit>> limits = new HashMap<>();
-    healths.forEach((node, health) -> limits.put(node, health.pathLimits()));
-    problems.addAll(NodeFaults.pathLimits(spec, facts, limits));
     List<NodeStatus> nodes = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       HostHealth health = healths.getOrDefault(node.name(), HostHealth.NONE);

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.status;
 
-import dev.mainstay.cluster.hosts.PathLimit;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
 import dev.mainstay.model.Address;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import java.util.Set;
  * @param backup what came of the backups of etcd that it makes by itself, once it has tried
  * @param pods the address of one pod of each range that pods there have addresses of, by its
  *     namespace and name
- * @param pathLimits the nodes that full-size packets of pods do not reach from here
+ * @param stalledPeers the tunnel addresses of nodes that did not respond to a full-size packet
  */
 public record HostHealth(
     List<BackendStatus> backends,
@@ -32,7 +31,7 @@ public record HostHealth(
     boolean reachesServices,
     Optional<OwnBackup> backup,
     Map<Address, String> pods,
-    List<PathLimit> pathLimits) {
+    List<String> stalledPeers) {
   /** A master, as its own proxy calls it. */
   static final String SELF = "self";
 
@@ -54,7 +53,7 @@ public record HostHealth(
     backends = List.copyOf(backends);
     lost = Set.copyOf(lost);
     pods = Map.copyOf(pods);
-    pathLimits = List.copyOf(pathLimits);
+    stalledPeers = List.copyOf(stalledPeers);
   }
 
   public static HostHealth parse(String text) {
@@ -63,11 +62,16 @@ public record HostHealth(
     boolean serving = false;
     Optional<OwnBackup> backup = Optional.empty();
     Map<Address, String> pods = new HashMap<>();
+    List<String> stalledPeers = new ArrayList<>();
     boolean alive = true; // also of a master that is not finished, whose proxy does not watch it
     for (String line : text.split("\n", -1)) {
       String[] words = line.strip().split(" ", -1);
       if (words[0].equals("backup") && words.length == 3) {
         backup = Optional.of(new OwnBackup(words[1].equals("1"), age(words[2])));
+        continue;
+      }
+      if (words[0].equals("stalled-peer") && words.length == 2) {
+        Address.parse(words[1]).ifPresent(address -> stalledPeers.add(address.value()));
         continue;
       }
       if (words[0].equals("pod") && words.length == 3) {
@@ -103,7 +107,7 @@ public record HostHealth(
         text.lines().noneMatch("services silent"::equals),
         backup,
         pods,
-        PathLimit.parseAll(text));
+        stalledPeers);
   }
 
   /** {@code seconds} are empty where HAProxy does not count them: for a server without checks. */

@@ -16,6 +16,7 @@ import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,9 +78,10 @@ public final class ShowStatus {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
     ClusterFacts facts = observe(spec, patience, healths, certificates);
-    List<Problem> kubelets = new ProbeKubelets(hosts).check(spec, facts);
+    List<Problem> probes = new ArrayList<>(new ProbeKubelets(hosts).check(spec, facts));
+    probes.addAll(new MeasureTunnels(hosts).check(spec, facts, healths));
     return new Look(
-        facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), kubelets));
+        facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes));
   }
 
   private ClusterFacts observe(

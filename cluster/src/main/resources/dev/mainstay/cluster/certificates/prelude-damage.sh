@@ -25,7 +25,7 @@ incomplete_files() {
 }
 # The files that this node needs, one a line.
 required_files() {
-  local pki=/etc/kubernetes/pki kubelet=/var/lib/kubelet/pki file
+  local pki=/etc/kubernetes/pki kubelet=/var/lib/kubelet/pki
   printf '%s\n' $pki/ca.crt /etc/kubernetes/kubelet.conf
   grep -qs client-certificate-data: /etc/kubernetes/kubelet.conf || echo $kubelet/kubelet-client-current.pem
   if ! grep -qE '^(serverTLSBootstrap: true|tlsCertFile:)' /var/lib/kubelet/config.yaml; then
@@ -36,10 +36,12 @@ required_files() {
   [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
   printf '%s\n' $pki/{apiserver,apiserver-kubelet-client,apiserver-etcd-client,front-proxy-client,etcd/{server,peer,healthcheck-client}}.{crt,key} \
     $pki/{etcd/ca.crt,front-proxy-ca.crt,sa.key,sa.pub} /etc/kubernetes/{admin,controller-manager,scheduler}.conf
-  # Only the first master has super-admin.conf. With an external CA no master has its key, and no manifest names it.
-  for file in /etc/kubernetes/super-admin.conf $pki/{ca,etcd/ca,front-proxy-ca}.key; do
-    if [ -e "$file" ] || grep -qsF "=$file" /etc/kubernetes/manifests/kube-controller-manager.yaml; then echo "$file"; fi
-  done
+  # Only the first master has it.
+  [ ! -e /etc/kubernetes/super-admin.conf ] || echo /etc/kubernetes/super-admin.conf
+  # With an external CA the masters have no ca.key, and no manifest names it.
+  if [ -e $pki/ca.key ] || grep -qsF "=$pki/ca.key" /etc/kubernetes/manifests/kube-controller-manager.yaml; then
+    printf '%s\n' $pki/{ca,etcd/ca,front-proxy-ca}.key
+  fi
 }
 # Prints the content of the CA or service account file $1: from the file itself, or else from a complete copy on this host. These files
 # never change, so a backup of any age is valid. Fails if there is no such copy.

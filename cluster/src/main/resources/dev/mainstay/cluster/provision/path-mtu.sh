@@ -13,7 +13,8 @@ size=$link
 shift 2
 for target; do
   if [ "$target" = tunnel ]; then
-    tunnel_limits 8 &
+    # shellcheck disable=SC2046  # words
+    find_tunnel && tunnel_limits $(tunnel_peers 4) &
   else
     { passes=$(path_limit "${target%/*}" "${target#*/}" "$size"); [ -z "$passes" ] || echo "path-limit ${target#*/} $passes $size"; } &
   fi

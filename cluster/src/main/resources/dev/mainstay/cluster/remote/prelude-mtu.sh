@@ -2,6 +2,7 @@
 # probe, and then stalls TLS handshakes and transfers.
 # Whether an IP packet of $3 bytes reaches address $2 within a second. $1: "udp" for the echo of listen.sh, or "tcp" for kube-proxy's
 # health port, which responds once it has the whole request. $patience, if set, is the time to wait for the response.
+# Prints "connected" on file descriptor 3, if that is open, once a connection is established.
 packet_passes() {
   local payload=$(($3 - 28)) port=8472 padding
   case $2 in *:*) payload=$((payload - 20)) ;; esac
@@ -12,7 +13,7 @@ packet_passes() {
   printf -v padding '%*s' $((payload - 32)) ''
   # dd writes it in one piece, which bash does not.
   # shellcheck disable=SC2016  # expanded by the inner shell
-  timeout 1 bash -c 'exec 7<> "$1" && printf "GET /healthz HTTP/1.0\r\nPad: %s\r\n\r\n" "$3" | dd bs="$2" count=1 iflag=fullblock status=none >&7 && read -r -t "$4" -N 1 _ <&7' \
+  timeout 1 bash -c 'exec 7<> "$1" || exit; echo connected >&3; printf "GET /healthz HTTP/1.0\r\nPad: %s\r\n\r\n" "$3" | dd bs="$2" count=1 iflag=fullblock status=none >&7 && read -r -t "$4" -N 1 _ <&7' \
     - "/dev/$1/$2/$port" "$payload" "${padding// /x}" "${patience:-1}" 2> /dev/null
 }
 # Prints the size of the largest packet that reaches address $2 by protocol $1, if it is less than $3. Prints nothing if $3 bytes pass,
@@ -37,17 +38,29 @@ path_limit() {
   packet_passes "$1" "$2" "$passes" || return 0
   echo "$passes"
 }
-# Prints "path-limit ADDRESS PASSES EXPECTED" for each node that full-size packets do not reach through flannel's tunnel. ADDRESS is the
-# first one of that node's pod network, and the sizes include the tunnel's headers. Tries $1 nodes at most, chosen at random.
-tunnel_limits() {
-  local tunnel=flannel.1 family=4 overhead=50 mtu network
+# Sets $tunnel, $tunnel_mtu and $overhead for flannel's interface, and fails if the host has none.
+find_tunnel() {
+  tunnel=flannel.1 family=4 overhead=50
   [ -e /sys/class/net/$tunnel ] || tunnel=flannel-v6.1 family=6 overhead=70
-  [ -e /sys/class/net/$tunnel ] || return 0
-  mtu=$(< /sys/class/net/$tunnel/mtu)
-  ip -$family route show dev $tunnel 2> /dev/null | grep ' via ' | shuf -n "$1" | {
-    while read -r network _; do
-      { passes=$(path_limit tcp "${network%/*}" "$mtu"); [ -z "$passes" ] || echo "path-limit ${network%/*} $((passes + overhead)) $((mtu + overhead))"; } &
-    done
-    wait
-  }
+  [ -e /sys/class/net/$tunnel ] && read -r tunnel_mtu < /sys/class/net/$tunnel/mtu
+}
+# The tunnel addresses of $1 other nodes at most, chosen at random. Each is the first address of that node's pod network.
+tunnel_peers() { ip -$family route show dev $tunnel 2> /dev/null | sed -n 's|/.* via .*||p' | shuf -n "$1"; }
+# Prints "path-limit ADDRESS PASSES EXPECTED" for each of the tunnel addresses $@ that full-size packets do not reach. The sizes include
+# the tunnel's headers.
+tunnel_limits() {
+  local peer
+  for peer; do
+    { passes=$(path_limit tcp "$peer" "$tunnel_mtu"); [ -z "$passes" ] || echo "path-limit $peer $((passes + overhead)) $((tunnel_mtu + overhead))"; } &
+  done
+  wait
+}
+# Prints "stalled-peer ADDRESS" for each of the tunnel addresses $@ that accepts a connection but does not respond to a full-size packet.
+# This takes a second at most, while the search for the size that passes takes several.
+stalled_peers() {
+  local peer
+  for peer; do
+    { state=$(packet_passes tcp "$peer" "$tunnel_mtu" 3>&1) || [ -z "$state" ] || echo "stalled-peer $peer"; } &
+  done
+  wait
 }

@@ -1,0 +1,54 @@
+package dev.mainstay.cluster.status;
+
+import dev.mainstay.cluster.hosts.PathLimit;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeFaults;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Measures the size of the packets that pass where a node's full-size probe stalled. The search
+ * takes seconds, so it runs outside a host's time limit, and on a few nodes only.
+ */
+final class MeasureTunnels {
+  private static final int MOST_NODES = 16;
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  private final Queries queries;
+
+  MeasureTunnels(Hosts hosts) {
+    this.queries = new Queries(hosts);
+  }
+
+  /** An error for each measured node whose pods cannot send full-size packets to another. */
+  List<Problem> check(ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths)
+      throws InterruptedException {
+    Function<NodeSpec, List<String>> peers =
+        node -> healths.getOrDefault(node.name(), HostHealth.NONE).stalledPeers();
+    List<NodeSpec> suspects =
+        spec.nodes().stream()
+            .filter(node -> !peers.apply(node).isEmpty())
+            .limit(MOST_NODES)
+            .toList();
+    Map<NodeName, List<PathLimit>> limits = new HashMap<>();
+    FanOut.map(
+            suspects,
+            MOST_NODES,
+            node ->
+                Map.entry(
+                    node.name(),
+                    queries.run(node, "status/tunnel-mtu", peers.apply(node), DEADLINE)))
+        .forEach(output -> limits.put(output.getKey(), PathLimit.parseAll(output.getValue())));
+    return NodeFaults.pathLimits(spec, facts, limits);
+  }
+}
