@@ -11,12 +11,14 @@ import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.nodes.ExpectedRemovals;
 import dev.mainstay.cluster.nodes.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
 import dev.mainstay.cluster.observe.MissingNetwork;
+import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
@@ -59,7 +61,19 @@ public final class AssessStatus {
       Map<NodeName, HostHealth> healths,
       Map<NodeName, HostCertificates> certificates,
       Instant now) {
-    List<Problem> problems = new ArrayList<>();
+    return status(spec, facts, healths, certificates, now, List.of());
+  }
+
+  /** The same with the problems that {@code probes} of the cluster found. */
+  static ClusterStatus status(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Map<NodeName, HostHealth> healths,
+      Map<NodeName, HostCertificates> certificates,
+      Instant now,
+      List<Problem> probes) {
+    List<Problem> problems = new ArrayList<>(NodeFaults.all(spec, facts));
+    problems.addAll(probes);
     List<NodeStatus> nodes = new ArrayList<>();
     HostsBlock block = facts.hostsBlock(spec);
     for (NodeSpec node : spec.nodes()) {
@@ -355,7 +369,8 @@ public final class AssessStatus {
         proxyActive,
         named(health.backends(), where),
         hostsBlock,
-        certificates.earliestExpiry());
+        // a damaged certificate counts as expired
+        certificates.damage().files().isEmpty() ? certificates.earliestExpiry() : Optional.of(now));
   }
 
   /** A master's way to itself carries the master's name, as its way to any other would. */
@@ -424,6 +439,13 @@ public final class AssessStatus {
         .filter(_ -> facts.doubled(spec, node).isEmpty())
         .ifPresent(move -> differs.add(move.toString()));
     differs.addAll(nodeDrift.phrases());
+    for (StaticPodState.Stale stale : host.staleComponents()) {
+      differs.remove(stale.difference());
+      problems.add(Problem.error(where, stale.difference(), ADVICE));
+    }
+    if (drift.hasNewDropIns()) {
+      differs.add("containerd has not read the latest changes in " + HostDrift.DROP_INS);
+    }
     differs.forEach(what -> problems.add(Problem.warning(where, what, ADVICE)));
     return problems;
   }

@@ -22,6 +22,7 @@ import java.util.Set;
  * @param backup what came of the backups of etcd that it makes by itself, once it has tried
  * @param pods the address of one pod of each range that pods there have addresses of, by its
  *     namespace and name
+ * @param stalledPeers the tunnel addresses of nodes that did not respond to a full-size packet
  */
 public record HostHealth(
     List<BackendStatus> backends,
@@ -29,12 +30,13 @@ public record HostHealth(
     boolean serving,
     boolean reachesServices,
     Optional<OwnBackup> backup,
-    Map<Address, String> pods) {
+    Map<Address, String> pods,
+    List<String> stalledPeers) {
   /** A master, as its own proxy calls it. */
   static final String SELF = "self";
 
   static final HostHealth NONE =
-      new HostHealth(List.of(), Set.of(), false, true, Optional.empty(), Map.of());
+      new HostHealth(List.of(), Set.of(), false, true, Optional.empty(), Map.of(), List.of());
   // the others' proxies need three probes, a second apart, to see a master that came back
   private static final Duration A_WHILE = Duration.ofSeconds(10);
 
@@ -51,6 +53,7 @@ public record HostHealth(
     backends = List.copyOf(backends);
     lost = Set.copyOf(lost);
     pods = Map.copyOf(pods);
+    stalledPeers = List.copyOf(stalledPeers);
   }
 
   public static HostHealth parse(String text) {
@@ -59,11 +62,16 @@ public record HostHealth(
     boolean serving = false;
     Optional<OwnBackup> backup = Optional.empty();
     Map<Address, String> pods = new HashMap<>();
+    List<String> stalledPeers = new ArrayList<>();
     boolean alive = true; // also of a master that is not finished, whose proxy does not watch it
     for (String line : text.split("\n", -1)) {
       String[] words = line.strip().split(" ", -1);
       if (words[0].equals("backup") && words.length == 3) {
         backup = Optional.of(new OwnBackup(words[1].equals("1"), age(words[2])));
+        continue;
+      }
+      if (words[0].equals("stalled-peer") && words.length == 2) {
+        Address.parse(words[1]).ifPresent(address -> stalledPeers.add(address.value()));
         continue;
       }
       if (words[0].equals("pod") && words.length == 3) {
@@ -93,7 +101,13 @@ public record HostHealth(
       backends.replaceAll(one -> one.name().equals(SELF) ? new BackendStatus(SELF, false) : one);
     }
     return new HostHealth(
-        backends, lost, serving, text.lines().noneMatch("services silent"::equals), backup, pods);
+        backends,
+        lost,
+        serving,
+        text.lines().noneMatch("services silent"::equals),
+        backup,
+        pods,
+        stalledPeers);
   }
 
   /** {@code seconds} are empty where HAProxy does not count them: for a server without checks. */

@@ -12,12 +12,15 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -84,8 +87,10 @@ public final class ShowStatus {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
     ClusterFacts facts = observe(spec, patience, healths, certificates);
+    List<Problem> probes = new ArrayList<>(new ProbeKubelets(hosts).check(spec, facts));
+    probes.addAll(new MeasureTunnels(hosts).check(spec, facts, healths));
     return new Look(
-        facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant()));
+        facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes));
   }
 
   private ClusterFacts observe(
