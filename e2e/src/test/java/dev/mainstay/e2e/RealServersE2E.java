@@ -7,15 +7,17 @@ import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterFile;
-import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
+import dev.mainstay.ssh.config.SshConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,11 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The main job as a user does it: fetch a patch release that Mainstay has no pin for from a mirror,
- * and create a cluster with a sudo user.
+ * and create a cluster on hosts that are named by ssh_config aliases. The user logs in with sudo
+ * and tcsh, on another network than the one that the cluster uses.
  */
 final class RealServersE2E {
   private static final String NAME = "release";
   private static final KubernetesVersion UNPINNED = new KubernetesVersion(1, 36, 9);
+  private static final String M1 = "192.168.77.11";
+  private static final String W1 = "192.168.77.21";
   private static final Cluster HOSTS = new Cluster(NAME);
 
   @TempDir private Path work = Path.of("");
@@ -52,11 +57,14 @@ final class RealServersE2E {
         PlaygroundSpec.DEFAULT
             .withMasters(1)
             .withWorkers(1)
-            .withOptions(HostOptions.DEFAULT.withSudoer("ops").withoutRootLogin()),
+            .withOptions(
+                HostOptions.DEFAULT.withSudoer("ops").withoutRootLogin().withPackages("tcsh")),
         PlaygroundProgress.SILENT);
     Path project = Files.createDirectory(work.resolve("project"));
     String file = project.resolve("cluster.yaml").toString();
-    Map<String, String> cache = Map.of("XDG_CACHE_HOME", work.resolve("cache").toString());
+    String sshConfig = prepareLogins().toString();
+    Map<String, String> cache =
+        Map.of("XDG_CACHE_HOME", work.resolve("cache").toString(), SshConfig.VARIABLE, sshConfig);
 
     try (UpstreamServer mirror = new UpstreamServer(work.resolve("upstream"), work)) {
       Files.writeString(Path.of(file), clusterFile() + mirror.clusterFileKeys());
@@ -65,6 +73,8 @@ final class RealServersE2E {
               Map.of(
                   "XDG_CACHE_HOME",
                   work.resolve("cache").toString(),
+                  SshConfig.VARIABLE,
+                  sshConfig,
                   "SSL_CERT_FILE",
                   mirror.caFile().toString(),
                   UpstreamServer.PASSWORD_VARIABLE,
@@ -75,7 +85,7 @@ final class RealServersE2E {
 
       Result fetched = succeeded(user.run("bundle", "fetch", "-f", file));
       assertThat(fetched.err()).doesNotContain("kubeadm cannot run");
-      succeeded(user.run("apply", "--yes", "--accept-new-host-keys", "-f", file));
+      succeeded(user.run("apply", "--yes", "-f", file));
     }
 
     // From here on neither the mirror nor its password is needed.
@@ -86,30 +96,75 @@ final class RealServersE2E {
       pods.reachEachOther(2);
     }
     runsTheFetchedRelease();
+    assertThat(HOSTS.kubectl("get nodes -o wide")).contains(M1, W1);
     assertThat(project.resolve("cluster.yaml.lock"))
         .content()
         .contains("kubelet " + UNPINNED.tag());
     hasStoredNoPassword(project);
   }
 
-  /** Everything but the {@code upstream} key. */
-  private String clusterFile() {
-    ClusterSpec hosts = ClusterFile.read(HOSTS.playground.clusterFile(), work).spec().orElseThrow();
+  /** Every key except {@code upstream}. */
+  private static String clusterFile() {
     return """
     name: %s
     kubernetes: %s
-    ssh: {user: ops, key: %s}
     masters:
-      m1: %s
+      m1: {address: %s, ssh: {address: first}}
     workers:
-      w1: %s
+      w1: {address: %s, ssh: {address: second}}
     """
-        .formatted(
-            NAME,
-            UNPINNED,
-            hosts.masters().getFirst().ssh().key().orElseThrow(),
-            hosts.masters().getFirst().address(),
-            hosts.workers().getFirst().address());
+        .formatted(NAME, UNPINNED, M1, W1);
+  }
+
+  /**
+   * Connects the hosts by a network that this machine cannot reach, and returns an ssh_config with
+   * which {@code ssh first} and {@code ssh second} work.
+   */
+  private Path prepareLogins() throws IOException {
+    List<NodeSpec> hosts =
+        ClusterFile.read(HOSTS.playground.clusterFile(), work).spec().orElseThrow().nodes();
+    String setUp =
+        """
+        usermod -s /usr/bin/tcsh ops
+        ip link add cluster0 type vxlan id 77 dstport 4789 remote %s dev host0
+        ip address add %s/24 dev cluster0
+        ip link set cluster0 up
+        """;
+    HOSTS.on("m1", setUp.formatted(hosts.getLast().address(), M1));
+    HOSTS.on("w1", setUp.formatted(hosts.getFirst().address(), W1));
+    Path config =
+        Files.writeString(
+            work.resolve("ssh_config"),
+            """
+            Host first
+              HostName %s
+            Host second
+              HostName %s
+              ProxyJump first
+            Host *
+              User ops
+              IdentityFile %s
+              UserKnownHostsFile %s
+              HashKnownHosts yes
+            """
+                .formatted(
+                    hosts.getFirst().address(),
+                    hosts.getLast().address(),
+                    hosts.getFirst().ssh().key().orElseThrow(),
+                    work.resolve("known_hosts")));
+    for (String alias : List.of("first", "second")) {
+      assertThat(
+              Program.local(
+                  "ssh",
+                  "-F",
+                  config.toString(),
+                  "-o",
+                  "StrictHostKeyChecking=accept-new",
+                  alias,
+                  "echo $shell"))
+          .contains("tcsh");
+    }
+    return config;
   }
 
   private static Result succeeded(Result result) {

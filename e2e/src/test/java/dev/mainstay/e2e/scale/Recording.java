@@ -41,7 +41,8 @@ final class Recording {
       Path file = Files.createDirectories(directory).resolve(name);
       if (!Files.exists(file)) {
         String withWholeHostsFile = command.replaceFirst("'blocks=[0-9a-f,]*'", "'blocks='");
-        Files.writeString(file, hosts.login(real).run(RemoteCommand.of(withWholeHostsFile)).stdout());
+        Files.writeString(
+            file, hosts.login(real).run(RemoteCommand.of(withWholeHostsFile)).stdout());
       }
       answer = Files.readString(file);
       answers.put(name, answer);

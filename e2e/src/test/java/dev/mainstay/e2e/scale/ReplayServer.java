@@ -1,6 +1,5 @@
 package dev.mainstay.e2e.scale;
 
-import org.apache.sshd.common.util.threads.CloseableExecutorService;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.model.ClusterFile;
@@ -27,6 +26,7 @@ import java.util.stream.IntStream;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
+import org.apache.sshd.common.util.threads.CloseableExecutorService;
 import org.apache.sshd.common.util.threads.ThreadUtils;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.apache.sshd.server.SshServer;
@@ -37,9 +37,6 @@ import org.apache.sshd.server.command.AbstractCommandSupport;
  * runs until its standard input ends.
  */
 public final class ReplayServer {
-  /** Has room for 5,000 nodes, and contains the addresses of the recorded pods. */
-  private static final String PODS = "10.128.0.0/9";
-
   private static final CloseableExecutorService THREADS = ThreadUtils.newCachedThreadPool("replay");
 
   private ReplayServer() {}
@@ -56,7 +53,8 @@ public final class ReplayServer {
     Path file = Files.createDirectories(Path.of(arguments[3])).resolve("cluster.yaml");
     ClusterSpec real = ClusterFile.read(realFile, file).spec().orElseThrow();
     KeyPair hostKey = KeyUtils.generateKeyPair("ssh-ed25519", 256);
-    try (Hosts hosts = MinaHosts.ofUser(ClusterHome.beside(realFile, real.name()), HostKeyPolicy.REFUSE);
+    try (Hosts hosts =
+            MinaHosts.ofUser(ClusterHome.beside(realFile, real.name()), HostKeyPolicy.REFUSE);
         SshServer server = server(count, hostKey)) {
       server.start();
       String text = clusterFile(real, count, server.getPort());
@@ -67,7 +65,8 @@ public final class ReplayServer {
       large.nodes().forEach(node -> byLogin.put(node.ssh().address().orElseThrow(), node));
       server.setCommandFactory((channel, line) -> {
         InetSocketAddress at = (InetSocketAddress) channel.getSession().getLocalAddress();
-        return new Replay(line, cluster, Objects.requireNonNull(byLogin.get(at.getAddress().getHostAddress())));
+        return new Replay(
+            line, cluster, Objects.requireNonNull(byLogin.get(at.getAddress().getHostAddress())));
       });
       Path pins = ClusterHome.beside(file, large.name()).knownHosts();
       Files.createDirectories(pins.resolveSibling(""));
@@ -81,12 +80,20 @@ public final class ReplayServer {
 
   private static SshServer server(int count, KeyPair hostKey) {
     SshServer server = SshServer.setUpDefaultServer();
-    server.setHost(IntStream.range(0, count).mapToObj(i -> "127.77." + suffix(i)).collect(Collectors.joining(",")));
+    server.setHost(
+        IntStream.range(0, count)
+            .mapToObj(i -> "127.77." + suffix(i))
+            .collect(Collectors.joining(",")));
     server.setKeyPairProvider(KeyPairProvider.wrap(hostKey));
     server.setPublickeyAuthenticator((_, _, _) -> true);
     CoreModuleProperties.TCP_NODELAY.set(server, true);
     CoreModuleProperties.IDLE_TIMEOUT.set(server, Duration.ZERO);
     return server;
+  }
+
+  /** Has room for 5,000 nodes, and contains the addresses of the recorded pods. */
+  private static String pods(ClusterSpec real) {
+    return "10.128.0.0/9" + (real.network().pods().isDualStack() ? ",fd00:10:244::/48" : "");
   }
 
   private static String suffix(int index) {
@@ -96,14 +103,22 @@ public final class ReplayServer {
   private static String clusterFile(ClusterSpec real, int count, int port) {
     StringBuilder text =
         new StringBuilder(
-            "name: %s\nkubernetes: %s\nssh: {user: root, port: %d, key: '%s'}\nnetwork: {pods: %s}\nmasters:\n"
-                .formatted(real.name(), real.kubernetes(), port, real.masters().getFirst().ssh().key().orElseThrow(), PODS));
+            "name: %s\nkubernetes: %s\nssh: {user: root, port: %d, key: '%s'}\nnetwork: {pods: '%s'}\nmasters:\n"
+                .formatted(
+                    real.name(),
+                    real.kubernetes(),
+                    port,
+                    real.masters().getFirst().ssh().key().orElseThrow(),
+                    pods(real)));
     int masters = real.masters().size();
     for (int i = 0; i < count; i++) {
       String name = i < masters ? real.masters().get(i).name().value() : "w" + (i - masters + 1);
-      String address = i < masters ? real.masters().get(i).address().value() : "172.16." + suffix(i);
+      String address =
+          i < masters ? real.masters().get(i).address().value() : "172.16." + suffix(i);
       text.append(i == masters ? "workers:\n" : "")
-          .append("  %s: {address: %s, ssh: {address: 127.77.%s}}\n".formatted(name, address, suffix(i)));
+          .append(
+              "  %s: {address: %s, ssh: {address: 127.77.%s}}\n"
+                  .formatted(name, address, suffix(i)));
     }
     return text.toString();
   }

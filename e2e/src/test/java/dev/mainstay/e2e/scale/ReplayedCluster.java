@@ -1,12 +1,10 @@
 package dev.mainstay.e2e.scale;
 
-import tools.jackson.databind.util.RawValue;
-import dev.mainstay.bundle.BundleCache;
-import dev.mainstay.model.Architecture;
-import dev.mainstay.cluster.addons.NetworkManifests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
@@ -14,6 +12,7 @@ import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * Mutable (a cache): turns the recorded answers of a small cluster into those of a large one that
@@ -87,10 +87,16 @@ final class ReplayedCluster {
     hostsFiles.put(model.name().value(), facts.hostsFile());
     String clusterId = facts.identity().map(NodeIdentity::clusterId).orElseThrow();
     ProxyConfig.Mode mode = node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS;
-    String answer = recorded.replace(model.address() + "\n", node.address() + "\n");
+    String answer =
+        recorded
+            .replace(model.address() + "\n", node.address() + "\n")
+            .replace(" " + model.address() + " ", " " + node.address() + " ");
     for (HostFile file : HostFiles.of(large, node, facts, clusterId, Optional.empty(), mode)) {
       String there = facts.files().getOrDefault(file.path(), "");
-      answer = answer.replace("file " + there + " " + file.path() + "\n", "file " + file.sha256() + " " + file.path() + "\n");
+      answer =
+          answer.replace(
+              "file " + there + " " + file.path() + "\n",
+              "file " + file.sha256() + " " + file.path() + "\n");
       if (file.path().equals(NodeIdentity.PATH)) {
         answer = decoded(answer, "node-json", _ -> file.content());
       }
@@ -113,7 +119,8 @@ final class ReplayedCluster {
   private String nodes(String recorded) {
     ObjectNode list = (ObjectNode) JSON.readTree(recorded);
     Map<String, String> byName = new ConcurrentHashMap<>();
-    list.path("items").forEach(item -> byName.put(item.at("/metadata/name").asString(), item.toString()));
+    list.path("items")
+        .forEach(item -> byName.put(item.at("/metadata/name").asString(), item.toString()));
     ArrayNode items = list.putArray("items");
     for (NodeSpec node : large.nodes()) {
       NodeSpec model = model(node);
@@ -122,7 +129,8 @@ final class ReplayedCluster {
               byName
                   .getOrDefault(real.fullName(model), "")
                   .replace(real.fullName(model), large.fullName(node))
-                  .replace('"' + model.address().value() + '"', '"' + node.address().value() + '"')));
+                  .replace(
+                      '"' + model.address().value() + '"', '"' + node.address().value() + '"')));
     }
     return list.toString();
   }
@@ -132,7 +140,8 @@ final class ReplayedCluster {
     JsonNode before = JSON.readTree(configMap.at("/data/cluster.json").asString());
     BundleCache bundles = BundleCache.ofUser(System.getenv());
     List<String> network =
-        NetworkManifests.of(large, bundles.find(large.kubernetes(), Architecture.here()).orElseThrow());
+        NetworkManifests.of(
+            large, bundles.find(large.kubernetes(), Architecture.here()).orElseThrow());
     String manifest =
         new ClusterDescription(large, network).manifest(before.path("clusterId").asString());
     return ((ObjectNode) configMap).set("data", JSON.readTree(manifest).path("data")).toString();
@@ -140,13 +149,17 @@ final class ReplayedCluster {
 
   private static String decoded(String answer, String key, UnaryOperator<String> change) {
     return value(
-        answer, key, base64 -> encode(change.apply(new String(Base64.getDecoder().decode(base64), UTF_8))));
+        answer,
+        key,
+        base64 -> encode(change.apply(new String(Base64.getDecoder().decode(base64), UTF_8))));
   }
 
   private static String value(String answer, String key, UnaryOperator<String> change) {
     Matcher line = Pattern.compile("(?m)^" + key + " (.*)$").matcher(answer);
     return line.find()
-        ? answer.substring(0, line.start(1)) + change.apply(line.group(1)) + answer.substring(line.end(1))
+        ? answer.substring(0, line.start(1))
+            + change.apply(line.group(1))
+            + answer.substring(line.end(1))
         : answer;
   }
 

@@ -1,0 +1,55 @@
+package dev.mainstay.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.e2e.Program.Result;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A playground on a large disk of which less than the kubelet's 15 % is free. */
+final class FullMachineDiskE2E {
+  @TempDir private Path work = Path.of("");
+
+  @Test
+  void hostsHaveRoomOnTheirOwnDisks() throws Exception {
+    String image = work.resolve("disk.img").toString();
+    Path disk = Files.createDirectory(work.resolve("disk"));
+    // both the image and its filler are sparse
+    Program.local("truncate", "--size=252G", image);
+    Program.local("mkfs.ext4", "-q", "-m0", "-N50000", "-O^has_journal", image);
+    Program.local("mount", "-o", "loop,noinit_itable", image, disk.toString());
+    Program program = new Program(Map.of("XDG_DATA_HOME", disk.toString()));
+    try {
+      Program.local("fallocate", "--length=220G", disk.resolve("filler").toString());
+      assertThat(disk.toFile().getUsableSpace())
+          .isLessThan(disk.toFile().getTotalSpace() * 15 / 100);
+
+      Result up =
+          program.run(
+              "playground", "up", "--name=full", "--masters=1", "--workers=0", "--hosts-only");
+      assertThat(up.exit()).as(up.toString()).isZero();
+
+      Result used =
+          program.run(
+              "playground",
+              "exec",
+              "--name=full",
+              "m1",
+              "--",
+              "df",
+              "--output=pcent",
+              "/var/lib",
+              "/var/lib/containerd",
+              "/var/lib/kubelet");
+      assertThat(used.out().lines().skip(1))
+          .hasSize(3)
+          .allMatch(line -> line.strip().matches("[0-9]%"));
+    } finally {
+      program.run("playground", "down", "--name=full");
+      Program.local("umount", disk.toString());
+    }
+  }
+}

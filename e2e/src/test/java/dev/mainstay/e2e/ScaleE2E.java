@@ -1,0 +1,65 @@
+package dev.mainstay.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.e2e.scale.ReplayServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A large cluster whose hosts replay what the shared cluster answers. bench/scale measures it. */
+@Order(SharedCluster.ORDER + 1)
+@ExtendWith(SharedCluster.class)
+final class ScaleE2E {
+  private static final int HOSTS = 200;
+
+  @TempDir private Path work = Path.of("");
+
+  @Test
+  void aLargeClusterIsHealthyAndItsOutputIsASummary() throws Exception {
+    Path file = work.resolve("cluster.yaml");
+    Process server =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ReplayServer.class.getName(),
+                SharedCluster.CLUSTER.playground.clusterFile().toString(),
+                work.resolve("recorded").toString(),
+                String.valueOf(HOSTS),
+                work.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(work.resolve("server.log").toFile())
+            .start();
+    try {
+      await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(file) || !server.isAlive());
+      assertThat(file).as(Files.readString(work.resolve("server.log"))).exists();
+      Program program = new Program(Map.of());
+
+      Result status = program.run("status", "-f", file.toString());
+      assertThat(status.exit()).as(status.toString()).isZero();
+      assertThat(status.out()).contains("197 hosts (w1, w2, w3, ...)");
+      assertThat(status.out().lines()).hasSizeLessThan(25);
+      Result plan = program.run("plan", "-f", file.toString());
+      assertThat(plan.exit()).as(plan.toString()).isZero();
+
+      // every host's block still has the worker that the file no longer has
+      Files.writeString(file, Files.readString(file).replaceFirst("  w197: .*\n", ""));
+      Result outdated = program.run("status", "-f", file.toString());
+      assertThat(outdated.out())
+          .containsOnlyOnce("hosts block is old")
+          .contains("199 hosts (m1, m2, m3, ...)");
+      assertThat(outdated.out().lines()).hasSizeLessThan(40);
+    } finally {
+      server.destroyForcibly().waitFor();
+    }
+  }
+}
