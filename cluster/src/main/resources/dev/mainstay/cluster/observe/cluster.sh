@@ -5,7 +5,8 @@ set +e
 # Side by side: what the API answers to a GET of path $2, kept as $1.
 ask() { (asked "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") & }
 system=/api/v1/namespaces/kube-system
-ask nodes /api/v1/nodes
+# the list grows with the number of nodes, each of which has a line in /etc/hosts
+api_timeout=$((5 + $(wc -l < /etc/hosts) / 250)) ask nodes /api/v1/nodes
 ask daemonsets /apis/apps/v1/namespaces/kube-system/daemonsets
 ask deployments /apis/apps/v1/namespaces/kube-system/deployments
 ask network /apis/apps/v1/namespaces/kube-flannel/daemonsets

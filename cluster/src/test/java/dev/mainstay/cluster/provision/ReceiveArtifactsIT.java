@@ -180,7 +180,8 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
     assertThat(result.out())
         .as(result.err())
         .isEqualTo("kept for others\nindex\nexit 75\nexit 0\nonesecond");
-    assertThat(result.err()).startsWith("a did not arrive whole: the transfer from 127.0.0.1 stalled or was closed");
+    assertThat(result.err())
+        .startsWith("a did not arrive whole: the transfer from 127.0.0.1 stalled or was closed");
   }
 
   @Test
