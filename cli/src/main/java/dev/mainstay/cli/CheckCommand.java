@@ -68,7 +68,9 @@ final class CheckCommand implements Callable<Integer> {
       terminal.out().println(Json.text(document(problems, code)));
       return;
     }
-    options.shown(problems).forEach(problem -> terminal.out().println(session.suggested().in(problem.toString())));
+    options
+        .shown(problems)
+        .forEach(problem -> terminal.out().println(session.suggested().in(problem.toString())));
     if (code == ExitCode.DONE) {
       terminal
           .out()

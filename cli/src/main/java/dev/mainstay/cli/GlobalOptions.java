@@ -1,6 +1,5 @@
 package dev.mainstay.cli;
 
-import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
@@ -8,6 +7,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.ssh.HostKeyPolicy;

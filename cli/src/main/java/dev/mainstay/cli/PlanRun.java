@@ -131,7 +131,11 @@ final class PlanRun {
     session
         .terminal()
         .err()
-        .print(PlanText.of(plan, new Runs(options.home(session, spec).runs()).usualDurations(), options.verbose));
+        .print(
+            PlanText.of(
+                plan,
+                new Runs(options.home(session, spec).runs()).usualDurations(),
+                options.verbose));
     return session.terminal().confirm(words.question());
   }
 

@@ -1,21 +1,21 @@
 package dev.mainstay.cli;
 
-import dev.mainstay.model.Problem;
-import dev.mainstay.model.ProblemSummary;
-import java.io.PrintStream;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.TreeMap;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
+import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** A plan as people read it before they agree. */
 final class PlanText {
@@ -71,7 +71,9 @@ final class PlanText {
             steps.size() == 1
                 ? steps.getFirst().node()
                 : ProblemSummary.hosts(steps.stream().map(Step::node).toList());
-        text.append("  ").append(who.isEmpty() ? "" : who + ": ").append(line(steps.getFirst(), usual));
+        text.append("  ")
+            .append(who.isEmpty() ? "" : who + ": ")
+            .append(line(steps.getFirst(), usual));
       }
     }
     int steps = plan.steps().size();
@@ -92,7 +94,8 @@ final class PlanText {
     options.shown(changes.warnings()).forEach(err::println);
     List<Problem> unreachable = new ArrayList<>();
     new TreeMap<>(changes.unreachable())
-        .forEach((node, why) -> unreachable.add(Problem.error(node.value(), why.what(), why.advice())));
+        .forEach(
+            (node, why) -> unreachable.add(Problem.error(node.value(), why.what(), why.advice())));
     List<Problem> summary = options.shown(unreachable);
     if (summary.size() < unreachable.size()) {
       summary.forEach(err::println);

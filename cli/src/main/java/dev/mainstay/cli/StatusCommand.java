@@ -1,9 +1,5 @@
 package dev.mainstay.cli;
 
-import dev.mainstay.model.Problem;
-import dev.mainstay.model.ProblemSummary;
-import dev.mainstay.model.Role;
-import java.util.ArrayList;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.access.LogIn;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -12,11 +8,15 @@ import dev.mainstay.cluster.status.MeasureEndpoints;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
+import dev.mainstay.model.Role;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -45,7 +45,9 @@ final class CrashLogTest {
     Terminal terminal =
         new Terminal(stream, stream, new BufferedReader(new StringReader("")), false, false);
 
-    int code = Main.run(new Session(terminal, broken(withError), Clock.systemUTC(), home), "bundle", "list");
+    int code =
+        Main.run(
+            new Session(terminal, broken(withError), Clock.systemUTC(), home), "bundle", "list");
 
     String line = printed.toString(StandardCharsets.UTF_8).strip();
     assertThat(code).isEqualTo(ExitCode.FAILED);

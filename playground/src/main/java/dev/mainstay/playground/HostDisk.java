@@ -1,8 +1,8 @@
 package dev.mainstay.playground;
 
-import java.io.File;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.WholeFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -149,7 +149,8 @@ final class HostDisk {
 
   private void mountImage() {
     if (Files.exists(image()) && !Mounts.isMounted(disk())) {
-      Command.must("mount", "-o", "loop,discard,noinit_itable", image().toString(), disk().toString());
+      Command.must(
+          "mount", "-o", "loop,discard,noinit_itable", image().toString(), disk().toString());
     }
   }
 
