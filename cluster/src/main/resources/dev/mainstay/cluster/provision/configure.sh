@@ -60,6 +60,8 @@ while read -r mode path data; do
     close_stale
     continue
   fi
+  # before the file is written: with a bad drop-in, containerd would fail at the next boot
+  [ "$path" != /etc/mainstay/containerd.toml ] || check_drop_ins < <(base64 -d <<< "$data")
   if [ "$mode" = absent ]; then
     [ -e "$path" ] || continue
     case $path in *.timer)
@@ -149,7 +151,7 @@ keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh
 if has_changed /etc/mainstay/containerd.toml || has_changed /etc/systemd/system/containerd.service ||
   has_changed /etc/systemd/system/containerd.service.d/mainstay-proxy.conf || has_changed /etc/mainstay/containerd-proxy.env || has_new_drop_ins; then
-  check_drop_ins
+  check_drop_ins < /etc/mainstay/containerd.toml
   systemctl restart containerd.service
 elif ! systemctl is-active -q containerd.service; then
   systemctl start containerd.service
