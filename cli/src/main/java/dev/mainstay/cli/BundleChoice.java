@@ -7,6 +7,7 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -30,8 +31,18 @@ final class BundleChoice {
     if (file.equals(new GlobalOptions().file) && !isClusterFile(session, file)) {
       return new Chosen(new BundleSupply(session), named.orElse(KubernetesVersion.DEFAULT));
     }
-    ClusterSpec spec = options.spec(session);
+    ClusterFile.Decoded decoded = read(session, file);
+    ClusterSpec spec =
+        decoded
+            .spec()
+            .orElseThrow(
+                () -> new Failure.InvalidFile(GlobalOptions.lines(decoded.problems()), ""));
     return new Chosen(BundleSupply.of(session, options, spec), named.orElse(spec.kubernetes()));
+  }
+
+  /** A bundle needs no addresses, and is often fetched where the nodes' names do not resolve. */
+  private static ClusterFile.Decoded read(Session session, Path file) {
+    return ClusterFile.validate(file, session.home(), (_, _) -> Map.of());
   }
 
   /** A cluster.yaml that the user did not name may belong to another tool. */
@@ -41,7 +52,7 @@ final class BundleChoice {
     }
     boolean isValid;
     try {
-      isValid = ClusterFile.read(file, session.home()).spec().isPresent();
+      isValid = read(session, file).spec().isPresent();
     } catch (Failure.InvalidFile unreadable) {
       isValid = false;
     }

@@ -10,7 +10,6 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundHome;
-import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import dev.mainstay.ssh.SshUser;
@@ -199,7 +198,7 @@ final class GlobalOptions {
       user =
           new SshUser(
               SshPrompts.destinations(session),
-              acceptNewHostKeys ? HostKeyPolicy.ACCEPT_NEW : prompts::trustsHostKey,
+              acceptNewHostKeys ? prompts::acceptsHostKey : prompts::trustsHostKey,
               prompts::passphrase,
               prompts.sudoPassword(askSudoPassword));
     }

@@ -2,6 +2,7 @@ package dev.mainstay.cli;
 
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.config.Destinations;
 import dev.mainstay.ssh.config.SshConfig;
@@ -26,6 +27,17 @@ final class SshPrompts {
   /** Reads the user's ssh_config. */
   static Destinations destinations(Session session) {
     return new Destinations(SshConfig.of(session.home().resolve(".ssh"), session.environment()));
+  }
+
+  /** For --accept-new-host-keys. A key that contradicts the user's known_hosts is pointed out. */
+  boolean acceptsHostKey(NodeSpec node, String key) {
+    if (key.contains("known_hosts")) {
+      session
+          .terminal()
+          .err()
+          .println(Problem.warning(node.label(), "accepted the host key " + key, ""));
+    }
+    return true;
   }
 
   boolean trustsHostKey(NodeSpec node, String key) {

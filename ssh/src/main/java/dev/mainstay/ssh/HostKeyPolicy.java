@@ -14,7 +14,8 @@ public interface HostKeyPolicy {
   /**
    * Whether to trust and pin the key.
    *
-   * @param fingerprint {@code ssh-ed25519 SHA256:...}
+   * @param fingerprint {@code ssh-ed25519 SHA256:...}, followed by a remark where the user's
+   *     known_hosts has a different key
    */
   boolean accepts(NodeSpec node, String fingerprint);
 }

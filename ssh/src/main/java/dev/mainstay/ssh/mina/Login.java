@@ -58,13 +58,20 @@ final class Login {
     return context == null ? null : context.getAttribute(KEY);
   }
 
-  /** The host to connect to. A node's name is not resolved a second time. */
+  /**
+   * The host to connect to. A node that is specified by name is reached at the address that the
+   * name was resolved to, unless the login goes through a proxy or a tunnel on loopback.
+   */
   String host() {
     boolean isResolved =
         node.ssh().address().isEmpty() && node.ssh().name().isPresent() && node.hasKnownAddress();
-    return isResolved && destination.proxy().isEmpty()
+    return isResolved && destination.proxy().isEmpty() && !isLoopback(destination.hostName())
         ? node.address().value()
         : destination.hostName();
+  }
+
+  private static boolean isLoopback(String host) {
+    return host.equals("localhost") || Address.parse(host).filter(Address::isLoopback).isPresent();
   }
 
   /** {@code host:port}, for messages. */

@@ -40,7 +40,9 @@ final class AskHost {
           List.of(),
           "the address of %s is not known, and the host cannot be asked: %s"
               .formatted(query.name(), failure.what()),
-          failure.advice());
+          failure.isOtherMachine()
+              ? "to replace the node, write the new host's address: " + node.lineWith("IP")
+              : failure.advice());
     }
     List<Address> own = addresses(printed, "own ");
     List<Address> named = addresses(printed, "named ").stream().filter(own::contains).toList();

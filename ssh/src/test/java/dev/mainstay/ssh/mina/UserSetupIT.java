@@ -364,5 +364,11 @@ final class UserSetupIT {
     server.runInstead(
         OwnOutput.BEGIN + "echo own 10.0.2.15; echo own 10.0.3.1; echo named 10.0.3.1");
     assertThat(resolved()).isEqualTo("10.0.3.1");
+    try (MinaHosts hosts = hosts()) {
+      int before = server.logins.get();
+      NodeSpec resolved = readClusterFile().spec().orElseThrow().masters().getFirst();
+      hosts.login(resolved);
+      assertThat(server.logins).hasValue(before + 2);
+    }
   }
 }
