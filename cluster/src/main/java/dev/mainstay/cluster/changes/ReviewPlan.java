@@ -8,6 +8,7 @@ import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.nodes.PlanJoins;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
+import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.FindBlockingBudgets;
@@ -38,9 +39,10 @@ import java.util.stream.Collectors;
  *
  * <pre>
  * 1. refuse if a second manifest would override a static pod that the plan replaces
- * 2. refuse if admission control rejects pods that the plan replaces
- * 3. warn of drains that cannot finish
- * 4. warn of hand edits of the add-ons that will be lost
+ * 2. refuse upgrades and reboots while no node can become Ready
+ * 3. refuse if admission control rejects pods that the plan replaces
+ * 4. warn of drains that cannot finish
+ * 5. warn of hand edits of the add-ons that will be lost
  * </pre>
  */
 final class ReviewPlan {
@@ -71,12 +73,22 @@ final class ReviewPlan {
    */
   List<Problem> warnings() throws InterruptedException {
     refuseDuplicateManifests();
+    refuseWithoutNetwork();
     List<Problem> warnings = new ArrayList<>(checkAdmission());
     warnings.addAll(new FindLonePods(hosts).find(spec, facts, plan));
     warnings.addAll(new FindBlockingBudgets(hosts).find(spec, facts, plan));
     warnings.addAll(
         new FindLostEdits(hosts).find(spec, facts, NodeSteps.traits(facts), overwrittenAddons()));
     return warnings;
+  }
+
+  private void refuseWithoutNetwork() {
+    if (MissingNetwork.isAwaited(spec, facts)
+        && (has(PlanUpgrade.MASTERS) || has("workers/upgrade") || has("nodes/reboot"))) {
+      throw new Failure.Refused(
+          "an upgrade or a reboot waits for nodes to become Ready, and no pod network is installed",
+          "nothing was changed. Install a pod network, then run the same command again");
+    }
   }
 
   private boolean has(String phase) {

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -102,7 +103,7 @@ public final class PlanMissingImages {
         if (!images.isEmpty()) {
           found.put(bundle, images);
         }
-      } catch (Failure unavailable) {
+      } catch (Failure | BundleException unavailable) {
         problems.add(
             Problem.warning(
                 host.node().value(),

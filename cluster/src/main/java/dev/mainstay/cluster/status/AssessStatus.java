@@ -115,7 +115,7 @@ public final class AssessStatus {
                     lack -> estranged.stream().noneMatch(its -> its.value().equals(lack.where())))
                 .filter(lack -> !doubled.contains(lack.where()))
                 .forEach(problems::add));
-    MissingNetwork.problem(spec, facts).ifPresent(problems::add);
+    facts.api().flatMap(_ -> MissingNetwork.problem(spec, facts)).ifPresent(problems::add);
     if (facts.api().map(ClusterApi::full).orElse(false)) {
       problems.add(EtcdMembers.FULL);
     }
