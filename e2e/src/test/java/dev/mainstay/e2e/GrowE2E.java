@@ -68,6 +68,8 @@ final class GrowE2E {
           .replace("name: kube-flannel\n", "name: my-network\n")
           .replace("@NETWORK@", "\"Network\": \"10.244.0.0/16\"")
           .replace("@ADDRESS@", "")
+          .replace("@MTU@", "")
+          .replace("@ANNOTATIONS@", "")
           .replace("@ENDPOINT_NAME@", "api.grow.internal")
           .replace("@ENDPOINT_PORT@", "7443")
           .replace("@IMAGE@", image);
