@@ -18,7 +18,9 @@ trap 'exec 8>&-; wait; ./mainstay playground down --name $name > /dev/null; rm -
 
 # shellcheck disable=SC2086 # words
 mvn -q -pl e2e -am $UNCHECKED test-compile >&2
-./mainstay playground up --name $name --masters 3 --workers 1 >&2
+./mainstay playground up --name $name --masters 3 --workers 1 --hosts-only >&2
+echo 'network: {pods: 10.128.0.0/11}' >> "$playground/cluster.yaml"
+./mainstay apply --playground $name --yes >&2
 
 # Starts a server for $1 hosts, which stops when descriptor 8 is closed. Sets $file to the cluster file of its hosts.
 serve() {

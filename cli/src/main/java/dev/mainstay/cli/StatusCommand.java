@@ -217,6 +217,9 @@ final class StatusCommand implements Callable<Integer> {
     }
     rows.values().forEach(nodes -> addRow(table, nodes, clock));
     text.append(table);
+    if (rows.size() < status.nodes().size()) {
+      text.append("NAME+N stands for that worker and N more in the same state.\n");
+    }
     List<Problem> problems = everyNode ? status.problems() : ProblemSummary.of(status.problems());
     if (!problems.isEmpty()) {
       text.append('\n');
@@ -233,7 +236,7 @@ final class StatusCommand implements Callable<Integer> {
     NodeStatus node = nodes.getFirst();
     boolean isOne = nodes.size() == 1;
     table.row(
-        isOne ? node.name() : ProblemSummary.hosts(nodes.stream().map(NodeStatus::name).toList()),
+        isOne ? node.name() : node.name() + "+" + (nodes.size() - 1),
         node.role(),
         isOne ? node.address() : "-",
         state(node),

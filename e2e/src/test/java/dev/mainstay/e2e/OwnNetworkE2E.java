@@ -91,7 +91,8 @@ final class OwnNetworkE2E {
     mainstay(0, "apply");
     assertThat(HOSTS.tryOn("w1", probe).exit()).isNotZero();
 
-    Result moved = HOSTS.program.run("playground", "move", "w1", "--name", NAME);
+    String other = address("w1").replaceFirst("[0-9]+$", "77");
+    Result moved = HOSTS.program.run("playground", "move", "w1=" + other, "--name", NAME);
     assertThat(moved.exit()).as(moved.toString()).isZero();
     nameHosts(address("w1"));
     assertThat(mainstay(10, "plan").out()).contains("workers/move");

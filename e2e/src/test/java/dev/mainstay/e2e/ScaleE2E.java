@@ -44,9 +44,11 @@ final class ScaleE2E {
       assertThat(file).as(Files.readString(work.resolve("server.log"))).exists();
       Program program = new Program(Map.of());
 
+      // the server records its answers during the first run, which may make hosts late
+      program.run("status", "-f", file.toString());
       Result status = program.run("status", "-f", file.toString());
       assertThat(status.exit()).as(status.toString()).isZero();
-      assertThat(status.out()).contains("197 hosts (w1, w2, w3, ...)");
+      assertThat(status.out()).contains("w1+196");
       assertThat(status.out().lines()).hasSizeLessThan(25);
       Result plan = program.run("plan", "-f", file.toString());
       assertThat(plan.exit()).as(plan.toString()).isZero();

@@ -20,13 +20,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.filter.FilteringParserDelegate;
-import tools.jackson.core.filter.TokenFilter;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the answers of the API and of etcd, as {@code cluster.sh} prints them. */
 final class ClusterAnswers {
@@ -46,15 +46,6 @@ final class ClusterAnswers {
 
   private static final String ON_ANY_NODE = "kubernetes.io/os";
 
-  /** Leaves out the fields that make up most of a Node and that nothing here reads. */
-  private static final TokenFilter WITHOUT_BULK =
-      new TokenFilter() {
-        @Override
-        public @Nullable TokenFilter includeProperty(String name) {
-          return name.equals("managedFields") || name.equals("images") ? null : this;
-        }
-      };
-
   private ClusterAnswers() {}
 
   /**
@@ -71,7 +62,9 @@ final class ClusterAnswers {
     }
     String trouble = Objects.requireNonNullElse(texts.remove("dns-trouble"), "");
     Map<String, JsonNode> parts = new HashMap<>();
-    texts.forEach((key, value) -> tree(value).ifPresent(tree -> parts.put(key, tree)));
+    texts.forEach((key, value) ->
+        (key.equals("nodes") ? nodeList(value) : tree(value))
+            .ifPresent(tree -> parts.put(key, tree)));
     if (!parts.keySet().containsAll(ASKED)) {
       return Optional.empty();
     }
@@ -327,20 +320,34 @@ final class ClusterAnswers {
     return parts.getOrDefault(key, JSON.createObjectNode());
   }
 
+  /** Reads one Node at a time, and drops the two fields that make up most of it. */
+  private static Optional<JsonNode> nodeList(String text) {
+    ObjectNode list = JSON.createObjectNode();
+    try (JsonParser parser = JSON.createParser(text)) {
+      parser.nextToken();
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+        if (parser.nextToken() != JsonToken.START_ARRAY || !name.equals("items")) {
+          parser.skipChildren();
+          continue;
+        }
+        ArrayNode items = list.putArray("items");
+        while (parser.nextToken() == JsonToken.START_OBJECT) {
+          ObjectNode node = parser.readValueAs(ObjectNode.class);
+          node.withObjectProperty("metadata").remove("managedFields");
+          node.withObjectProperty("status").remove("images");
+          items.add(node);
+        }
+      }
+      return Optional.of(list);
+    } catch (JacksonException cut) {
+      return Optional.empty();
+    }
+  }
+
   /** An answer as JSON, an empty object where there is no such thing; empty where it was cut. */
   private static Optional<JsonNode> tree(String text) {
     try {
-      if (text.isBlank()) {
-        return Optional.of(JSON.createObjectNode());
-      }
-      try (JsonParser parser =
-          new FilteringParserDelegate(
-              JSON.createParser(text),
-              WITHOUT_BULK,
-              TokenFilter.Inclusion.INCLUDE_NON_NULL,
-              true)) {
-        return Optional.ofNullable(JSON.readTree(parser));
-      }
+      return Optional.of(text.isBlank() ? JSON.createObjectNode() : JSON.readTree(text));
     } catch (JacksonException cut) {
       return Optional.empty();
     }

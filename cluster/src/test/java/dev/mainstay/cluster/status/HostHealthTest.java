@@ -197,7 +197,7 @@ final class HostHealthTest {
   void aStatusWaitsForNoStepAndAPlansObservationDoes() throws Exception {
     show(Duration.ofDays(300));
     assertThat(hosts.ran.getFirst().arguments())
-        .startsWith("0", "pods=ipv4", HostPaths.ALL.getFirst());
+        .startsWith("0", "pods=ipv4", "blocks=", HostPaths.ALL.getFirst());
     new Observe(hosts, Clock.systemUTC()).host(spec, Fixture.node(spec, "m1"));
     assertThat(hosts.ran.getLast().arguments()).startsWith("600");
   }

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.WholeFile;
 import dev.mainstay.ssh.HostKeyPolicy;
@@ -91,25 +93,23 @@ public final class ReplayServer {
     return server;
   }
 
-  /** Has room for 5,000 nodes, and contains the addresses of the recorded pods. */
-  private static String pods(ClusterSpec real) {
-    return "10.128.0.0/9" + (real.network().pods().isDualStack() ? ",fd00:10:244::/48" : "");
-  }
-
   private static String suffix(int index) {
     return index / 250 + "." + (index % 250 + 1);
   }
 
   private static String clusterFile(ClusterSpec real, int count, int port) {
+    Networks pods = real.network().pods();
+    String network =
+        pods.equals(NetworkSpec.DEFAULT_PODS) ? "" : "network: {pods: '" + pods + "'}\n";
     StringBuilder text =
         new StringBuilder(
-            "name: %s\nkubernetes: %s\nssh: {user: root, port: %d, key: '%s'}\nnetwork: {pods: '%s'}\nmasters:\n"
+            "name: %s\nkubernetes: %s\nssh: {user: root, port: %d, key: '%s'}\n%smasters:\n"
                 .formatted(
                     real.name(),
                     real.kubernetes(),
                     port,
                     real.masters().getFirst().ssh().key().orElseThrow(),
-                    pods(real)));
+                    network));
     int masters = real.masters().size();
     for (int i = 0; i < count; i++) {
       String name = i < masters ? real.masters().get(i).name().value() : "w" + (i - masters + 1);

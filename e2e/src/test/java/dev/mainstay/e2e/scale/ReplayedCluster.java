@@ -81,8 +81,17 @@ final class ReplayedCluster {
         : recorded;
   }
 
-  private String observation(NodeSpec node, String recorded) {
+  private static String machineId(NodeSpec node) {
+    return HostFile.sha256(node.name().value()).substring(0, 32);
+  }
+
+  private String observation(NodeSpec node, String ofModel) {
     NodeSpec model = model(node);
+    String recorded =
+        value(
+            value(ofModel, "machine-id", _ -> machineId(node)),
+            "hostname",
+            _ -> node.name().value());
     HostFacts facts = HostFacts.parse(node.name(), "", recorded, 0, 0);
     hostsFiles.put(model.name().value(), facts.hostsFile());
     String clusterId = facts.identity().map(NodeIdentity::clusterId).orElseThrow();
@@ -129,6 +138,7 @@ final class ReplayedCluster {
               byName
                   .getOrDefault(real.fullName(model), "")
                   .replace(real.fullName(model), large.fullName(node))
+                  .replaceFirst("(?<=\"machineID\":\")[0-9a-f]+", machineId(node))
                   .replace(
                       '"' + model.address().value() + '"', '"' + node.address().value() + '"')));
     }
