@@ -39,8 +39,8 @@ final class HostDisk {
 
   private static final int OWN_DISK_MEGABYTES = 16 << 10;
 
-  /** What a playground and a build of Kubernetes may still write after a host was created. */
-  private static final long EVICTION_MARGIN_BYTES = 16L << 30;
+  /** What five hosts may still write after they were created, and 2 GB more. */
+  private static final long EVICTION_MARGIN_BYTES = 12L << 30;
 
   private final Path directory;
 
