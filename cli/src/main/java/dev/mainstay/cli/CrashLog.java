@@ -35,7 +35,7 @@ final class CrashLog {
             log, "%s%n%s%n%s".formatted(Version.text(), session.clock().instant(), trace));
         return line + "Please report this bug and attach the log: " + log;
       } catch (IOException unwritable) {
-        continue;
+        // the next directory may be writable
       }
     }
     return line + "No log could be written. Please report this bug.";

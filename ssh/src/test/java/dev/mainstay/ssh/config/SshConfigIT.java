@@ -130,11 +130,13 @@ final class SshConfigIT {
     Destinations destinations =
         new Destinations(
             config(
-                "Match exec \"test %h = m1\"\n"
-                    + "  HostName 192.0.2.1\n"
-                    + "  User ops\n"
-                    + "Match final all\n"
-                    + "  Port 2022\n"));
+"""
+Match exec "test %h = m1"
+  HostName 192.0.2.1
+  User ops
+Match final all
+  Port 2022
+"""));
     Destination m1 = destinations.of("m1", SshSpec.DEFAULT);
     assertThat(m1.hostName() + " " + m1.port() + " " + m1.users())
         .isEqualTo("192.0.2.1 2022 [ops]");
@@ -149,11 +151,13 @@ final class SshConfigIT {
     Destinations destinations =
         new Destinations(
             config(
-                "Include relative\n"
-                    + "HostName %h.lan\n"
-                    + "User ops\n"
-                    + "Port 2222\n"
-                    + "ProxyCommand nc %h %p 100%%\n"));
+"""
+Include relative
+HostName %h.lan
+User ops
+Port 2222
+ProxyCommand nc %h %p 100%%
+"""));
     Destination plain = destinations.of("m1", SshSpec.DEFAULT);
     assertThat(plain.identities().files()).containsExactly(home.resolve(".ssh/m1-ops-m1.lan"));
     assertThat(plain.proxy()).contains(new Proxy.Command("nc m1.lan 2222 100%"));
