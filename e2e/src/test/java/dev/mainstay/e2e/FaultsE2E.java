@@ -165,6 +165,8 @@ final class FaultsE2E {
     String file = "/etc/containerd/conf.d/99-extra.toml";
     CLUSTER.on("w1", "mkdir -p /etc/containerd/conf.d; echo '[broken' > " + file);
     assertThat(output(1, "apply", "--yes")).contains("cannot load the drop-in " + file);
+    CLUSTER.on("w1", "containerd config default > " + file);
+    assertThat(output(1, "apply", "--yes")).contains("SystemdCgroup = false");
     CLUSTER.on(
         "w1",
         """

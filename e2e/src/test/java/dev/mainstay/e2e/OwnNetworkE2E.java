@@ -84,6 +84,9 @@ final class OwnNetworkE2E {
     assertThat(mainstay(0, "apply").err()).contains("nodes stay NotReady");
     mainstay(0, "plan");
     assertThat(mainstay(11, "status").out()).contains("until a pod network is installed");
+    Files.writeString(work.resolve("cluster.yaml"), file.replace("1.36.3", UpgradeE2E.NEXT));
+    DefaultBundle.of(UpgradeE2E.NEXT, HOSTS.program);
+    assertThat(mainstay(6, "plan").err()).contains("no pod network is installed");
     String probe = ": > /dev/tcp/" + address("m1") + "/2381";
     HOSTS.on("w1", probe);
 

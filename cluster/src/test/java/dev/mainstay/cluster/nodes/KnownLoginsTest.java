@@ -9,6 +9,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SshSpec;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,6 +34,34 @@ final class KnownLoginsTest {
         new java.util.ArrayList<>(List.of(Fixture.node("m1", Role.MASTER, "10.77.0.11")));
     nodes.addAll(List.of(more));
     return Fixture.spec(nodes, dev.mainstay.model.ComponentSettings.NONE);
+  }
+
+  @Test
+  void readsTheFileOfTheFirstReleases() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("logins.json"),
+            """
+            {"m1":{"user":"root","key":null,"port":22,"jump":null,"hostKey":null},
+             "w1":{"user":"admin","key":"file:///keys/w1","port":2222,"hostKey":null,
+                   "jump":{"address":"10.1.1.1","user":"jump","port":2200,"key":null}}}
+            """);
+    SshSpec.Jump jump = new SshSpec.Jump("10.1.1.1", "jump", 2200, Optional.empty());
+    assertThat(new KnownLogins(file).all())
+        .containsEntry(new NodeName("m1"), SshSpec.DEFAULT)
+        .containsEntry(
+            new NodeName("w1"),
+            new SshSpec("admin", OWN.key(), 2222, Optional.of(jump), Optional.empty()));
+  }
+
+  @Test
+  void keepsTheLoginAddressOfANodeThatLeftTheFile() {
+    KnownLogins logins = new KnownLogins(folder.resolve("logins.json"));
+    NodeName w1 = new NodeName("w1");
+    SshSpec alias = SshSpec.DEFAULT.withAddress(Optional.of("alias"));
+    logins.remember(
+        spec(new NodeSpec(w1, Role.WORKER, new Address("10.77.0.21"), alias)), Set.of());
+    assertThat(logins.all()).containsEntry(w1, alias);
   }
 
   @Test
