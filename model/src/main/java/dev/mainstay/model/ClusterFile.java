@@ -375,7 +375,7 @@ public final class ClusterFile {
                 yaml.error(
                     item,
                     "\"" + text + "\" is neither a name nor an IP address",
-                    "for example k8s.example.com, without a port");
+                    "for example k8s.example.com, in lower case and without a port");
               }
               names.add(text);
             });

@@ -133,7 +133,9 @@ final class NetworkReader {
       String text = yaml.text(value).orElse(dnsDomain);
       if (!HostNames.isDnsName(text)) {
         yaml.error(
-            value, "\"" + text + "\" is not a lower-case DNS name", "the usual is cluster.local");
+            value,
+            "\"" + text + "\" is not a lower-case DNS name",
+            "the usual is cluster.local, without a final dot");
       }
       dnsDomain = text;
     }

@@ -35,11 +35,11 @@ final class HostKeys {
         .toList();
   }
 
-  /** What the user already trusts. It only matters for a host that has no pinned key. */
+  /** What the user already trusts. For a host with a pinned key, only revocations matter. */
   UserKnownHosts.Entries trusted(Login login) {
     return login.pinned.isEmpty()
         ? userKnownHosts.find(login.destination.trustedKeys())
-        : UserKnownHosts.Entries.NONE;
+        : userKnownHosts.findRevoked(login.destination.trustedKeys());
   }
 
   boolean verify(ClientSession session, PublicKey presented) {
@@ -52,6 +52,15 @@ final class HostKeys {
     String label = node.label();
     String shown = KeyUtils.getFingerPrint(key);
     login.fingerprint = shown;
+    if (login.trusted.revoke(presented)) {
+      login.refusal =
+          new Failure.Unreachable(
+              label,
+              "its host key " + shown + " is marked @revoked in your known_hosts",
+              "give the host a new key, or check that this is the right host",
+              false);
+      return false;
+    }
     if (!login.pinned.isEmpty()) {
       if (login.pinned.stream().anyMatch(expected -> KeyUtils.compareKeys(expected, key))) {
         return true;
@@ -73,15 +82,6 @@ final class HostKeys {
                   + node.name()
                   + " ...' from "
                   + knownHosts.file());
-      return false;
-    }
-    if (login.trusted.revoke(presented)) {
-      login.refusal =
-          new Failure.Unreachable(
-              label,
-              "its host key " + shown + " is marked @revoked in your known_hosts",
-              "give the host a new key, or check that this is the right host",
-              false);
       return false;
     }
     if (login.trusted.vouchFor(presented)) {
@@ -111,8 +111,10 @@ final class HostKeys {
           "its host key " + shown + " is not known yet" + conflict,
           "compare it with the host's own (there: ssh-keygen -lf"
               + " /etc/ssh/ssh_host_ed25519_key.pub). Then answer yes on a terminal, pass"
-              + " --accept-new-host-keys, or write what is in that file as hostKey into the"
-              + " cluster file",
+              + " --accept-new-host-keys, or "
+              + (login.isJumpHost()
+                  ? "log in once with ssh, which adds it to your known_hosts"
+                  : "write what is in that file as hostKey into the cluster file"),
           false);
     }
     pin(node, key);

@@ -27,7 +27,7 @@ final class Login {
   final List<PublicKey> pinned; // one of them is its own; none: it is not known yet
   final First first;
 
-  /** What the user's known_hosts files have for a host that is not pinned yet. */
+  /** What the user's known_hosts files have for this host. */
   volatile UserKnownHosts.Entries trusted = UserKnownHosts.Entries.NONE;
 
   volatile List<PrivateKeys.Key> keys = List.of();
@@ -72,6 +72,10 @@ final class Login {
 
   private static boolean isLoopback(String host) {
     return host.equals("localhost") || Address.parse(host).filter(Address::isLoopback).isPresent();
+  }
+
+  boolean isJumpHost() {
+    return node.name().equals(MinaHosts.jumpName(destination.alias(), destination.port()));
   }
 
   /** {@code host:port}, for messages. */

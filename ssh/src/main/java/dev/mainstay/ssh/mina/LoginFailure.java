@@ -1,10 +1,12 @@
 package dev.mainstay.ssh.mina;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.config.Destination.Identities;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
 
 /** What to tell of a login that failed. */
 final class LoginFailure {
@@ -47,8 +49,6 @@ final class LoginFailure {
     String label = login.node.label();
     String user = String.join(" or ", login.destination.users());
     int port = login.destination.port();
-    List<Path> locked =
-        login.keys.stream().filter(key -> key.pair().isEmpty()).map(PrivateKeys.Key::file).toList();
     String why = reason(broken);
     String at = login.endpoint();
     if (why.contains(TOO_MANY_KEYS)) {
@@ -63,14 +63,14 @@ final class LoginFailure {
       return new Failure.Unreachable(
           label,
           user + " may not log in: no key was accepted",
-          (locked.isEmpty()
-                  ? ""
-                  : locked.getFirst()
-                      + " can only be used through the SSH agent: check ssh-add -l. ")
+          unusableKeys(login)
               + "Put your public key into ~"
               + login.user
-              + "/.ssh/authorized_keys on the host, or name the right key in ssh.key"
-              + (login.user.equals("root")
+              + "/.ssh/authorized_keys on the host, or name the right key in "
+              + (login.isJumpHost()
+                  ? "ssh.jump.key or ssh_config. A jump host does not use ssh.user and ssh.key"
+                  : "ssh.key")
+              + (login.user.equals("root") && !login.isJumpHost()
                   ? ". Where root may not log in at all: ssh: {user: NAME}, an account with sudo"
                   : ""),
           false);
@@ -118,6 +118,31 @@ final class LoginFailure {
         "cannot log in at " + at + ": " + why,
         "try: ssh -p " + port + " " + login.user + "@" + login.destination.alias(),
         true);
+  }
+
+  /** A sentence for each configured key or certificate that could not be offered. */
+  private static String unusableKeys(Login login) {
+    StringBuilder text = new StringBuilder();
+    Identities identities = login.destination.identities();
+    for (Path file : identities.files()) {
+      if (identities.origin() == Identities.Origin.SSH_CONFIG && !Files.exists(file)) {
+        text.append("The IdentityFile ").append(file).append(" does not exist. ");
+      }
+    }
+    for (PrivateKeys.Key key : login.keys) {
+      if (key.pair().isEmpty()) {
+        text.append(key.file())
+            .append(" can only be used through the SSH agent: check ssh-add -l. ");
+      }
+      if (key.certificates().stream()
+          .anyMatch(one ->
+              one instanceof OpenSshCertificate its && !OpenSshCertificate.isValidNow(its))) {
+        text.append("The certificate of ")
+            .append(key.file())
+            .append(" has expired or is not valid yet. ");
+      }
+    }
+    return text.toString();
   }
 
   static String reason(Throwable broken) {

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.sshd.client.config.hosts.KnownHostEntry;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
@@ -75,13 +76,29 @@ final class UserKnownHosts {
     return keys.stream().anyMatch(one -> KeyUtils.compareKeys(one, key));
   }
 
+  /** As in OpenSSH, the entries without a port apply where there are none for the host's port. */
   Entries find(Destination.TrustedKeys where) {
+    Entries exact = find(where, _ -> true);
+    if (where.port() == 22 || !exact.keys().isEmpty() || !exact.authorities().isEmpty()) {
+      return exact;
+    }
+    Entries plain = find(new Destination.TrustedKeys(where.files(), where.host(), 22), _ -> true);
+    plain.revoked().addAll(exact.revoked());
+    return plain;
+  }
+
+  /** Only the revoked keys, which spares comparing the host with every hashed entry. */
+  Entries findRevoked(Destination.TrustedKeys where) {
+    return find(where, entry -> "revoked".equals(entry.getMarker()));
+  }
+
+  private Entries find(Destination.TrustedKeys where, Predicate<KnownHostEntry> wanted) {
     Entries found =
         new Entries(where.host(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     String listed = where.port() == 22 ? where.host() : "[" + where.host() + "]:" + where.port();
     for (Path file : where.files()) {
       for (KnownHostEntry entry : files.computeIfAbsent(file, UserKnownHosts::read)) {
-        if (matches(entry, where, listed.toLowerCase(Locale.ROOT))) {
+        if (wanted.test(entry) && matches(entry, where, listed.toLowerCase(Locale.ROOT))) {
           List<PublicKey> kind =
               switch (Optional.ofNullable(entry.getMarker()).orElse("")) {
                 case "" -> found.keys();

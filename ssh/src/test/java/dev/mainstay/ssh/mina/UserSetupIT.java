@@ -310,6 +310,27 @@ final class UserSetupIT {
   }
 
   @Test
+  void anEntryWithoutAPortVouchesAndARevocationBeatsAPin() throws Exception {
+    configure(server("key"), "IdentityFile ~/.ssh/key");
+    trust("127.0.0.1", hostKey.getPublic());
+    assertWorks(ALIAS);
+    Files.writeString(
+        ssh.resolve("known_hosts"), "@revoked * " + PublicKeyEntry.toString(hostKey.getPublic()));
+    assertThatThrownBy(() -> login(ALIAS)).hasMessageContaining("is marked @revoked");
+  }
+
+  @Test
+  void namesAMissingKeyAndAnExpiredCertificate() throws Exception {
+    run("ssh-keygen -q -t ed25519 -N '' -f old; ssh-keygen -q -s key -I a -V -2d:-1d old.pub");
+    configure(server("key"), "IdentityFile ~/.ssh/typo\nIdentityFile ~/.ssh/old");
+    assertThatThrownBy(() -> login(ALIAS))
+        .isInstanceOfSatisfying(
+            Failure.class,
+            failure ->
+                assertThat(failure.advice()).contains("typo does not exist", "old has expired"));
+  }
+
+  @Test
   void trustsAHostCertificateOfAKnownCaForItsPrincipalsOnly() throws Exception {
     KeyPair authority = TestServer.key("ssh-ed25519");
     TestServer server = server("key");
