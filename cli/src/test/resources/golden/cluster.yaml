@@ -7,11 +7,11 @@ name: demo
 # Any patch release of a supported minor version.
 kubernetes: 1.36.8
 
-# How the hosts are logged into. A user that is not root needs sudo. Leave "key" out to use ssh-agent and ~/.ssh.
-ssh: {user: root}
+# How to log in. What is not set here comes from ~/.ssh/config; the default user is root. Any other user needs sudo.
 # ssh: {user: admin, key: ~/.ssh/id_ed25519, port: 22, jump: {address: 192.0.2.1, user: root}}
 
 # Control-plane nodes: one, three or five. Each line is NAME: ADDRESS; NAME becomes m1.demo.internal.
+# ADDRESS is an IP address, a DNS name or an alias from ~/.ssh/config.
 masters:
   m1: 192.0.2.11
   m2: 192.0.2.12
