@@ -198,7 +198,7 @@ final class GlobalOptions {
       user =
           new SshUser(
               SshPrompts.destinations(session),
-              acceptNewHostKeys ? prompts::acceptsHostKey : prompts::trustsHostKey,
+              acceptNewHostKeys ? prompts.acceptNewHostKeys() : prompts::trustsHostKey,
               prompts::passphrase,
               prompts.sudoPassword(askSudoPassword));
     }

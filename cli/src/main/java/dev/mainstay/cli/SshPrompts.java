@@ -3,6 +3,7 @@ package dev.mainstay.cli;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.config.Destinations;
 import dev.mainstay.ssh.config.SshConfig;
@@ -30,14 +31,22 @@ final class SshPrompts {
   }
 
   /** For --accept-new-host-keys. A key that contradicts the user's known_hosts is pointed out. */
-  boolean acceptsHostKey(NodeSpec node, String key) {
-    if (key.contains("known_hosts")) {
-      session
-          .terminal()
-          .err()
-          .println(Problem.warning(node.label(), "accepted the host key " + key, ""));
-    }
-    return true;
+  HostKeyPolicy acceptNewHostKeys() {
+    return new HostKeyPolicy() {
+      @Override
+      public boolean accepts(NodeSpec node, String fingerprint) {
+        return true;
+      }
+
+      @Override
+      public boolean acceptsDespiteConflict(NodeSpec node, String fingerprint) {
+        session
+            .terminal()
+            .err()
+            .println(Problem.warning(node.label(), "accepted the host key " + fingerprint, ""));
+        return true;
+      }
+    };
   }
 
   boolean trustsHostKey(NodeSpec node, String key) {

@@ -311,7 +311,9 @@ final class NetworkReader {
             "\"" + wrong.get() + "\" is not an IP network in CIDR notation",
             Address.parse(wrong.get()).isPresent()
                 ? "an address alone is no network: add the prefix length, as in 10.244.0.0/16"
-                : "for example 10.244.0.0/16, with all host bits zero");
+                : Cidr.around(wrong.get())
+                    .map(network -> "the host bits must be zero: write " + network)
+                    .orElse("for example 10.244.0.0/16"));
       }
     }
     return networks;

@@ -79,6 +79,12 @@ final class YamlFile {
     } catch (MarkedYamlEngineException broken) {
       String where = where(broken.getProblemMark());
       String what = String.valueOf(broken.getProblem());
+      if (what.contains("found another document")) {
+        problems.add(
+            Problem.error(
+                where, "a second YAML document begins here", "keep one cluster in each file"));
+        return Optional.empty();
+      }
       boolean tab = what.contains("TAB");
       problems.add(
           Problem.error(

@@ -81,6 +81,8 @@ final class RealClusterFilesTest {
         "network: {plugin: none, pods: 10.244.0.0/26} | kubeadm requires room for one node's /24",
         "network: {plugin: none, manifests: [no.yaml]} | 4:37  network.manifests[0]:",
         "network: {manifests: [cluster.yaml]} | apply them with kubectl",
+        "network: {pods: 10.244.0.0/11} | write 10.224.0.0/11",
+        "--- {name: other} | a second YAML document",
         "network: {mtu: 100} | from 576 to 65535",
         "network: {podSubnet: 10.244.0.0/16} | did you mean \"pods\"?",
         "controlPlane: {} | did you mean \"masters\"?",

@@ -14,8 +14,16 @@ public interface HostKeyPolicy {
   /**
    * Whether to trust and pin the key.
    *
-   * @param fingerprint {@code ssh-ed25519 SHA256:...}, followed by a remark where the user's
-   *     known_hosts has a different key
+   * @param fingerprint {@code ssh-ed25519 SHA256:...}
    */
   boolean accepts(NodeSpec node, String fingerprint);
+
+  /**
+   * Whether to trust and pin a key although the user's known_hosts has a different one.
+   *
+   * @param fingerprint followed by a remark that describes the conflict
+   */
+  default boolean acceptsDespiteConflict(NodeSpec node, String fingerprint) {
+    return accepts(node, fingerprint);
+  }
 }

@@ -105,7 +105,10 @@ final class HostKeys {
         login.trusted.keys().isEmpty()
             ? ""
             : " (your known_hosts has a different key for " + login.trusted.host() + ")";
-    if (!policy.accepts(node, KeyUtils.getKeyType(key) + " " + shown + conflict)) {
+    String fingerprint = KeyUtils.getKeyType(key) + " " + shown + conflict;
+    if (!(conflict.isEmpty()
+        ? policy.accepts(node, fingerprint)
+        : policy.acceptsDespiteConflict(node, fingerprint))) {
       throw new Failure.Unreachable(
           label,
           "its host key " + shown + " is not known yet" + conflict,

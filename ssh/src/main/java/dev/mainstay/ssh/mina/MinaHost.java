@@ -185,7 +185,7 @@ final class MinaHost implements Host {
             OutputStream.nullOutputStream());
     if (!asked.isSuccess()) {
       Privilege.requirePasswordToHelp(label(), user, asked);
-      throw Privilege.denied(label(), "sudo does not take the password of " + user, asked);
+      throw Privilege.wrongPassword(label(), user, asked);
     }
     return Privilege.SUDO_WITH_PASSWORD;
   }

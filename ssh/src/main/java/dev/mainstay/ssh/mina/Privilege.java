@@ -39,6 +39,14 @@ enum Privilege {
     }
   }
 
+  static Failure wrongPassword(String label, String user, Output output) {
+    return new Failure.Unreachable(
+        label,
+        "sudo does not take the password of " + user + ": " + output.tail(2),
+        "check the password, and that sudoers allows this user to run every command",
+        false);
+  }
+
   static Failure denied(String label, String what, Output output) {
     return new Failure.Unreachable(
         label,
