@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.e2e.Program.Running;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,19 +183,29 @@ final class CertsE2E {
   @Order(4)
   void aClusterWhoseCertificatesHaveAllEndedIsRecoveredByApply() throws IOException {
     validity("30s");
-    // that it cannot look at the whole once certificates end again is not the matter here
-    CLUSTER.mainstay("certs", "renew", "--all", "--yes");
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .until(() -> {
-          for (JsonNode row : list().path("certificates")) {
-            if (row.path("name").asString("").equals("apiserver")
-                && !row.path("state").asString("").equals("ended")) {
-              return false;
-            }
-          }
-          return true;
-        });
+    // the run cannot verify a cluster whose certificates expire, so it is not awaited
+    Running renewal = CLUSTER.program.start(CLUSTER.with("certs", "renew", "--all", "--yes"));
+    try {
+      for (String master : MASTERS) {
+        await()
+            .atMost(Duration.ofMinutes(3))
+            .pollInterval(Duration.ofSeconds(1))
+            .until(() ->
+                CLUSTER
+                    .tryOn(master, "openssl x509 -checkend 0 -in /etc/kubernetes/pki/apiserver.crt")
+                    .stdout()
+                    .contains("will expire"));
+      }
+    } finally {
+      renewal.kill();
+    }
+    assertThat(
+            list()
+                .path("certificates")
+                .valueStream()
+                .filter(row -> row.path("name").asString("").equals("apiserver")))
+        .hasSize(3)
+        .allMatch(row -> row.path("state").asString("").equals("ended"));
     for (String node : NODES) {
       endKubelet(node);
     }

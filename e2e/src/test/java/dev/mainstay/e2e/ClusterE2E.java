@@ -17,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
@@ -59,6 +60,7 @@ final class ClusterE2E {
 
   /** From there the others get it, also what came before the run was killed. */
   @Test
+  @Tag("long")
   @Order(2)
   void overASlowLineEachArtifactIsSentToOneHost() throws IOException {
     String bridge = CLUSTER.bridge();

@@ -119,6 +119,7 @@ final class DrillE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(3)
   void theLeaderOfEtcdDiesAndEveryProxyIsRestarted() {
     String leader = CLUSTER.status().path("etcd").path("leader").asString("");
@@ -141,6 +142,7 @@ final class DrillE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(4)
   void whatTheClusterCannotAffordIsRefused() {
     CLUSTER.on("m1", "pkill -STOP -x etcd");

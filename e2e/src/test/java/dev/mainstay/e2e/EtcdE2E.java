@@ -165,6 +165,7 @@ final class EtcdE2E {
 
   /** kubelet registers itself only once. The new Node has another range of addresses for pods. */
   @Test
+  @Tag("long")
   @Order(4)
   void aNodeThatSomebodyDeletedIsRegisteredByApply() {
     String range = "get node w1." + SharedCluster.DOMAIN + " -o 'jsonpath={.spec.podCIDR}'";
@@ -421,6 +422,7 @@ final class EtcdE2E {
 
   /** As where the disk of its data is not mounted. Another cluster would have nodes obey it. */
   @Test
+  @Tag("long")
   @Order(10)
   void theFirstMasterWithoutItsDataFoundsNoClusterOfItsOwn() {
     // kubelet would wait for an apiserver without its etcd
@@ -491,6 +493,7 @@ final class EtcdE2E {
 
   /** They are a quorum of what was before, and the workers' proxies find them. */
   @Test
+  @Tag("long")
   @Order(12)
   void whoComesBackWithOldDataIsNoticed() {
     CLUSTER.playground.start(new NodeName("m1"));

@@ -6,10 +6,12 @@ import dev.mainstay.e2e.Program.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A playground on a large disk of which less than the kubelet's 15 % is free. */
+@Tag("long")
 final class FullMachineDiskE2E {
   @TempDir private Path work = Path.of("");
 

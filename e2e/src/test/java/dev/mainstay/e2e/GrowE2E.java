@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ final class GrowE2E {
 
   /** The cluster says that it is older than its nodes then, and others are about to join. */
   @Test
+  @Tag("long")
   @Order(2)
   void theSnapshotFromBeforeTheUpgradeCanBeRestored(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("before.db");
@@ -151,6 +153,7 @@ final class GrowE2E {
 
   /** All that is left of the masters is a backup; the worker and its pods live on. */
   @Test
+  @Tag("long")
   @Order(3)
   void aClusterWithoutMastersIsMadeAnewFromABackup(@TempDir Path folder) throws IOException {
     CLUSTER.kubectl(

@@ -290,6 +290,7 @@ final class LifeE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(7)
   void aDeadMasterGivesWayToOneOfAnotherNameInOneRun() throws IOException {
     CLUSTER.playground.add(Role.MASTER, new NodeName("m4"), PreparedHost.OPTIONS);
@@ -334,13 +335,7 @@ final class LifeE2E {
   void aControlMachineThatLostItsFilesGoesOnWithAKeyAndOneAddress(@TempDir Path folder)
       throws IOException {
     Path recalled = folder.resolve("cluster.yaml");
-    String address =
-        CLUSTER.playground.hosts().stream()
-            .filter(host -> host.name().value().equals("m4"))
-            .findFirst()
-            .orElseThrow()
-            .address()
-            .value();
+    String address = addressOf("m1");
     String key = CLUSTER.playground.keyFile().toString();
     Result worker =
         CLUSTER.program.run(
@@ -376,6 +371,7 @@ final class LifeE2E {
   // workers
 
   @Test
+  @Tag("long")
   @Order(10)
   void aDrainThatIsBlockedNamesThePodAndWhatHoldsIt() throws IOException {
     CLUSTER.serve("held", 1, "nodeName: w2." + DOMAIN);
@@ -406,6 +402,7 @@ final class LifeE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(11)
   void workersLeaveTheLivingEmptiedTheDeadForgotten() throws IOException {
     String proxy = CLUSTER.on("w1", "pgrep -nx haproxy");
@@ -502,7 +499,14 @@ final class LifeE2E {
   @Test
   @Order(13)
   void allHostsComeBackFromAPowerCutByThemselves() {
-    List<String> hosts = List.of("m1", "m2", "m4", "w1");
+    // the long tests replace and remove nodes
+    List<String> hosts =
+        CLUSTER
+            .status()
+            .path("nodes")
+            .valueStream()
+            .map(node -> node.path("name").asString(""))
+            .toList();
     // writes that were on their way are lost, too
     String whole = CLUSTER.on("m1", "cat /etc/hosts");
     CLUSTER.on("m1", "truncate -s 40 /etc/hosts; sync");
@@ -527,6 +531,6 @@ final class LifeE2E {
     assertThat(CLUSTER.on("m1", "systemctl show -p Before --value mainstay-hosts.service"))
         .contains("kubelet.service", "mainstay-proxy.service");
     CLUSTER.comesBackAfterABoot("m2", on, hosts);
-    isWell(3, 1);
+    isWell(3, hosts.size() - 3);
   }
 }

@@ -227,6 +227,7 @@ final class MoveE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(8)
   void driftOfEveryKindIsFoundAndRepaired() {
     CLUSTER.on(

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,12 +48,7 @@ final class RealServersE2E {
 
   @Test
   void createsAClusterFromAFetchedPatchRelease() throws Exception {
-    assertThat(Bundle.versions()).doesNotContain(UNPINNED);
-    Bundle built =
-        BundleCache.ofUser(System.getenv())
-            .find(KubernetesVersion.DEFAULT, Architecture.here())
-            .orElseThrow();
-    new UpstreamRelease(built, UNPINNED, work.resolve("upstream")).write();
+    publishTheRelease();
     HOSTS.playground.up(
         PlaygroundSpec.DEFAULT
             .withMasters(1)
@@ -101,6 +97,50 @@ final class RealServersE2E {
         .content()
         .contains("kubelet " + UNPINNED.tag());
     hasStoredNoPassword(project);
+  }
+
+  @Test
+  @Tag("long")
+  void upgradesARunningClusterToAFetchedPatchRelease() throws Exception {
+    publishTheRelease();
+    HOSTS.playground.up(PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
+    HOSTS.applyTwice();
+    Path file = HOSTS.playground.clusterFile();
+    try (UpstreamServer mirror = new UpstreamServer(work.resolve("upstream"), work)) {
+      Files.writeString(
+          file,
+          Files.readString(file).replace(KubernetesVersion.DEFAULT.toString(), UNPINNED.toString())
+              + mirror.clusterFileKeys());
+      Cluster user =
+          new Cluster(
+              NAME,
+              Map.of(
+                  "XDG_CACHE_HOME",
+                  work.resolve("cache").toString(),
+                  "SSL_CERT_FILE",
+                  mirror.caFile().toString(),
+                  UpstreamServer.PASSWORD_VARIABLE,
+                  UpstreamServer.PASSWORD));
+      // apply fetches the bundle by itself
+      user.applyTwice();
+      user.isHealthy();
+    }
+    try (EchoPods pods = new EchoPods(HOSTS::kubectl)) {
+      pods.reachEachOther(2);
+    }
+    assertThat(HOSTS.kubectl("version")).contains("Server Version: " + UNPINNED.tag());
+    assertThat(HOSTS.kubectl("get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}'"))
+        .isEqualTo(UNPINNED.tag() + " " + UNPINNED.tag());
+  }
+
+  /** Writes the files that the mirror serves. */
+  private void publishTheRelease() throws Exception {
+    assertThat(Bundle.versions()).doesNotContain(UNPINNED);
+    Bundle built =
+        BundleCache.ofUser(System.getenv())
+            .find(KubernetesVersion.DEFAULT, Architecture.here())
+            .orElseThrow();
+    new UpstreamRelease(built, UNPINNED, work.resolve("upstream")).write();
   }
 
   /** Every key except {@code upstream}. */

@@ -115,6 +115,7 @@ final class SettingsE2E {
 
   /** Its node has its old settings again. */
   @Test
+  @Tag("long")
   @Order(3)
   void aValueThatKubeletDoesNotTakeStopsAtTheFirstNode() throws IOException {
     Result refused = applyWith("available: 5%", "available: much");
@@ -124,6 +125,7 @@ final class SettingsE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(3)
   void aValueThatKubeProxyDoesNotTakeReachesNoNode() throws IOException {
     Result refused = applyWith("kubeProxy: {", "kubeProxy: {featureGates: {NoSuchGate: true}, ");
@@ -170,8 +172,9 @@ final class SettingsE2E {
   }
 
   @Test
-  @Order(4)
-  void aMasterThatDoesNotServeWithASettingGetsItsOldOnesAndOthersAreTakenBack() throws IOException {
+  @Tag("long")
+  @Order(3)
+  void aMasterThatDoesNotServeWithASettingGetsItsOldOnes() throws IOException {
     Files.writeString(FILE.resolveSibling("wrong.yaml"), "kind: NoPolicy\n");
     Result failed = applyWith("audit.yaml", "wrong.yaml");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
@@ -181,6 +184,11 @@ final class SettingsE2E {
           .startsWith("ok");
       assertThat(CLUSTER.on(master, "cat /etc/mainstay/apiserver/*")).doesNotContain("NoPolicy");
     }
+  }
+
+  @Test
+  @Order(4)
+  void settingsThatLeaveTheFileLeaveTheNodes() throws IOException {
     Files.writeString(
         FILE,
         without("kubelet|kubeProxy|containerd", Files.readString(FILE))

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -63,6 +64,7 @@ final class UpgradeE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(0)
   void aCopyOfAManifestOrAWebhookStopsTheUpgradeBeforeItBegins() throws IOException {
     String manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml";
@@ -180,6 +182,17 @@ final class UpgradeE2E {
 
   @Test
   @Order(4)
+  void aWorkerIsDrainedAndRemoved() throws IOException {
+    Path file = CLUSTER.playground.clusterFile();
+    Files.writeString(file, Files.readString(file).replaceFirst("(?m)^  w2: .*\n", ""));
+    Result removal = CLUSTER.mainstay("apply", "--yes", "--remove", "w2");
+    assertThat(removal.exit()).as(removal.toString()).isZero();
+    assertThat(CLUSTER.kubectl("get nodes,pods -o wide")).doesNotContain("w2.");
+    CLUSTER.on("w2", "! pgrep -x kubelet && test ! -e /etc/kubernetes && test ! -e /etc/mainstay");
+  }
+
+  @Test
+  @Order(5)
   void resetGivesAHostBackAsItWasBeforeAllOfThis() {
     Result reset = CLUSTER.mainstay("reset", "--yes");
     assertThat(reset.exit()).as(reset.toString()).isZero();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -168,6 +169,7 @@ class PlaygroundE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(10)
   void hostsSwapAddressesAtTheSameMoment() throws IOException {
     Address first = address(M1);
@@ -184,6 +186,7 @@ class PlaygroundE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(11)
   void hostsMoveToAnotherSubnetAndBack() throws IOException {
     Address worker = address(W1);
@@ -217,6 +220,7 @@ class PlaygroundE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(13)
   void serversDiffer() throws IOException {
     NodeName odd = new NodeName("m3");
@@ -254,6 +258,7 @@ class PlaygroundE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(14)
   void aHostUnderAnOldNameIsAnotherMachine() throws IOException {
     NodeName host = new NodeName("w2");
@@ -266,6 +271,7 @@ class PlaygroundE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(15)
   void aHostBeginsAsACopyOfOneThatIsOffAndIsAnotherMachine() {
     NodeName original = new NodeName("w2");
@@ -295,6 +301,7 @@ class PlaygroundE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(16)
   void playgroundsLiveSideBySide() throws IOException {
     Playground other = Playground.of(HOME, "selftest-other");
@@ -328,6 +335,7 @@ class PlaygroundE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(18)
   void upLeavesAHostOffThatIsNoNode() throws IOException {
     NodeName replaced = new NodeName("w2");
