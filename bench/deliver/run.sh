@@ -9,7 +9,7 @@ name=deliverbench
 folder=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
 trap '"$root/mainstay" playground down --name $name > /dev/null 2>&1' EXIT
 "$root/mainstay" bundle build > /dev/null 2>&1
-bundle=$("$root/mainstay" bundle list -o json | grep -o '"directory" *: *"[^"]*v1.36.3-[^"]*"' | head -n 1 | cut -d'"' -f4)
+bundle=$("$root/mainstay" bundle build -o json 2> /dev/null | grep '"directory"' | cut -d'"' -f4)
 address() { sed -n "s/^  $1: //p" "$folder/cluster.yaml"; }
 make_hosts() {
   "$root/mainstay" playground down --name $name > /dev/null 2>&1 || true

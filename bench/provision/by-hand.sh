@@ -20,9 +20,9 @@ hosts_block="127.0.0.1 api.$domain"
 for host in $masters $workers; do hosts_block="$hosts_block
 $(address "$host") $host.$domain $host"; done
 
-files_for() { # role: path relative to the bundle, kind, destination, name
+files_for() { # role: path relative to the bundle, kind, destination, offset in the file, size
   jq -r --arg role "$1" '.artifacts[] | select((.roles | map(ascii_downcase) | index($role)))
-    | [.file, (.kind | ascii_downcase), (if .destination == "" then "-" else .destination end), .name] | join(" ")' "$bundle/manifest.json"
+    | [.file, (.kind | ascii_downcase), (if .destination == "" then "-" else .destination end), (.offset // 0 | tostring), (.size | tostring)] | join(" ")' "$bundle/manifest.json"
 }
 pause=$(jq -r '.artifacts[] | select(.name | endswith("/pause")) | .name + ":" + .version' "$bundle/manifest.json")
 flannel=$(jq -r '.artifacts[] | select(.name | endswith("/flannel")) | .name + ":" + .version' "$bundle/manifest.json")
@@ -50,13 +50,17 @@ servers() { for host in "$@"; do echo "    server $host $host.$domain:6443"; don
 prepare() {
   local host=$1 role=$2 list
   list=$(files_for "$role")
-  (cd "$bundle" && printf '%s\n' "$list" | cut -d' ' -f1 | tar -cf - -T -) | on "$host" 'mkdir -p /root/bundle && tar -xf - -C /root/bundle'
+  (cd "$bundle" && printf '%s\n' "$list" | cut -d' ' -f1 | sort -u | tar -cf - -T -) | on "$host" 'mkdir -p /root/bundle && tar -xf - -C /root/bundle'
   printf '%s\n' "$list" | on "$host" 'cat > /root/bundle/list'
   { declare -p hosts_block pause; cat <<'EOF'
 set -e
 cd /root/bundle
 awk '$2 == "archive" {print $1, $3}' list | while read -r file to; do mkdir -p "$to"; tar -xf "$file" -C "$to"; ln -sf "$to"/bin/{haproxy,conntrack,socat} /usr/local/bin/; done
-awk '$2 == "binary" {print $1, $3}' list | while read -r file to; do install -D -m 755 "$file" "$to"; done
+awk '$2 == "binary" {print $1, $3, $4, $5}' list | while read -r file to offset size; do
+  mkdir -p "${to%/*}"
+  dd if="$file" of="$to" bs=1M iflag=skip_bytes,count_bytes skip="$offset" count="$size" status=none
+  chmod 755 "$to"
+done
 sed -i '/^127.0.1.1/d' /etc/hosts; cat >> /etc/hosts <<< "$hosts_block"
 printf 'net.ipv4.ip_forward=1\nnet.bridge.bridge-nf-call-iptables=1\n' > /etc/sysctl.d/k8s.conf
 sysctl -q -w net.ipv4.ip_forward=1 || true

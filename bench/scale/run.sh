@@ -50,8 +50,9 @@ measure() {
 }
 
 serve 4
-./mainstay status -f "$file" > /dev/null
-./mainstay plan -f "$file" > /dev/null
+# a busy machine can make the playground look unhealthy, which is shown here and stops the benchmark
+./mainstay status -f "$file" >&2
+./mainstay plan -f "$file" >&2
 stop
 for host in m1 m2 m3 w1; do ./mainstay playground stop $host --name $name > /dev/null; done
 

@@ -20,8 +20,7 @@ build_probe
 mainstay() { "$root/mainstay" "$@"; }
 on() { mainstay playground exec --name $name "$1" -- bash -c "$2"; }
 kubectl() { on m1 "kubectl --kubeconfig /etc/kubernetes/admin.conf $*"; }
-mainstay bundle build --kubernetes $new > /dev/null 2>&1
-bundle=$(mainstay bundle list -o json | jq -r "map(select(.kubernetes == \"$new\")) | last | .directory")
+bundle=$(mainstay bundle build --kubernetes $new -o json 2> /dev/null | jq -r '.[0].directory')
 binary() { jq -r --arg name "$1" '.artifacts[] | select(.name == $name and (.kind | ascii_downcase) == "binary") | .file' "$bundle/manifest.json"; }
 make() {
   mainstay playground down --name $name > /dev/null 2>&1 || true
