@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -316,6 +317,7 @@ final class AdminE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(5)
   void throughSshTooForAPersonAndInTheirOwnFileForAsLongAsItIsOpen() throws Exception {
     Path config = file("config");

@@ -497,6 +497,7 @@ final class LifeE2E {
   // power
 
   @Test
+  @Tag("long")
   @Order(13)
   void allHostsComeBackFromAPowerCutByThemselves() {
     // the long tests replace and remove nodes

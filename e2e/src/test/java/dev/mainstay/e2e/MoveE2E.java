@@ -160,6 +160,7 @@ final class MoveE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(3)
   void everyHostAtTheSameMomentToAnotherNetwork() throws IOException {
     Map<String, String> before = addresses();

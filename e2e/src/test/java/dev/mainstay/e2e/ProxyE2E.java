@@ -8,6 +8,7 @@ import dev.mainstay.model.NodeName;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -186,6 +187,7 @@ final class ProxyE2E {
   }
 
   @Test
+  @Tag("long")
   void aProxyThatAFirewallMakesBlindIsNamed() {
     String drop = " INPUT -p tcp --dport 7444 -s w1." + SharedCluster.NAME + ".internal -j DROP";
     CLUSTER.on("m2", "iptables -w -I" + drop);

@@ -83,7 +83,7 @@ final class UpgradeE2E {
 
   @Test
   @Order(1)
-  void aMasterThatTheNewVersionDoesNotServeOnKeepsTheOldOne() throws IOException {
+  void aSettingThatTheNewVersionRejectsStopsNothing() throws IOException {
     String started =
         "get pods -n kube-system -l component=kube-apiserver -o"
             + " jsonpath='{.items[*].status.containerStatuses[*].containerID}'";
@@ -104,11 +104,22 @@ final class UpgradeE2E {
                 "m2", "ctr -n k8s.io images ls -q 'labels.\"io.cri-containerd.pinned\"==pinned'"))
         .as("a rollback needs the old images")
         .contains("kube-apiserver:v1.36.3", "kube-apiserver:v" + NEXT);
+    staysAtTheOldVersion();
+  }
+
+  @Test
+  @Tag("long")
+  @Order(2)
+  void aMasterThatTheNewVersionDoesNotServeOnKeepsTheOldOne() throws IOException {
     // an API that 1.37 no longer has, of which the apiserver speaks when it begins
     Result failed = upgradeWith("runtime-config: scheduling.k8s.io/v1alpha2=true", "");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(failed.err())
         .contains("scheduling.k8s.io/v1alpha2", "It has its old version again, and serves");
+    staysAtTheOldVersion();
+  }
+
+  private static void staysAtTheOldVersion() {
     CLUSTER.applyTwice();
     assertThat(
             CLUSTER.kubectl("get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}'"))
@@ -117,7 +128,7 @@ final class UpgradeE2E {
   }
 
   @Test
-  @Order(2)
+  @Order(3)
   void theClusterIsUpgradedWhileItIsUsed() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
     // and settings are taken back in the same run
@@ -166,7 +177,8 @@ final class UpgradeE2E {
   }
 
   @Test
-  @Order(3)
+  @Tag("long")
+  @Order(4)
   void hostsRebootOneAfterTheOther() {
     CLUSTER.on("w1", "touch /run/reboot-required");
     assertThat(CLUSTER.mainstay("status").out()).contains("mainstay apply --reboot w1");
@@ -181,7 +193,7 @@ final class UpgradeE2E {
   }
 
   @Test
-  @Order(4)
+  @Order(5)
   void aWorkerIsDrainedAndRemoved() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
     Files.writeString(file, Files.readString(file).replaceFirst("(?m)^  w2: .*\n", ""));
@@ -192,7 +204,7 @@ final class UpgradeE2E {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void resetGivesAHostBackAsItWasBeforeAllOfThis() {
     Result reset = CLUSTER.mainstay("reset", "--yes");
     assertThat(reset.exit()).as(reset.toString()).isZero();
