@@ -500,14 +500,7 @@ final class LifeE2E {
   @Tag("long")
   @Order(13)
   void allHostsComeBackFromAPowerCutByThemselves() {
-    // the long tests replace and remove nodes
-    List<String> hosts =
-        CLUSTER
-            .status()
-            .path("nodes")
-            .valueStream()
-            .map(node -> node.path("name").asString(""))
-            .toList();
+    List<String> hosts = List.of("m1", "m2", "m4", "w1");
     // writes that were on their way are lost, too
     String whole = CLUSTER.on("m1", "cat /etc/hosts");
     CLUSTER.on("m1", "truncate -s 40 /etc/hosts; sync");
@@ -532,6 +525,6 @@ final class LifeE2E {
     assertThat(CLUSTER.on("m1", "systemctl show -p Before --value mainstay-hosts.service"))
         .contains("kubelet.service", "mainstay-proxy.service");
     CLUSTER.comesBackAfterABoot("m2", on, hosts);
-    isWell(3, hosts.size() - 3);
+    isWell(3, 1);
   }
 }
