@@ -8,7 +8,6 @@ rate=${1:-20}
 name=deliverbench
 folder=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
 trap '"$root/mainstay" playground down --name $name > /dev/null 2>&1' EXIT
-"$root/mainstay" bundle build > /dev/null 2>&1
 bundle=$("$root/mainstay" bundle build -o json 2> /dev/null | grep '"directory"' | cut -d'"' -f4)
 address() { sed -n "s/^  $1: //p" "$folder/cluster.yaml"; }
 make_hosts() {
