@@ -1,110 +1,183 @@
 package dev.mainstay.model;
 
+import java.util.List;
+
 /**
- * Work that could not be done, as one sentence that says where, what was tried and what came back,
- * and advice on what to do next. Each kind has the exit code that people script against.
+ * Work that could not be done. The message says where, what was tried and what the result was. The
+ * advice says what to do next. Each subclass has one documented exit code.
+ *
+ * <p>The constructors without an {@link ErrorCode} remain for programs that were written against
+ * earlier releases.
  */
-public sealed class Failure extends RuntimeException {
-  private final String what;
-  private final String advice;
+public sealed class Failure extends RuntimeException implements Reportable {
+  private final ErrorCode code;
+  private final String host;
+  private final Message what;
+  private final Message remedy;
   private final int exitCode;
   private final boolean retryable;
 
-  private Failure(String message, String advice, int exitCode, boolean retryable) {
-    this("", message, advice, exitCode, retryable);
-  }
-
-  /**
-   * A failure of one host.
-   *
-   * @param host how messages call it; empty where it is of none or of several
-   */
-  private Failure(String host, String what, String advice, int exitCode, boolean retryable) {
-    super(host.isEmpty() ? what : host + ": " + what);
-    this.what = what;
-    this.advice = advice;
+  private Failure(
+      ErrorCode code,
+      String host,
+      CharSequence what,
+      CharSequence advice,
+      int exitCode,
+      boolean retryable) {
+    super(host.isEmpty() ? what.toString() : host + ": " + what);
+    this.code = code;
+    this.host = host;
+    this.what = Message.from(what);
+    this.remedy = Message.from(advice);
     this.exitCode = exitCode;
     this.retryable = retryable;
   }
 
-  /** What happened, without the host that the message begins with where it is about one. */
+  @Override
+  public ErrorCode code() {
+    return code;
+  }
+
+  /** The host that the message starts with; empty unless the failure concerns exactly one. */
+  public String host() {
+    return host;
+  }
+
+  /** What happened, without the host. */
   public String what() {
-    return what;
+    return what.toString();
   }
 
   /** What to do next; may be empty. */
+  public Message remedy() {
+    return remedy;
+  }
+
+  /** The remedy as plain text. */
   public String advice() {
-    return advice;
+    return remedy.toString();
   }
 
   public int exitCode() {
     return exitCode;
   }
 
-  /** Whether the same attempt, made again with nothing changed, may succeed. */
+  /** Whether the same attempt may succeed if it is repeated with nothing changed. */
   public boolean isRetryable() {
     return retryable;
   }
 
-  /** Whether what answered proved to be another machine than the one that was looked for. */
+  /** Whether the machine that responded proved not to be the expected one. */
   public boolean isOtherMachine() {
     return false;
   }
 
-  /** The message, and the advice on a line of its own, as a person reads it. */
+  /** This failure as an error that is listed among other problems. */
+  public Problem asProblem() {
+    return Problem.error(code, host, what(), remedy);
+  }
+
+  @Override
+  public Message report() {
+    return Message.report(Message.join(": ", List.of(host, what)), remedy, code);
+  }
+
+  /** The {@link #report()} as plain text. */
   public String text() {
-    String message = String.valueOf(getMessage());
-    return advice.isEmpty() ? message : message + "\n    " + advice.replace("\n", "\n    ");
+    return report().toString();
   }
 
-  /** Something was tried and did not succeed; exit code 1. */
+  /** An attempt did not succeed; exit code 1. */
   public static final class Failed extends Failure {
-    public Failed(String message, String advice) {
-      super(message, advice, 1, false);
+    public Failed(ErrorCode code, CharSequence message, CharSequence advice) {
+      this(code, "", message, advice);
     }
 
-    /** The same of one host. */
+    /** A failure on one host. */
+    public Failed(ErrorCode code, String host, CharSequence what, CharSequence advice) {
+      super(code, host, what, advice, 1, false);
+    }
+
+    // WILL BE DEPRECATED
+    public Failed(String message, String advice) {
+      this(GeneralError.UNSPECIFIED, message, advice);
+    }
+
+    // WILL BE DEPRECATED
     public Failed(String host, String what, String advice) {
-      super(host, what, advice, 1, false);
+      this(GeneralError.UNSPECIFIED, host, what, advice);
     }
   }
 
-  /** The command line makes no sense; exit code 2. */
+  /** The command line is invalid; exit code 2. */
   public static final class Usage extends Failure {
+    public Usage(ErrorCode code, CharSequence message, CharSequence advice) {
+      super(code, "", message, advice, 2, false);
+    }
+
+    // WILL BE DEPRECATED
     public Usage(String message, String advice) {
-      super(message, advice, 2, false);
+      this(GeneralError.UNSPECIFIED, message, advice);
     }
   }
 
   /** The cluster file has errors; exit code 3. */
   public static final class InvalidFile extends Failure {
+    public InvalidFile(ErrorCode code, CharSequence message, CharSequence advice) {
+      super(code, "", message, advice, 3, false);
+    }
+
+    // WILL BE DEPRECATED
     public InvalidFile(String message, String advice) {
-      super(message, advice, 3, false);
+      this(GeneralError.UNSPECIFIED, message, advice);
     }
   }
 
-  /** A host cannot be reached, does not let us in, or is not the host it was; exit code 4. */
+  /** A host is unreachable, rejects the login, or is not the expected machine; exit code 4. */
   public static final class Unreachable extends Failure {
     private final boolean isOtherMachine;
 
-    public Unreachable(String message, String advice, boolean retryable) {
-      this("", message, advice, retryable, false);
+    public Unreachable(
+        ErrorCode code, CharSequence message, CharSequence advice, boolean retryable) {
+      this(code, "", message, advice, retryable, false);
     }
 
-    /** The same of one host. */
+    /** A failure of one host. */
+    public Unreachable(
+        ErrorCode code, String host, CharSequence what, CharSequence advice, boolean retryable) {
+      this(code, host, what, advice, retryable, false);
+    }
+
+    // WILL BE DEPRECATED
+    public Unreachable(String message, String advice, boolean retryable) {
+      this(GeneralError.UNSPECIFIED, message, advice, retryable);
+    }
+
+    // WILL BE DEPRECATED
     public Unreachable(String host, String what, String advice, boolean retryable) {
-      this(host, what, advice, retryable, false);
+      this(GeneralError.UNSPECIFIED, host, what, advice, retryable);
     }
 
     private Unreachable(
-        String host, String what, String advice, boolean retryable, boolean isOtherMachine) {
-      super(host, what, advice, 4, retryable);
+        ErrorCode code,
+        String host,
+        CharSequence what,
+        CharSequence advice,
+        boolean retryable,
+        boolean isOtherMachine) {
+      super(code, host, what, advice, 4, retryable);
       this.isOtherMachine = isOtherMachine;
     }
 
-    /** A machine that proves, by its host key, that it is not the one that was looked for. */
+    /** A machine whose host key proves that it is not the expected one. */
+    public static Unreachable provenOther(
+        ErrorCode code, String host, CharSequence what, CharSequence advice) {
+      return new Unreachable(code, host, what, advice, false, true);
+    }
+
+    // WILL BE DEPRECATED
     public static Unreachable provenOther(String host, String what, String advice) {
-      return new Unreachable(host, what, advice, false, true);
+      return provenOther(GeneralError.UNSPECIFIED, host, what, advice);
     }
 
     @Override
@@ -113,24 +186,39 @@ public sealed class Failure extends RuntimeException {
     }
   }
 
-  /** A host cannot carry a node as it is; exit code 5. */
+  /** A host does not meet the requirements of a node; exit code 5. */
   public static final class PreflightFailed extends Failure {
+    public PreflightFailed(ErrorCode code, CharSequence message, CharSequence advice) {
+      super(code, "", message, advice, 5, false);
+    }
+
+    // WILL BE DEPRECATED
     public PreflightFailed(String message, String advice) {
-      super(message, advice, 5, false);
+      this(GeneralError.UNSPECIFIED, message, advice);
     }
   }
 
   /** Refused because quorum or data would be lost; exit code 6. */
   public static final class Refused extends Failure {
+    public Refused(ErrorCode code, CharSequence message, CharSequence advice) {
+      super(code, "", message, advice, 6, false);
+    }
+
+    // WILL BE DEPRECATED
     public Refused(String message, String advice) {
-      super(message, advice, 6, false);
+      this(GeneralError.UNSPECIFIED, message, advice);
     }
   }
 
-  /** Another run holds the lock; exit code 7. */
+  /** Another run holds the cluster lock; exit code 7. */
   public static final class Locked extends Failure {
+    public Locked(ErrorCode code, CharSequence message, CharSequence advice) {
+      super(code, "", message, advice, 7, true);
+    }
+
+    // WILL BE DEPRECATED
     public Locked(String message, String advice) {
-      super(message, advice, 7, true);
+      this(GeneralError.UNSPECIFIED, message, advice);
     }
   }
 }

@@ -1,13 +1,15 @@
 package dev.mainstay.model;
 
 /**
- * Something wrong that the user can mend, found in a file or on a host.
+ * Something in the cluster file, on a host or in the cluster that the user can correct. Problems
+ * are collected and shown together.
  *
  * @param where {@code cluster.yaml:7:13} or {@code m2 (10.77.0.12)}
- * @param what what is wrong, with the path of the key first where it is about a file
- * @param advice what to do; empty where {@code what} already says so
+ * @param what what is wrong; for a file, it starts with the path of the key
+ * @param remedy what to do; empty if {@code what} already says so
  */
-public record Problem(Severity severity, String where, String what, String advice) {
+public record Problem(Severity severity, ErrorCode code, String where, String what, Message remedy)
+    implements Reportable {
   /** Whether the problem stops the work. */
   public enum Severity {
     ERROR,
@@ -18,26 +20,50 @@ public record Problem(Severity severity, String where, String what, String advic
     }
   }
 
+  public static Problem error(ErrorCode code, String where, String what, CharSequence advice) {
+    return new Problem(Severity.ERROR, code, where, what, Message.from(advice));
+  }
+
+  public static Problem warning(ErrorCode code, String where, String what, CharSequence advice) {
+    return new Problem(Severity.WARNING, code, where, what, Message.from(advice));
+  }
+
+  // TRANSITIONAL
+  public Problem(Severity severity, String where, String what, String advice) {
+    this(severity, GeneralError.UNSPECIFIED, where, what, Message.from(advice));
+  }
+
+  // TRANSITIONAL
   public static Problem error(String where, String what, String advice) {
     return new Problem(Severity.ERROR, where, what, advice);
   }
 
+  // TRANSITIONAL
   public static Problem warning(String where, String what, String advice) {
     return new Problem(Severity.WARNING, where, what, advice);
+  }
+
+  /** The remedy as plain text. */
+  public String advice() {
+    return remedy.toString();
   }
 
   public boolean isError() {
     return severity == Severity.ERROR;
   }
 
-  /** The same where it does not stop the work. */
+  /** The same problem in a context where it does not stop the work. */
   public Problem asWarning() {
-    return warning(where, what, advice);
+    return warning(code, where, what, remedy);
+  }
+
+  @Override
+  public Message report() {
+    return Message.report(where + "  " + (isError() ? "" : "warning: ") + what, remedy, code);
   }
 
   @Override
   public String toString() {
-    String text = where + "  " + (isError() ? "" : "warning: ") + what;
-    return advice.isEmpty() ? text : text + "\n    " + advice;
+    return report().toString();
   }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Shows a problem that many hosts have once, with its count and the first few names. */
 public final class ProblemSummary {
@@ -43,9 +42,14 @@ public final class ProblemSummary {
     return summary;
   }
 
-  /** The same as lines, without a line break at the end. */
+  /** The summary as lines, without a line break at the end. */
+  public static Message report(List<Problem> problems) {
+    return Message.join("\n", of(problems).stream().map(Problem::report).toList());
+  }
+
+  // TRANSITIONAL
   public static String text(List<Problem> problems) {
-    return of(problems).stream().map(Problem::toString).collect(Collectors.joining("\n"));
+    return report(problems).toString();
   }
 
   /** {@code 970 hosts (w1, w2, w3, ...)}. */
@@ -84,8 +88,9 @@ public final class ProblemSummary {
     return List.of(
         new Problem(
             first.severity(),
+            first.code(),
             hosts(names),
             (isSameText ? "" : "for example " + names.getFirst() + ": ") + first.what(),
-            first.advice()));
+            first.remedy()));
   }
 }

@@ -1,0 +1,20 @@
+package dev.mainstay.model;
+
+import java.util.Locale;
+
+/**
+ * The stable name of one kind of problem or failure. Users search for it and scripts match it, so a
+ * code is never renamed or reused, even when its message changes.
+ *
+ * <p>Each feature declares its codes in an enum that implements this interface. Each code has a
+ * heading in {@code docs/troubleshooting}.
+ */
+public interface ErrorCode {
+  /** The name of the enum constant, such as {@code UNKNOWN_KEY}. */
+  String name();
+
+  /** The code as messages and JSON show it, such as {@code unknown-key}. */
+  default String id() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
