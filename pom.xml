@@ -25,6 +25,7 @@
     <module>endpoint</module>
     <module>bundle</module>
     <module>cluster</module>
+    <module>operations</module>
     <module>playground</module>
     <module>cli</module>
     <module>e2e</module>
@@ -120,6 +121,11 @@
       <dependency>
         <groupId>dev.mainstay</groupId>
         <artifactId>mainstay-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.mainstay</groupId>
+        <artifactId>mainstay-operations</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

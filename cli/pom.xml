@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
       <artifactId>mainstay-playground</artifactId>
     </dependency>
     <dependency>

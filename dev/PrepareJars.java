@@ -35,7 +35,20 @@ final class PrepareJars {
       try (FileSystem zip = FileSystems.newFileSystem(Path.of(jar))) {
         unsign(zip);
         renew(zip);
+        addGroovyStub(zip);
       }
+    }
+  }
+
+  /**
+   * picocli looks for Groovy at every start, and the JDK opens all jars to find out that it is
+   * missing. That is a fifth of a short command's time. An empty class ends the search early.
+   */
+  private static void addGroovyStub(FileSystem zip) throws IOException {
+    if (Files.isDirectory(zip.getPath("picocli"))) {
+      Files.write(
+          Files.createDirectories(zip.getPath("groovy/lang")).resolve("Closure.class"),
+          ClassFile.of().build(ClassDesc.of("groovy.lang.Closure"), _ -> {}));
     }
   }
 

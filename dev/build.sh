@@ -1,5 +1,5 @@
 # Sourced by ./mainstay: builds the program when a source is newer than the last build.
-MODULES="model engine ssh endpoint bundle cluster playground cli"
+MODULES="model engine ssh endpoint bundle cluster operations playground cli"
 
 # What checks the source takes most of a build's time, and is ./check's.
 UNCHECKED="-Dcompiler.plugin=-XDunchecked -Denforcer.skip -Dspotless.check.skip"

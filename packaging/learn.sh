@@ -21,5 +21,5 @@ mkdir "$work/hosts"
 "$JAVA_HOME/bin/java" -cp "$CLASS_PATH:ssh/target/test-classes" dev.mainstay.ssh.mina.Rehearsal "$work/hosts" dev/rehearsal/host.sh \
   "${JVM[@]}" -Xshare:off -XX:DumpLoadedClassList="$work/list-status" -cp "$CLASS_PATH" \
   dev.mainstay.cli.Main status --accept-new-host-keys -f "$work/hosts/cluster.yaml" > /dev/null
-cat "$work"/list-* | sed 's/ id: .*//' | grep -v '^#\|^@cp\|^@lambda-proxy\|^dev/mainstay/\|^groovy/' | LC_ALL=C sort -u > packaging/start-classes.txt
+cat "$work"/list-* | sed 's/ id: .*//' | grep -v '^#\|^@cp\|^@lambda-proxy\|^dev/mainstay/' | LC_ALL=C sort -u > packaging/start-classes.txt
 wc -l packaging/start-classes.txt

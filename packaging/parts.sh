@@ -60,7 +60,7 @@ write_pages() {
   class_path "$1"
   run=("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$CLASS_PATH")
   mkdir -p "$2"/{man/man1,bash-completion/completions,zsh/site-functions,fish/vendor_completions.d,doc/mainstay}
-  "${run[@]}" dev.mainstay.cli.ManPages "$2/man/man1" "$version" "$SOURCE_DATE_EPOCH"
+  "${run[@]}" dev.mainstay.cli.manual.ManPages "$2/man/man1" "$version" "$SOURCE_DATE_EPOCH"
   gzip -9n "$2"/man/man1/*
   "${run[@]}" dev.mainstay.cli.Main completion bash > "$2/bash-completion/completions/mainstay"
   "${run[@]}" dev.mainstay.cli.Main completion fish > "$2/fish/vendor_completions.d/mainstay.fish"

@@ -1,10 +1,40 @@
 package dev.mainstay.cli;
 
-import dev.mainstay.bundle.BundleException;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cli.commands.ApplyCommand;
+import dev.mainstay.cli.commands.BundleCommand;
+import dev.mainstay.cli.commands.CertsCommand;
+import dev.mainstay.cli.commands.CheckCommand;
+import dev.mainstay.cli.commands.CompletionCommand;
+import dev.mainstay.cli.commands.ConnectCommand;
+import dev.mainstay.cli.commands.DrillCommand;
+import dev.mainstay.cli.commands.InitCommand;
+import dev.mainstay.cli.commands.KubeconfigCommand;
+import dev.mainstay.cli.commands.PlanCommand;
+import dev.mainstay.cli.commands.ResetCommand;
+import dev.mainstay.cli.commands.RunsCommand;
+import dev.mainstay.cli.commands.SchemaCommand;
+import dev.mainstay.cli.commands.StatusCommand;
+import dev.mainstay.cli.commands.etcd.EtcdCommand;
+import dev.mainstay.cli.commands.playground.PlaygroundCommand;
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.CrashLog;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.SuggestedCommands;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cli.terminal.Version;
+import dev.mainstay.cli.terminal.WatchedStream;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Reportable;
 import dev.mainstay.model.Spelling;
 import dev.mainstay.model.UserPath;
-import dev.mainstay.playground.PlaygroundException;
+import dev.mainstay.operations.json.ErrorJson;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.FileDescriptor;
@@ -28,7 +58,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
-/** The program: wires the commands by hand and turns failures into messages and exit codes. */
+/** The entry point. It builds the commands and turns failures into messages and exit codes. */
 @Command(
     name = "mainstay",
     mixinStandardHelpOptions = true,
@@ -94,12 +124,12 @@ public final class Main {
   }
 
   /** Runs one command line in {@code given} and returns its exit code. */
-  static int run(Session given, String... arguments) {
+  public static int run(Session given, String... arguments) {
     WatchedStream out = new WatchedStream(given.terminal().out());
     Session session =
-        given.suggesting(
-            SuggestedCommands.of(System.getProperty(PROGRAM), List.of(arguments)),
-            new PrintStream(out, true, StandardCharsets.UTF_8));
+        given.with(
+            new PrintStream(out, true, StandardCharsets.UTF_8),
+            SuggestedCommands.of(System.getProperty(PROGRAM), List.of(arguments)));
     CommandLine line = commands(session, List.of(arguments));
     line.setOut(new java.io.PrintWriter(session.terminal().out(), true, StandardCharsets.UTF_8));
     line.setErr(new java.io.PrintWriter(session.terminal().err(), true, StandardCharsets.UTF_8));
@@ -111,16 +141,15 @@ public final class Main {
         mistake.getCommandLine().usage(err);
         return ExitCode.USAGE;
       }
-      err.println(mistake.getMessage());
-      Optional<String> suggestion = suggestion(mistake);
-      suggestion.ifPresent(err::println);
-      String help =
-          mistake.getCommandLine().getCommandSpec().qualifiedName() + " --help shows what it takes";
-      err.println("    " + help);
-      if (JSON_ASKED.matcher(String.join(" ", arguments)).find()) {
-        print(session, ExitCode.USAGE, mistake, suggestion.map(String::strip).orElse(help));
-      }
-      return ExitCode.USAGE;
+      String command = mistake.getCommandLine().getCommandSpec().qualifiedName();
+      Message help =
+          Message.of(
+              "Run %s for usage.", mainstay((command + " --help").replaceFirst("^mainstay ", "")));
+      Failure usage =
+          Usage.error(
+              String.valueOf(mistake.getMessage()),
+              Message.join(" ", List.of(suggestion(mistake).orElse(""), help)));
+      return explain(session, usage, JSON_ASKED.matcher(String.join(" ", arguments)).find());
     });
     try {
       return line.execute(inOrder(line, List.of(arguments)));
@@ -136,7 +165,7 @@ public final class Main {
    *
    * @throws CommandLine.ParameterException if there is no such command or option
    */
-  static void parse(Session session, List<String> words) {
+  public static void parse(Session session, List<String> words) {
     CommandLine line = commands(session, words);
     line.parseArgs(inOrder(line, words));
   }
@@ -189,12 +218,12 @@ public final class Main {
                             .filter(option -> option.startsWith("--"))
                             .toList()
                         : command.getSubcommands().keySet()))
-            .map(word -> "    did you mean \"" + word + "\"?")
+            .map(word -> "Did you mean \"" + word + "\"?")
         : Optional.empty();
   }
 
   /** The whole program. */
-  static CommandLine commands(Session session) {
+  public static CommandLine commands(Session session) {
     return commands(session, List.of());
   }
 
@@ -248,59 +277,50 @@ public final class Main {
           .addOption(
               CommandLine.Model.OptionSpec.builder("-h", "--help")
                   .usageHelp(true)
-                  .description("Show this page.")
+                  .description("Show this help.")
                   .build());
     }
     line.getSubcommands().values().forEach(Main::addHelp);
   }
 
   /**
-   * Says what went wrong, for people in any case.
+   * Reports {@code exception} and returns its exit code.
    *
-   * @param isJson whether a program waits for a result on the standard output
+   * @param isJson whether a program expects a document on standard output
    */
   private static int explain(Session session, Throwable exception, boolean isJson) {
-    int code = explain(session, exception);
-    if (isJson) {
-      print(session, code, exception, exception instanceof Failure failure ? failure.advice() : "");
-    }
-    return code;
-  }
-
-  private static void print(Session session, int code, Throwable exception, String advice) {
-    Map<String, Object> error = new LinkedHashMap<>();
-    error.put("exitCode", code);
-    error.put("what", String.valueOf(exception.getMessage()));
-    error.put("advice", advice);
-    session.terminal().out().println(Json.text(Map.of("error", error)));
-  }
-
-  private static int explain(Session session, Throwable exception) {
-    PrintStream err = session.terminal().err();
-    return switch (exception) {
-      case Failure failure -> {
-        err.println(failure.text());
-        yield failure.exitCode();
-      }
-      case BundleException failure -> {
-        err.println(failure.getMessage());
-        yield ExitCode.FAILED;
-      }
-      case PlaygroundException failure -> {
-        err.println(failure.getMessage());
-        yield ExitCode.FAILED;
+    Terminal terminal = session.terminal();
+    ErrorCode code;
+    switch (exception) {
+      case Reportable error -> {
+        code = error.code();
+        terminal.tell(error.report());
       }
       case UncheckedIOException failure -> {
+        code = GeneralError.LOCAL_IO;
         String message = String.valueOf(failure.getMessage());
         String cause = String.valueOf(failure.getCause());
-        err.println(message.contains(cause) ? message : message + ": " + cause);
-        yield ExitCode.FAILED;
+        terminal.tell(
+            Message.report(message.contains(cause) ? message : message + ": " + cause, "", code));
       }
-      case InterruptedException interrupted -> ExitCode.INTERRUPTED;
+      case InterruptedException _ -> code = GeneralError.INTERRUPTED;
       default -> {
-        err.println(CrashLog.report(session, exception));
-        yield ExitCode.FAILED;
+        code = GeneralError.INTERNAL_ERROR;
+        terminal.tell(CrashLog.report(session, exception));
       }
-    };
+    }
+    int exitCode =
+        exception instanceof Failure failure
+            ? failure.exitCode()
+            : exception instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
+    if (isJson) {
+      terminal.showJson(
+          ErrorJson.of(
+              exitCode,
+              String.valueOf(exception.getMessage()),
+              exception instanceof Failure failure ? failure.advice() : "",
+              code));
+    }
+    return exitCode;
   }
 }

@@ -1,4 +1,7 @@
-/** The command line: options in, text or JSON out. Everything is wired by hand in {@code Main}. */
+/**
+ * The command line front end. It parses arguments, asks questions and prints results; locks,
+ * ordering and rules belong to {@code operations}.
+ */
 @NullMarked
 package dev.mainstay.cli;
 

@@ -5,14 +5,38 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.mainstay.cluster.certificates.RenewCertificates;
+import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.changes.Planner;
+import dev.mainstay.cluster.drill.RunDrill;
+import dev.mainstay.cluster.etcd.DefragmentEtcd;
+import dev.mainstay.cluster.etcd.RecoverEtcd;
+import dev.mainstay.cluster.etcd.RestoreEtcd;
+import dev.mainstay.cluster.etcd.UndoEtcd;
+import dev.mainstay.cluster.nodes.ResetCluster;
+import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Journal;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.operations.run.LockedPlan;
+import dev.mainstay.operations.run.PlanRunner;
+import dev.mainstay.operations.run.PreparedPlan;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The house: arrows between modules run only downward, and adapters keep their libraries. */
+/**
+ * Dependencies between modules and packages point only downward, and adapters hide their libraries.
+ */
 final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -22,20 +46,38 @@ final class ArchitectureTest {
   /** What each package may know of the others. */
   private static final Map<String, List<String>> KNOWS =
       Map.of(
-          "model", List.of(),
-          "engine", List.of("model"),
-          "ssh", List.of("model"),
-          "endpoint", List.of("model", "ssh"),
-          "bundle", List.of("model"),
+          "model",
+          List.of(),
+          "engine",
+          List.of("model"),
+          "ssh",
+          List.of("model"),
+          "endpoint",
+          List.of("model", "ssh"),
+          "bundle",
+          List.of("model"),
           // both download Debian packages, from one mirror
-          "playground", List.of("model", "bundle"),
-          "cluster", List.of("model", "engine", "ssh", "endpoint", "bundle"));
+          "playground",
+          List.of("model", "bundle"),
+          "cluster",
+          List.of("model", "engine", "ssh", "endpoint", "bundle"),
+          "operations",
+          List.of("model", "engine", "ssh", "endpoint", "bundle", "cluster"));
 
   @Test
   void arrowsRunOnlyDownward() {
     for (String from : KNOWS.keySet()) {
       for (String to :
-          List.of("model", "engine", "ssh", "endpoint", "bundle", "cluster", "playground", "cli")) {
+          List.of(
+              "model",
+              "engine",
+              "ssh",
+              "endpoint",
+              "bundle",
+              "cluster",
+              "operations",
+              "playground",
+              "cli")) {
         if (!to.equals(from) && !KNOWS.getOrDefault(from, List.of()).contains(to)) {
           noClasses()
               .that()
@@ -53,7 +95,8 @@ final class ArchitectureTest {
   void theDomainKnowsTheTransportsPortAndNotItsAdapter() {
     noClasses()
         .that()
-        .resideInAnyPackage("dev.mainstay.cluster..", "dev.mainstay.endpoint..")
+        .resideInAnyPackage(
+            "dev.mainstay.cluster..", "dev.mainstay.endpoint..", "dev.mainstay.operations..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh.mina..", "org.apache.sshd..")
@@ -175,6 +218,62 @@ final class ArchitectureTest {
             "dev.mainstay.cluster.kubeadm",
             "dev.mainstay.cluster.observe",
             "dev.mainstay.cluster.proxy")
+        .check(CLASSES);
+  }
+
+  /** A front end that could reach these could change a cluster without the lock or a journal. */
+  @Test
+  void theCommandLineTakesNoLockAndOrdersNoSteps() {
+    noClasses()
+        .that()
+        .resideInAPackage("dev.mainstay.cli..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.mainstay.cluster.lock")
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(
+            ApplyChanges.class,
+            Planner.class,
+            Journal.class,
+            PlanRunner.class,
+            LockedPlan.class,
+            PreparedPlan.class)
+        .check(CLASSES);
+    Set<Class<?>> runners =
+        Set.of(
+            Apply.class,
+            PlanChanges.class,
+            RestoreEtcd.class,
+            RecoverEtcd.class,
+            UndoEtcd.class,
+            DefragmentEtcd.class,
+            RenewCertificates.class,
+            ResetCluster.class,
+            RunDrill.class,
+            Plan.class,
+            Phase.class,
+            Step.class);
+    noClasses()
+        .that()
+        .resideInAPackage("dev.mainstay.cli..")
+        .should()
+        .callConstructorWhere(
+            DescribedPredicate.describe(
+                "it makes or runs a plan",
+                call -> runners.stream().anyMatch(call.getTargetOwner()::isEquivalentTo)))
+        .check(CLASSES);
+  }
+
+  @Test
+  void packagesHaveNoCycles() {
+    // ClusterFile is a released class, so it cannot move into the package that implements it
+    slices()
+        .matching("dev.mainstay.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(
+            JavaClass.Predicates.belongToAnyOf(ClusterFile.class), DescribedPredicate.alwaysTrue())
         .check(CLASSES);
   }
 

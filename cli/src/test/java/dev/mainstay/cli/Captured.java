@@ -1,5 +1,7 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -12,8 +14,9 @@ import java.time.ZoneOffset;
 import java.util.Map;
 
 /** Mutable: a session whose output is kept, whose home is a folder and whose time stands still. */
-final class Captured {
-  static final Clock CLOCK = Clock.fixed(Instant.parse("2026-11-23T07:00:00Z"), ZoneOffset.UTC);
+public final class Captured {
+  public static final Clock CLOCK =
+      Clock.fixed(Instant.parse("2026-11-23T07:00:00Z"), ZoneOffset.UTC);
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -40,28 +43,28 @@ final class Captured {
   }
 
   /** Nobody sits at the terminal. */
-  static Captured in(Path home) {
+  public static Captured in(Path home) {
     return new Captured(home, false, "");
   }
 
   /** Somebody sits there and types {@code input}. */
-  static Captured typing(Path home, String input) {
+  public static Captured typing(Path home, String input) {
     return new Captured(home, true, input);
   }
 
-  Session session() {
+  public Session session() {
     return session;
   }
 
-  int run(String... arguments) {
+  public int run(String... arguments) {
     return Main.run(session, arguments);
   }
 
-  String out() {
+  public String out() {
     return out.toString(StandardCharsets.UTF_8);
   }
 
-  String err() {
+  public String err() {
     return err.toString(StandardCharsets.UTF_8);
   }
 }

@@ -8,12 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Compares with files under src/test/resources/golden; {@code -Dgolden=update} rewrites them. */
-final class Golden {
+public final class Golden {
   private static final Path FOLDER = Path.of("src/test/resources/golden");
 
   private Golden() {}
 
-  static void check(String name, String actual) {
+  public static void check(String name, CharSequence text) {
+    String actual = text.toString();
     Path file = FOLDER.resolve(name);
     try {
       if ("update".equals(System.getProperty("golden"))) {

@@ -2,6 +2,9 @@ package dev.mainstay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.Runs;
 import dev.mainstay.model.ClusterHome;
@@ -65,17 +68,17 @@ final class MainTest {
     assertThat(captured.out()).isEmpty();
     assertThat(captured.err())
         .contains("'aply'")
-        .contains("did you mean \"apply\"?")
-        .contains("mainstay --help shows what it takes");
+        .contains("Did you mean \"apply\"?")
+        .contains("Run `mainstay --help` for usage. [usage]");
   }
 
   @Test
   void anUnknownOptionIsUsage() {
     assertThat(run(2, "plan", "--repalce=m1").err())
         .contains("'--repalce=m1'")
-        .contains("did you mean \"--replace\"?")
-        .contains("mainstay plan --help shows");
-    assertThat(run(2, "plan", "--zzzzzzzzzz").err()).doesNotContain("did you mean");
+        .contains("Did you mean \"--replace\"?")
+        .contains("`mainstay plan --help`");
+    assertThat(run(2, "plan", "--zzzzzzzzzz").err()).doesNotContain("Did you mean");
   }
 
   @Test
@@ -89,10 +92,10 @@ final class MainTest {
   @Test
   void anUnknownCommandOfAGroupIsUsage() {
     assertThat(run(2, "playground", "hots").err())
-        .contains("did you mean \"hosts\"?")
-        .contains("mainstay playground --help shows");
-    assertThat(run(2, "runs", "sohw", "last").err()).contains("did you mean \"show\"?");
-    assertThat(run(2, "bundle", "zzzzzz").err()).doesNotContain("did you mean");
+        .contains("Did you mean \"hosts\"?")
+        .contains("`mainstay playground --help`");
+    assertThat(run(2, "runs", "sohw", "last").err()).contains("Did you mean \"show\"?");
+    assertThat(run(2, "bundle", "zzzzzz").err()).doesNotContain("Did you mean");
   }
 
   @Test
@@ -105,7 +108,7 @@ final class MainTest {
   void aBadOptionIsUsage() {
     assertThat(run(2, "apply", "--bogus").err())
         .contains("--bogus")
-        .contains("mainstay apply --help shows what it takes");
+        .contains("`mainstay apply --help`");
     assertThat(run(2, "status", "-o", "yaml").err()).contains("text, json");
   }
 
@@ -113,10 +116,10 @@ final class MainTest {
   void badValuesAreUsage() {
     assertThat(run(2, "bundle", "fetch", "--kubernetes", "newest").err())
         .contains("\"newest\" is not a Kubernetes version");
-    assertThat(run(2, "playground", "stop", "NOT_A_NAME").err()).contains("not a host's name");
+    assertThat(run(2, "playground", "stop", "NOT_A_NAME").err()).contains("not a valid host name");
     assertThat(run(2, "playground", "hosts", "--name", "A b").err()).contains("not a DNS label");
     assertThat(run(2, "playground", "add", "--master", "--worker", "w9").err())
-        .contains("exclude each other");
+        .contains("cannot be combined");
     assertThat(run(2, "playground", "move", "m1=nowhere").err())
         .contains("\"nowhere\" is not an IPv4 address");
   }
@@ -124,7 +127,8 @@ final class MainTest {
   @Test
   void optionsMayStandBeforeTheCommand() {
     init();
-    assertThat(run(0, "-f", file, "check", "--file-only").out()).isEqualTo("the file is valid\n");
+    assertThat(run(0, "-f", file, "check", "--file-only").out())
+        .isEqualTo("The cluster file is valid.\n");
     assertThat(json(run(0, "-f", file, "-o", "json", "runs", "list"))).isEmpty();
     assertThat(run(2, "--bogus", "check").err()).contains("--bogus");
   }
@@ -140,7 +144,7 @@ final class MainTest {
         .contains("complete -c mainstay -n '__mainstay_at etcd' -a backup -d 'Take a snapshot")
         .contains(
             "complete -c mainstay -n '__mainstay_in apply' -l yes -d 'Do not ask for confirmation,"
-                + " also before something is deleted'\n")
+                + " even before deleting data'\n")
         .contains("-l replace -x -d ")
         .doesNotContain("generate-completion");
     assertThat(run(2, "completion", "tcsh").err()).contains("bash, zsh, fish");
@@ -163,7 +167,7 @@ final class MainTest {
   void initWritesAFileThatCheckAccepts() throws Exception {
     init();
     Captured check = run(0, "check", "--file-only", "-f", file);
-    assertThat(check.out()).isEqualTo("the file is valid\n");
+    assertThat(check.out()).isEqualTo("The cluster file is valid.\n");
     JsonNode document = json(run(0, "check", "--file-only", "-f", file, "-o", "json"));
     assertThat(document.path("valid").asBoolean(false)).isTrue();
     assertThat(document.path("problems").size()).isZero();
@@ -181,7 +185,7 @@ final class MainTest {
   @Test
   void initNeverOverwrites() throws Exception {
     write("mine\n");
-    assertThat(run(1, "init", "-f", file).err()).contains("exists and is left as it is");
+    assertThat(run(1, "init", "-f", file).err()).contains("[file-exists]");
     assertThat(Path.of(file)).hasContent("mine\n");
   }
 
@@ -223,7 +227,8 @@ final class MainTest {
     assertThat(document.path("valid").asBoolean(true)).isFalse();
     assertThat(document.path("problems").size()).isGreaterThanOrEqualTo(3);
     for (JsonNode problem : document.path("problems")) {
-      assertThat(problem.propertyNames()).containsExactly("severity", "where", "what", "advice");
+      assertThat(problem.propertyNames())
+          .containsExactly("severity", "where", "what", "advice", "code");
     }
   }
 
@@ -233,6 +238,7 @@ final class MainTest {
       Captured captured = run(3, command, "-f", file, "-o", "json");
       JsonNode error = json(captured).path("error");
       assertThat(error.path("exitCode").asInt()).isEqualTo(3);
+      assertThat(captured.err()).endsWith("[" + error.path("code").asString("") + "]\n");
       assertThat(error.path("what").asString("")).contains("does not exist");
       assertThat(captured.err()).contains("does not exist").contains("mainstay init");
     }
@@ -243,10 +249,10 @@ final class MainTest {
   @Test
   void resetNeedsTheClustersName() {
     init();
-    assertThat(run(2, "reset", "-f", file).err()).contains("not confirmed; nothing was changed");
+    assertThat(run(2, "reset", "-f", file).err()).contains("[not-confirmed]");
     Captured typing = Captured.typing(home, "other\n");
     assertThat(typing.run("reset", "-f", file)).isEqualTo(2);
-    assertThat(typing.err()).contains("Type the cluster's name to go on");
+    assertThat(typing.err()).contains("Type the name of the cluster to continue");
     assertThat(Captured.typing(home, "").run("reset", "-f", file)).isEqualTo(2);
   }
 
@@ -255,13 +261,13 @@ final class MainTest {
     init();
     Path foreign = Files.writeString(home.resolve("config"), "apiVersion: v1\n");
     assertThat(run(6, "kubeconfig", "-f", file, "--out", foreign.toString()).err())
-        .contains("was not written by Mainstay and is left as it is");
+        .contains("because Mainstay did not write it");
     assertThat(foreign).hasContent("apiVersion: v1\n");
     Path binary = Files.write(home.resolve("binary"), new byte[] {(byte) 0xff, 0, (byte) 0xfe});
     assertThat(run(6, "kubeconfig", "-f", file, "--out", binary.toString()).err())
-        .contains("is left as it is");
+        .contains("[kubeconfig-not-ours]");
     assertThat(run(6, "kubeconfig", "-f", file, "--out", home.toString()).err())
-        .contains("is left as it is");
+        .contains("[kubeconfig-not-ours]");
   }
 
   @Test
@@ -288,7 +294,9 @@ final class MainTest {
         """;
     Path own = Files.writeString(home.resolve("own"), text);
     assertThat(run(6, "kubeconfig", "-f", file, "--out", own.toString()).err())
-        .contains("has entries that are not Mainstay's of demo", "own:10:3  clusters other-m1")
+        .contains(
+            "has entries that Mainstay did not write for cluster demo",
+            "own:10:3  clusters other-m1")
         .contains("own:16:3  users minikube")
         .doesNotContain("demo-m1");
     assertThat(own).hasContent(text);
@@ -306,11 +314,11 @@ final class MainTest {
   void personsThatMakeNoSenseAreUsage() {
     init();
     assertThat(run(2, "kubeconfig", "-f", file, "--group", "developers").err())
-        .contains("--group says something about a person, and --user names none");
+        .contains("--group requires --user");
     assertThat(run(2, "kubeconfig", "-f", file, "--for", "8h").err())
-        .contains("--for says something");
+        .contains("--for requires --user");
     assertThat(run(2, "kubeconfig", "-f", file, "--user", "alice", "--for", "soon").err())
-        .contains("--for \"soon\" is not a span of time");
+        .contains("--for: \"soon\" is not a duration");
     assertThat(run(2, "kubeconfig", "-f", file, "--user", "alice", "--for", "5m").err())
         .contains("too short");
     assertThat(run(2, "kubeconfig", "-f", file, "--user", "system:admin").err())
@@ -325,9 +333,9 @@ final class MainTest {
   void mergesThatCannotBeAreSaidBeforeAnybodyIsAsked() throws Exception {
     init();
     assertThat(run(2, "kubeconfig", "-f", file, "--switch").err())
-        .contains("--switch says how to merge");
+        .contains("--switch requires --merge");
     assertThat(run(2, "kubeconfig", "-f", file, "--merge", "--out", "x").err())
-        .contains("exclude each other");
+        .contains("cannot be combined");
     Path broken = Files.writeString(home.resolve("config"), "a: b\n\tc: d\n");
     assertThat(run(6, "kubeconfig", "-f", file, "--merge", "--into", broken.toString()).err())
         .contains("config:2:1  is not YAML");
@@ -338,11 +346,12 @@ final class MainTest {
   void connectionsThatMakeNoSenseAreUsage() {
     init();
     assertThat(run(2, "connect", "-f", file, "--port", "70000").err())
-        .contains("--port 70000 is no port");
+        .contains("--port 70000 is not a valid port");
     assertThat(run(2, "connect", "-f", file, "--port", "https").err()).contains("--port");
     assertThat(run(2, "connect", "-f", file, "--into", "x").err())
-        .contains("--into says how to merge");
-    assertThat(run(2, "connect", "-f", file, "--group", "x").err()).contains("--user names none");
+        .contains("--into requires --merge");
+    assertThat(run(2, "connect", "-f", file, "--group", "x").err())
+        .contains("--group requires --user");
   }
 
   // hosts that do not answer
@@ -398,7 +407,7 @@ final class MainTest {
     }
     for (String command : List.of("recover", "undo")) {
       assertThat(run(2, "etcd", command, "--lost", "m9", "--yes", "-f", file).err())
-          .contains("\"m9\" is no master of the file");
+          .contains("has no master named m9");
     }
   }
 
@@ -407,7 +416,7 @@ final class MainTest {
   @Test
   void howToLogInIsNoPartOfATemplate() {
     for (String option : List.of("--ssh-user=x", "--ssh-port=23", "--ssh-key=k", "--ssh-jump=j")) {
-      assertThat(run(2, "init", option, "-f", file).err()).contains("--from-cluster alone");
+      assertThat(run(2, "init", option, "-f", file).err()).contains("require --from-cluster");
     }
     assertThat(Path.of(file)).doesNotExist();
   }
@@ -416,8 +425,8 @@ final class MainTest {
   void noRunsAreAnEmptyList() {
     init();
     assertThat(json(run(0, "runs", "list", "-f", file, "-o", "json")).isEmpty()).isTrue();
-    assertThat(run(2, "runs", "show", "-f", file).err()).contains("no runs are remembered");
-    assertThat(run(0, "runs", "resume", "-f", file).err()).contains("no runs are remembered");
+    assertThat(run(2, "runs", "show", "-f", file).err()).contains("[run-not-found]");
+    assertThat(run(0, "runs", "resume", "-f", file).err()).contains("No runs are recorded");
     assertThat(home.resolve(".mainstay")).doesNotExist();
   }
 
@@ -442,7 +451,7 @@ final class MainTest {
         Map.of("command", "apply", "replaced", "", "removable", "m1", "drainTimeout", "PT5M"));
     // a line of the file contradicts it, which is looked at first
     assertThat(run(2, "runs", "resume", "-f", file).err())
-        .contains("resuming run", "--remove m1: the file still has it");
+        .contains("Resuming run", "--remove m1: the file still has it");
     aRunBrokeOff(Map.of("command", "apply", "only", "hsots", "drainTimeout", "PT5M"));
     assertThat(run(2, "runs", "resume", "-f", file).err()).contains("there is no phase \"hsots\"");
   }
@@ -454,7 +463,7 @@ final class MainTest {
     assertThat(run(6, "runs", "resume", "-f", file).err())
         .contains(
             "the last run was \"etcd restore\"",
-            "Go on with: mainstay etcd restore -f " + file + " one.db");
+            "run `mainstay etcd restore one.db -f " + file + "`");
   }
 
   @Test

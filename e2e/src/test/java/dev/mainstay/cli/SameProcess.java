@@ -1,5 +1,7 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

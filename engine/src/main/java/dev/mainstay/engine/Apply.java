@@ -2,6 +2,7 @@ package dev.mainstay.engine;
 
 import dev.mainstay.engine.StepResult.Outcome;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,14 +17,14 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Walks a plan: every step starts as soon as the steps that it waits for have succeeded, at most
- * {@code window} at a time. A step that fails stops only those that wait for it, so that one bad
- * worker holds up nobody else. A stop signal lets the running steps finish and starts no other,
- * whoever gives it.
+ * Runs a plan. Each step starts as soon as the steps that it depends on have succeeded, and at most
+ * {@code window} steps run in parallel. A failed step blocks only the steps that depend on it, so
+ * one bad worker does not delay the others. After a stop signal, running steps finish and no new
+ * step starts.
  */
 public final class Apply<A> {
 
-  /** Carries out one step: checks whether its effect already holds, does it, verifies it. */
+  /** Runs one step: checks whether its result already holds, makes the change, and verifies it. */
   public interface StepRunner<A> {
     /**
      * Brings about the step's effect.
@@ -35,7 +36,7 @@ public final class Apply<A> {
     boolean run(Step<A> step, Progress progress) throws InterruptedException;
   }
 
-  /** Where a running step says how far it is. */
+  /** Receives the progress reports of a running step. */
   public interface Progress {
     /** How what {@link #warn} says begins. */
     String WARNING = "warning: ";
@@ -117,7 +118,7 @@ public final class Apply<A> {
   private StepResult runAfter(Step<A> step, Map<String, CompletableFuture<StepResult>> before) {
     for (Map.Entry<String, CompletableFuture<StepResult>> earlier : before.entrySet()) {
       if (!earlier.getValue().join().isDone()) {
-        return ended(step, skipped("waits for " + earlier.getKey()));
+        return ended(step, skipped("depends on " + earlier.getKey()));
       }
     }
     window.acquireUninterruptibly();
@@ -126,7 +127,7 @@ public final class Apply<A> {
         return ended(step, forbidden(unheard.get()));
       }
       if (stop.isRequested()) {
-        return ended(step, skipped("interrupted before it began"));
+        return ended(step, skipped("the run was interrupted before this step started"));
       }
       long start = nanoTime.getAsLong();
       try {
@@ -141,24 +142,34 @@ public final class Apply<A> {
         }
         boolean changed =
             runner.run(step, text -> tell(listener -> listener.progressed(step, text)));
-        return ended(step, result(changed ? Outcome.CHANGED : Outcome.UNCHANGED, "", start));
-      } catch (Failure failure) {
         return ended(
             step,
-            new StepResult(Outcome.FAILED, failure.text(), elapsed(start), Optional.of(failure)));
+            new StepResult(changed ? Outcome.CHANGED : Outcome.UNCHANGED, "", elapsed(start)));
+      } catch (Failure failure) {
+        return ended(step, failed(failure, start));
       } catch (RuntimeException bug) {
         return ended(
-            step, result(Outcome.FAILED, "a bug in Mainstay, please report it: " + bug, start));
+            step,
+            failed(
+                new Failure.Failed(
+                    GeneralError.INTERNAL_ERROR,
+                    "Mainstay failed unexpectedly: " + bug,
+                    "Please report this bug."),
+                start));
       } catch (InterruptedException interrupted) {
-        return ended(step, result(Outcome.FAILED, "interrupted", start));
+        return ended(
+            step,
+            failed(
+                new Failure.Failed(GeneralError.INTERRUPTED, "the step was interrupted", ""),
+                start));
       }
     } finally {
       window.release();
     }
   }
 
-  private StepResult result(Outcome outcome, String detail, long start) {
-    return new StepResult(outcome, detail, elapsed(start));
+  private StepResult failed(Failure failure, long start) {
+    return new StepResult(Outcome.FAILED, failure.text(), elapsed(start), Optional.of(failure));
   }
 
   private Duration elapsed(long start) {
@@ -196,8 +207,9 @@ public final class Apply<A> {
                     failed instanceof Failure failure
                         ? failure
                         : new Failure.Failed(
-                            "what happens could not be told: " + failed,
-                            "run the same command again"));
+                            GeneralError.INTERNAL_ERROR,
+                            "reporting the progress of the run failed: " + failed,
+                            "Run the same command again."));
           }
         }
       }

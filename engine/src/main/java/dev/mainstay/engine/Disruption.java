@@ -2,7 +2,7 @@ package dev.mainstay.engine;
 
 import java.util.Locale;
 
-/** What a step may disturb while it runs. */
+/** What a step may make unavailable while it runs. */
 public enum Disruption {
   NONE,
   NODE,

@@ -10,7 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** Does the same to many, side by side on virtual threads. */
+/** Applies a task to many items in parallel, on virtual threads. */
 public final class FanOut {
   private FanOut() {}
 

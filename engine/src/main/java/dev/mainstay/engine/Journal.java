@@ -2,6 +2,7 @@ package dev.mainstay.engine;
 
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.FileModes;
+import dev.mainstay.model.GeneralError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -16,9 +17,9 @@ import java.util.Map;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Mutable: the record of one run on the control machine's disk, one JSON object a line, each on
- * disk before the call returns. A journal without an {@code end} line is that of a run that was
- * killed. Secrets never reach it: steps carry none.
+ * Mutable: the record of one run on the control machine, with one JSON object per line. Each line
+ * is on disk before the call returns. A journal without an {@code end} line belongs to a run that
+ * was killed. It contains no secrets, because steps contain none.
  */
 public final class Journal<A> implements RunListener<A>, AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -86,6 +87,8 @@ public final class Journal<A> implements RunListener<A>, AutoCloseable {
             result.outcome().word(),
             "detail",
             result.detail(),
+            "code",
+            result.failure().map(failure -> failure.code().id()).orElse(""),
             "seconds",
             result.elapsed().toMillis() / 1000.0));
   }
@@ -109,8 +112,10 @@ public final class Journal<A> implements RunListener<A>, AutoCloseable {
       channel.force(false);
     } catch (IOException broken) {
       throw new Failure.Failed(
+          GeneralError.LOCAL_IO,
           "cannot write the journal of this run: " + broken.getMessage(),
-          "is there room on this machine? Then run the same command again: what is done stays");
+          "Free disk space on the control machine, then run the same command again. Completed steps"
+              + " are not repeated.");
     }
   }
 

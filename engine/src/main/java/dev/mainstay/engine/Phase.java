@@ -3,8 +3,8 @@ package dev.mainstay.engine;
 import java.util.List;
 
 /**
- * Steps that belong together in the eyes of a reader; their order of execution follows from {@link
- * Step#after} alone.
+ * A group of steps that are shown together. Only {@link Step#after} determines the order in which
+ * they run.
  *
  * @param path {@code masters/join}
  * @param title what the phase is about, in a few words

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Everything that an apply is going to do and nothing else: phases in reading order, each with at
- * least one step. Steps name only steps that stand before them, so that a plan has no cycles.
+ * Everything that a run will do, as phases in display order. Every phase has at least one step. A
+ * step depends only on earlier steps, so a plan has no cycles.
  */
 public record Plan<A>(List<Phase<A>> phases) {
   public Plan {

@@ -1,8 +1,8 @@
 package dev.mainstay.engine;
 
 /**
- * Hears what a run does, from many threads at once; {@link Apply} calls one method at a time. An
- * implementation must not fail and must not wait.
+ * Receives the events of a run. {@link Apply} calls it from many threads, but only one method at a
+ * time. An implementation must not block. If it throws, no further step starts.
  */
 public interface RunListener<A> {
   void started(Step<A> step);

@@ -20,7 +20,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** The runs of one cluster that the control machine remembers, each in a folder of its own. */
+/** The journals of one cluster on the control machine, with one directory per run. */
 public final class Runs {
   static final String JOURNAL = "journal.jsonl";
   private static final DateTimeFormatter ID =
@@ -34,7 +34,7 @@ public final class Runs {
   }
 
   /**
-   * A run as its journal tells it.
+   * A run as recorded in its journal.
    *
    * @param id sorts by time
    * @param facts what {@link Journal#start} was given
@@ -50,11 +50,12 @@ public final class Runs {
   }
 
   /**
-   * A step of a remembered run.
+   * A step of a recorded run.
    *
    * @param node the short name of the node that it was about; empty for the cluster as a whole
    * @param result {@code planned} (never started), {@code running} (started, no end written), or
    *     the outcome's word
+   * @param code the error code of a step that failed; otherwise empty
    */
   public record RunStep(
       String id,
@@ -63,7 +64,8 @@ public final class Runs {
       String what,
       String result,
       double seconds,
-      String detail) {}
+      String detail,
+      String code) {}
 
   /** Starts the journal of a new run. */
   public <A> Journal<A> start(Map<String, String> facts, Clock clock) {
@@ -137,17 +139,12 @@ public final class Runs {
                     line.path("what").asString(""),
                     "planned",
                     0,
+                    "",
                     ""));
-        case "started" -> steps.computeIfPresent(step, (id, was) -> with(was, "running", 0, ""));
+        case "started" -> steps.computeIfPresent(step, (id, was) -> with(was, "running", line));
         case "ended" ->
             steps.computeIfPresent(
-                step,
-                (id, was) ->
-                    with(
-                        was,
-                        line.path("result").asString(""),
-                        line.path("seconds").asDouble(0),
-                        line.path("detail").asString("")));
+                step, (id, was) -> with(was, line.path("result").asString(""), line));
         case "end" -> result = line.path("result").asString("");
         default -> {
           // a line of a newer Mainstay: nothing that this one shows
@@ -164,8 +161,16 @@ public final class Runs {
         List.copyOf(steps.values()));
   }
 
-  private static RunStep with(RunStep was, String result, double seconds, String detail) {
-    return new RunStep(was.id(), was.node(), was.reason(), was.what(), result, seconds, detail);
+  private static RunStep with(RunStep was, String result, JsonNode line) {
+    return new RunStep(
+        was.id(),
+        was.node(),
+        was.reason(),
+        was.what(),
+        result,
+        line.path("seconds").asDouble(0),
+        line.path("detail").asString(""),
+        line.path("code").asString(""));
   }
 
   /** The journal's whole lines; a last line torn by a crash is left out. */

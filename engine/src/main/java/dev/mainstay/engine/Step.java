@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * One thing that a plan does, as data.
+ * One unit of work in a plan, described as data.
  *
  * @param id unique in its plan and stable between plans of the same state: {@code masters/join/m2}
  * @param node the short name of the node that it is about; empty for the cluster as a whole

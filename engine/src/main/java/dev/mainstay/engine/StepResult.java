@@ -1,12 +1,13 @@
 package dev.mainstay.engine;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What became of a step.
+ * The result of a step.
  *
  * @param detail for a failed or skipped step, why and what to do; else empty
  * @param elapsed from the moment that nothing held the step back until its end; zero if skipped
@@ -20,7 +21,7 @@ public record StepResult(
     this(outcome, detail, elapsed, Optional.empty());
   }
 
-  /** How a step can end. */
+  /** The possible outcomes of a step. */
   public enum Outcome {
     CHANGED,
     UNCHANGED,
@@ -33,7 +34,15 @@ public record StepResult(
     }
   }
 
-  /** Whether steps after this one may go on. */
+  /** The {@link #detail}, in which suggested commands are still values. */
+  public Message report() {
+    return failure
+        .filter(_ -> outcome == Outcome.FAILED)
+        .map(Failure::report)
+        .orElseGet(() -> Message.from(detail));
+  }
+
+  /** Whether the steps that depend on this one may start. */
   public boolean isDone() {
     return outcome == Outcome.CHANGED || outcome == Outcome.UNCHANGED;
   }

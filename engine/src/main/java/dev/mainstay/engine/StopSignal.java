@@ -1,14 +1,16 @@
 package dev.mainstay.engine;
 
 import dev.mainstay.model.Failure;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Mutable: stops a run after the steps that are running now: somebody asks for it, or a guard
- * forbids to go on. Safe for use by any thread.
+ * Mutable and thread-safe: stops a run after its running steps, either on request or because a
+ * guard forbids the run to continue.
  */
 public final class StopSignal {
-  /** Watches over what a run needs all the time, and cannot bring about itself. */
+  /** Checks a condition that must hold throughout a run, such as ownership of the cluster lock. */
   @FunctionalInterface
   public interface Guard {
     /** Why no further step may begin; empty where it may. */
@@ -16,6 +18,7 @@ public final class StopSignal {
   }
 
   private final Guard guard;
+  private final List<StopSignal> followers = new CopyOnWriteArrayList<>();
   private volatile boolean requested;
   private volatile boolean guarded = true;
 
@@ -35,6 +38,15 @@ public final class StopSignal {
 
   public void request() {
     requested = true;
+    followers.forEach(StopSignal::request);
+  }
+
+  /** Passes a request on to {@code follower}, including one that has already been made. */
+  public void forwardTo(StopSignal follower) {
+    followers.add(follower);
+    if (requested) {
+      follower.request();
+    }
   }
 
   public boolean isRequested() {

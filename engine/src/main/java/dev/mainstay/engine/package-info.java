@@ -1,6 +1,6 @@
 /**
- * Plans of steps and the walk over them: journal, progress, retry. It knows hosts by name only and
- * nothing of Kubernetes.
+ * Plans of steps, and the engine that runs them in dependency order with progress reports and a
+ * journal. It knows hosts only by name and knows nothing about Kubernetes.
  */
 @NullMarked
 package dev.mainstay.engine;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.engine.StepResult.Outcome;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,7 @@ final class ApplyTest {
               try {
                 meeting.await(10, TimeUnit.SECONDS);
               } catch (Exception late) {
-                throw new Failure.Failed("nobody came: " + late, "");
+                throw new Failure.Failed(GeneralError.LOCAL_IO, "nobody came: " + late, "");
               }
               return true;
             },
@@ -114,7 +115,7 @@ final class ApplyTest {
                 step("after-other", "other")),
             (step, progress) -> {
               if (step.id().equals("a")) {
-                throw new Failure.Failed("a is broken", "mend a");
+                throw new Failure.Failed(GeneralError.LOCAL_IO, "a is broken", "mend a");
               }
               return step.id().equals("other");
             },
@@ -122,10 +123,10 @@ final class ApplyTest {
     assertThat(of(results, "a"))
         .satisfies(result -> {
           assertThat(result.outcome()).isEqualTo(Outcome.FAILED);
-          assertThat(result.detail()).isEqualTo("a is broken\n    mend a");
+          assertThat(result.detail()).isEqualTo("a is broken\n    mend a [local-io]");
         });
     assertThat(of(results, "b").outcome()).isEqualTo(Outcome.SKIPPED);
-    assertThat(of(results, "b").detail()).contains("waits for a");
+    assertThat(of(results, "b").detail()).contains("depends on a");
     assertThat(of(results, "c").outcome()).isEqualTo(Outcome.SKIPPED);
     assertThat(of(results, "other").outcome()).isEqualTo(Outcome.CHANGED);
     assertThat(of(results, "after-other").outcome()).isEqualTo(Outcome.UNCHANGED);
@@ -168,7 +169,7 @@ final class ApplyTest {
 
   @Test
   void whatIsForbiddenDuringAStepStartsNoOther() throws Exception {
-    Failure gone = new Failure.Locked("the lock is gone", "again");
+    Failure gone = new Failure.Locked(GeneralError.LOCAL_IO, "the lock is gone", "again");
     AtomicReference<Optional<Failure>> says = new AtomicReference<>(Optional.empty());
     Map<String, StepResult> results =
         run(
@@ -182,13 +183,14 @@ final class ApplyTest {
     assertThat(of(results, "b"))
         .isEqualTo(
             new StepResult(Outcome.SKIPPED, "the lock is gone", Duration.ZERO, Optional.of(gone)));
-    assertThat(of(results, "c").detail()).isEqualTo("waits for b");
+    assertThat(of(results, "c").detail()).isEqualTo("depends on b");
   }
 
   @Test
   void aGuardThatIsDismissedForbidsNothingAndARequestStillStops() throws Exception {
     StopSignal stop =
-        new StopSignal(() -> Optional.of(new Failure.Locked("the lock is gone", "again")));
+        new StopSignal(() ->
+            Optional.of(new Failure.Locked(GeneralError.LOCAL_IO, "the lock is gone", "again")));
     stop.dismissGuard();
     Map<String, StepResult> results =
         run(
@@ -216,7 +218,7 @@ final class ApplyTest {
 
   @Test
   void aListenerThatFailsLetsTheRunningStepsEndAndNoOtherBegin() throws Exception {
-    Failure full = new Failure.Failed("no space left", "make room");
+    Failure full = new Failure.Failed(GeneralError.LOCAL_IO, "no space left", "make room");
     List<String> heard = new CopyOnWriteArrayList<>();
     List<String> done = new CopyOnWriteArrayList<>();
     CountDownLatch running = new CountDownLatch(1);

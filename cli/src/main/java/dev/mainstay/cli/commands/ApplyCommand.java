@@ -1,0 +1,42 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.cli.options.ApplyOptions;
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.operations.ApplyOperation;
+import dev.mainstay.operations.ApplyRequest;
+import dev.mainstay.operations.run.ManagedCluster;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "apply",
+    description = "Make the cluster match the cluster file. A second run changes nothing.")
+public final class ApplyCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+  @Mixin ApplyOptions apply = new ApplyOptions();
+
+  @Option(
+      names = "--remove",
+      paramLabel = "NAME",
+      description =
+          "Allow the removal of node NAME, which is no longer in the cluster file, without asking."
+              + " Can be repeated.")
+  List<String> remove = List.of();
+
+  private final Session session;
+
+  public ApplyCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApplyRequest request = apply.request(remove);
+    ManagedCluster cluster = options.cluster(session);
+    return options.run(session, cluster, new ApplyOperation(cluster, request));
+  }
+}

@@ -1,0 +1,219 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.bundle.ArtifactMirror;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cli.options.BundleChoice;
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.text.Counts;
+import dev.mainstay.model.Architecture;
+import dev.mainstay.model.Problem;
+import dev.mainstay.operations.json.BundleJson;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code bundle} group of commands. */
+public final class BundleCommand {
+  private BundleCommand() {}
+
+  public static CommandLine commands(Session session) {
+    CommandLine line = new CommandLine(new Group());
+    line.addSubcommand(new Fetch(session));
+    line.addSubcommand(new Build(session));
+    line.addSubcommand(new Export(session));
+    line.addSubcommand(new Verify(session));
+    line.addSubcommand(new ListBundles(session));
+    return line;
+  }
+
+  @Command(
+      name = "bundle",
+      description =
+          "Fetch, build and verify bundles. A bundle has all binaries and images of one Kubernetes"
+              + " version.",
+      synopsisSubcommandLabel = "COMMAND")
+  static final class Group {}
+
+  /** Mutable (filled by picocli): the CPU architecture of the hosts. */
+  static final class ArchitectureOption {
+    @Option(
+        names = "--arch",
+        paramLabel = "ARCH",
+        description =
+            "The CPU architecture of the hosts: amd64 or arm64 (default: that of this machine).")
+    String text = Architecture.here().word();
+
+    Architecture architecture() {
+      return Architecture.of(text)
+          .orElseThrow(() ->
+              Usage.error(
+                  "--arch " + text + " is not a supported architecture", "Use amd64 or arm64."));
+    }
+  }
+
+  @Command(name = "fetch", description = "Download the released binaries and images from upstream.")
+  static final class Fetch implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    @Mixin BundleChoice choice = new BundleChoice();
+    @Mixin ArchitectureOption arch = new ArchitectureOption();
+    private final Session session;
+
+    Fetch(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      BundleChoice.Chosen chosen = choice.resolve(session, options);
+      print(
+          session, options, List.of(chosen.supply().fetch(chosen.version(), arch.architecture())));
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(name = "build", description = "Build all binaries and images from pinned Go modules.")
+  static final class Build implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    @Mixin BundleChoice choice = new BundleChoice();
+    @Mixin ArchitectureOption arch = new ArchitectureOption();
+    private final Session session;
+
+    Build(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      BundleChoice.Chosen chosen = choice.resolve(session, options);
+      print(
+          session, options, List.of(chosen.supply().build(chosen.version(), arch.architecture())));
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "export",
+      description = {
+        "Copy a bundle to a directory from which a web server can serve it to the hosts.",
+        "Select the bundle with --kubernetes and --arch."
+      })
+  static final class Export implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    @Mixin BundleChoice choice = new BundleChoice();
+    @Mixin ArchitectureOption arch = new ArchitectureOption();
+
+    @Parameters(
+        paramLabel = "DIR",
+        description =
+            "The target directory. It is created if necessary, and other files in it are kept.")
+    Path folder = Path.of("");
+
+    private final Session session;
+
+    Export(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      BundleChoice.Chosen chosen = choice.resolve(session, options);
+      Bundle bundle = chosen.supply().forApply(chosen.version(), arch.architecture());
+      Path target = folder.toAbsolutePath().normalize();
+      BundleJson exported = BundleJson.of(bundle, target, ArtifactMirror.export(bundle, target));
+      if (options.json()) {
+        session.terminal().showJson(exported);
+      } else {
+        session.terminal().out().println(row(exported));
+        session
+            .terminal()
+            .err()
+            .println(
+                "Serve this directory over HTTP or HTTPS, and set `artifactMirror` in the cluster"
+                    + " file to its URL.");
+      }
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "verify",
+      description = "Check every file of the cached bundles against its checksum.")
+  static final class Verify implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    private final Session session;
+
+    Verify(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+      List<Problem> problems = new ArrayList<>();
+      List<Bundle> bundles = BundleChoice.plainSupply(session).cache().list();
+      bundles.forEach(bundle -> problems.addAll(bundle.verify()));
+      if (options.json()) {
+        session
+            .terminal()
+            .showJson(
+                new BundleJson.Verified(
+                    bundles.size(), problems.stream().map(Problem::toString).toList()));
+      } else {
+        problems.forEach(problem -> session.terminal().show(problem.report()));
+        session
+            .terminal()
+            .show(
+                "Verified %s and found %s."
+                    .formatted(
+                        Counts.of(bundles.size(), "bundle"),
+                        Counts.of(problems.size(), "problem")));
+      }
+      return problems.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+    }
+  }
+
+  @Command(name = "list", description = "List the bundles in the cache.")
+  static final class ListBundles implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    private final Session session;
+
+    ListBundles(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+      print(session, options, BundleChoice.plainSupply(session).cache().list());
+      return ExitCode.DONE;
+    }
+  }
+
+  private static void print(Session session, GlobalOptions options, List<Bundle> bundles) {
+    List<BundleJson> all = bundles.stream().map(BundleJson::of).toList();
+    if (options.json()) {
+      session.terminal().showJson(all);
+    } else {
+      all.forEach(bundle -> session.terminal().show(row(bundle)));
+    }
+  }
+
+  private static String row(BundleJson bundle) {
+    return String.format(
+        Locale.ROOT,
+        "%-8s %s %4d artifacts %6.0f MB  %s",
+        bundle.kubernetes(),
+        bundle.arch(),
+        bundle.artifacts(),
+        bundle.bytes() / 1e6,
+        bundle.directory());
+  }
+}

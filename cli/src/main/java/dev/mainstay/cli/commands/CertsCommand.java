@@ -1,0 +1,154 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cli.text.CertificateText;
+import dev.mainstay.cluster.certificates.CertificateList;
+import dev.mainstay.cluster.certificates.ListCertificates;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.WholeFile;
+import dev.mainstay.operations.RenewOperation;
+import dev.mainstay.operations.json.CertificatesJson;
+import dev.mainstay.operations.json.Json;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code certs} group of commands. */
+public final class CertsCommand {
+  private CertsCommand() {}
+
+  public static CommandLine commands(Session session) {
+    CommandLine line = new CommandLine(new Group());
+    line.addSubcommand(new ListAll(session));
+    line.addSubcommand(new Renew(session));
+    return line;
+  }
+
+  @Command(
+      name = "certs",
+      description = "List and renew certificates and kubeconfigs.",
+      synopsisSubcommandLabel = "COMMAND")
+  static final class Group {}
+
+  @Command(
+      name = "list",
+      description =
+          "List the certificates and kubeconfigs of every node with their expiry, and check that"
+              + " each port serves the certificate on disk. This works even if the API is down.")
+  static final class ListAll implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+
+    @Option(
+        names = "--prometheus",
+        paramLabel = "FILE",
+        description =
+            "Write metrics for the node_exporter textfile collector to this file instead. Use - for"
+                + " standard output.")
+    @Nullable Path metrics;
+
+    private final Session session;
+
+    ListAll(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      ManagedCluster cluster = options.cluster(session);
+      ClusterSpec spec = cluster.spec();
+      CertificateList list;
+      try (Hosts hosts = cluster.connect()) {
+        list = new ListCertificates(hosts, session.clock()).list(spec);
+      }
+      Path file = metrics;
+      Terminal terminal = session.terminal();
+      if (file != null) {
+        String text = CertificateText.metrics(spec, list);
+        if (file.toString().equals("-")) {
+          terminal.out().print(text);
+        } else {
+          try {
+            // the collector may read it at any moment
+            WholeFile.write(file, text, "rw-r--r--");
+          } catch (IOException broken) {
+            throw new Failure.Failed(
+                GeneralError.LOCAL_IO,
+                "cannot write " + file + ": " + broken,
+                "Create the directory, or choose another file with `--prometheus`.");
+          }
+        }
+      } else {
+        terminal.show(
+            options.json() ? Json.text(CertificatesJson.of(list)) : CertificateText.table(list));
+      }
+      return terminal.exitCodeWithout(list.unreachable());
+    }
+  }
+
+  @Command(
+      name = "renew",
+      description =
+          "Renew the certificates that are about to expire, one master at a time, and verify that"
+              + " the new ones are served. CAs are never replaced.")
+  static final class Renew implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+
+    @Option(
+        names = "--within",
+        paramLabel = "DURATION",
+        description =
+            "Renew certificates that expire within this time, such as 90d or 720h. The default is"
+                + " 30 days, or a third of a certificate's validity if that is less.")
+    @Nullable String within;
+
+    @Option(
+        names = "--all",
+        description = "Renew every certificate that kubeadm issued. Kubelets rotate their own.")
+    boolean all;
+
+    private final Session session;
+
+    Renew(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      Optional<Duration> span = span();
+      ManagedCluster cluster = options.cluster(session);
+      return options.run(
+          session, cluster, all ? RenewOperation.all(cluster) : RenewOperation.due(cluster, span));
+    }
+
+    private Optional<Duration> span() {
+      String text = within;
+      if (text == null) {
+        return Optional.empty();
+      }
+      if (all) {
+        throw Usage.conflict("--all", "--within");
+      }
+      Optional<Duration> span = GoDuration.parse(text);
+      if (span.isEmpty()) {
+        throw Usage.error(
+            "--within: \"" + text + "\" is not a duration", "Use a value such as 90d or 720h.");
+      }
+      return span;
+    }
+  }
+}

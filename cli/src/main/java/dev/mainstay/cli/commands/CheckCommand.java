@@ -1,0 +1,53 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.operations.CheckOperation;
+import dev.mainstay.operations.json.CheckJson;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "check",
+    description = "Validate the cluster file, then check that every host meets the requirements.")
+public final class CheckCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(names = "--file-only", description = "Validate the file without connecting to any host.")
+  boolean fileOnly;
+
+  private final Session session;
+
+  public CheckCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    CheckOperation.Result result =
+        fileOnly
+            ? CheckOperation.file(options.validate(session))
+            : CheckOperation.fileAndHosts(
+                options.read(session), spec -> options.cluster(session, spec));
+    Terminal terminal = session.terminal();
+    if (options.json()) {
+      terminal.showJson(CheckJson.of(result));
+    } else {
+      options
+          .mode(session)
+          .shown(result.problems())
+          .forEach(problem -> terminal.show(problem.report()));
+      if (result.exitCode() == ExitCode.DONE) {
+        terminal.show(
+            fileOnly
+                ? "The cluster file is valid."
+                : "The cluster file is valid, and all hosts meet the requirements.");
+      }
+    }
+    return result.exitCode();
+  }
+}

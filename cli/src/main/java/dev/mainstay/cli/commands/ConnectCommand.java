@@ -1,0 +1,164 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.MergeOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.options.UserOptions;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cli.terminal.UntilStopped;
+import dev.mainstay.cli.text.ConnectText;
+import dev.mainstay.cluster.access.Credentials;
+import dev.mainstay.cluster.access.KubeconfigFile;
+import dev.mainstay.cluster.access.OpenEndpoint;
+import dev.mainstay.endpoint.Change;
+import dev.mainstay.model.ClusterName;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.operations.ConnectOperation;
+import dev.mainstay.operations.json.AccessJson;
+import dev.mainstay.operations.json.Json;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Shell;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "connect",
+    description =
+        "Serve an API endpoint on 127.0.0.1 that fails over between masters, until Ctrl-C. It"
+            + " connects directly to each master whose port 6443 is reachable, and through SSH to"
+            + " the others.")
+public final class ConnectCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = "--ssh",
+      description = "Always connect through SSH, even to masters that are directly reachable.")
+  boolean ssh;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "Listen on this port of 127.0.0.1 (default: any free port).")
+  @Nullable Integer port;
+
+  @Mixin UserOptions user = new UserOptions();
+  @Mixin MergeOptions merging = new MergeOptions();
+
+  private final Session session;
+
+  public ConnectCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ConnectOperation.Request request =
+        new ConnectOperation.Request(
+            user.wish(),
+            new OpenEndpoint.Wish(port(), ssh),
+            merging.file(session),
+            merging.manner());
+    ManagedCluster cluster = options.cluster(session);
+    try (UntilStopped stop = new UntilStopped(session.terminal(), Thread.currentThread())) {
+      try {
+        new ConnectOperation(cluster, request).run(new View(cluster.spec().name(), request, stop));
+      } catch (Failure failure) {
+        if (stop.isAsked()) {
+          // the process is exiting, so Main will not get to print it
+          session.terminal().tell(failure.report());
+          stop.endWith(failure.exitCode());
+        }
+        throw failure;
+      }
+      stop.endWith(ExitCode.DONE);
+    }
+    return ExitCode.DONE;
+  }
+
+  private int port() {
+    Integer given = port;
+    if (given != null && (given < 1 || given > 65_535)) {
+      throw Usage.error(
+          "--port " + given + " is not a valid port",
+          "Use a number from 1 to 65535, or omit the option to get a free port.");
+    }
+    return given == null ? 0 : given;
+  }
+
+  /** Prints the endpoint and the changes of its masters, and waits for Ctrl-C. */
+  private final class View implements ConnectOperation.Listener {
+    private final Terminal terminal = session.terminal();
+    private final CountDownLatch announced = new CountDownLatch(1);
+    private final ClusterName cluster;
+    private final ConnectOperation.Request request;
+    private final UntilStopped stop;
+
+    View(ClusterName cluster, ConnectOperation.Request request, UntilStopped stop) {
+      this.cluster = cluster;
+      this.request = request;
+      this.stop = stop;
+    }
+
+    @Override
+    public void opened(Credentials credentials) throws InterruptedException {
+      stop.serve();
+      request
+          .user()
+          .ifPresent(wish -> UserOptions.tell(terminal.err(), credentials, wish, session.clock()));
+    }
+
+    @Override
+    public void serve(ConnectOperation.Connection connection) throws InterruptedException {
+      Optional<Path> mergedInto = request.mergeInto().map(KubeconfigFile::path);
+      if (options.json()) {
+        terminal.show(Json.line(AccessJson.of(connection, mergedInto)));
+      } else {
+        terminal.tell(ConnectText.opened(cluster, connection));
+        mergedInto.ifPresent(file ->
+            terminal.tell(
+                "Until then, %s has the context %s."
+                    .formatted(file, connection.kubeconfig().currentContext())));
+        terminal.show("export KUBECONFIG=" + Shell.word(connection.file().toString()));
+      }
+      announced.countDown();
+      if (!stop.await(
+          connection.credentials().clientCertificate().left(session.clock().instant()))) {
+        terminal.tell(
+            "The certificate in "
+                + connection.file()
+                + " has expired. Restart this command to get a new one.");
+        stop.await(ChronoUnit.FOREVER.getDuration());
+      }
+    }
+
+    @Override
+    public void changed(Change change) {
+      try {
+        announced.await();
+      } catch (InterruptedException closed) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+      if (options.json()) {
+        terminal.show(Json.line(AccessJson.of(change, session.clock().instant())));
+      } else {
+        terminal.tell(ConnectText.changed(change));
+      }
+    }
+
+    @Override
+    public void note(Message message) {
+      terminal.tell(message);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package dev.mainstay.cli.commands;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.MergeOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.options.UserOptions;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cluster.access.Kubeconfig;
+import dev.mainstay.cluster.access.KubeconfigFile;
+import dev.mainstay.cluster.access.SignUser;
+import dev.mainstay.model.Message;
+import dev.mainstay.operations.KubeconfigOperation;
+import dev.mainstay.operations.json.AccessJson;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "kubeconfig",
+    description =
+        "Print a kubeconfig, write it to a file, or merge it into yours. It has the administrator's"
+            + " credentials, or short-lived ones for --user.")
+public final class KubeconfigCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description =
+          "Write to this file with mode 0600. An existing file is overwritten only if Mainstay"
+              + " wrote all of it for this cluster.")
+  @Nullable Path target;
+
+  @Mixin UserOptions user = new UserOptions();
+  @Mixin MergeOptions merging = new MergeOptions();
+
+  private final Session session;
+
+  public KubeconfigCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Optional<SignUser.Wish> wish = user.wish();
+    Path file = target;
+    if (file != null && merging.merge) {
+      throw Usage.error(
+          "--out cannot be combined with --merge",
+          "To merge into a particular file, pass `--merge --into FILE`.");
+    }
+    Optional<KubeconfigFile> into = merging.file(session);
+    KubeconfigOperation operation = new KubeconfigOperation(options.cluster(session), wish);
+    KubeconfigOperation.Issued issued =
+        into.isPresent()
+            ? merge(operation, into.get())
+            : file == null ? print(operation) : write(operation, file);
+    wish.ifPresent(asked ->
+        UserOptions.tell(session.terminal().err(), issued.credentials(), asked, session.clock()));
+    return ExitCode.DONE;
+  }
+
+  private KubeconfigOperation.Issued print(KubeconfigOperation operation)
+      throws InterruptedException {
+    KubeconfigOperation.Issued issued = operation.issue();
+    if (options.json()) {
+      session.terminal().showJson(issued.kubeconfig().document());
+    } else {
+      session.terminal().out().print(issued.text());
+    }
+    return issued;
+  }
+
+  private KubeconfigOperation.Issued write(KubeconfigOperation operation, Path file)
+      throws InterruptedException {
+    KubeconfigOperation.Issued issued = operation.writeTo(file);
+    if (options.json()) {
+      session.terminal().showJson(AccessJson.of(file, issued.credentials()));
+    } else {
+      session.terminal().tell("Wrote " + file + ".");
+      suggest("--kubeconfig " + file, issued);
+    }
+    return issued;
+  }
+
+  private KubeconfigOperation.Issued merge(KubeconfigOperation operation, KubeconfigFile into)
+      throws InterruptedException {
+    KubeconfigOperation.Merged merged = operation.mergeInto(into, merging.manner());
+    Kubeconfig kubeconfig = merged.issued().kubeconfig();
+    if (options.json()) {
+      session.terminal().showJson(AccessJson.of(into.path(), merged));
+    } else {
+      session
+          .terminal()
+          .tell(
+              "%s The contexts of this cluster are %s. The current context is %s."
+                  .formatted(
+                      merged.result().changed()
+                          ? "Merged into " + into.path() + "."
+                          : into.path() + " is already up to date.",
+                      String.join(", ", kubeconfig.contexts()),
+                      merged.result().current()));
+      suggest(
+          "--kubeconfig " + into.path() + " --context " + kubeconfig.currentContext(),
+          merged.issued());
+    }
+    return merged.issued();
+  }
+
+  private void suggest(String kubectlOptions, KubeconfigOperation.Issued issued) {
+    // a user may have no permission to list nodes
+    String request = issued.credentials().person().isPresent() ? "auth whoami" : "get nodes";
+    session
+        .terminal()
+        .tell(
+            Message.of(
+                """
+                    Try: kubectl %s %s
+                Each context points to one master. The context without a master's name works only on the nodes.
+                For an endpoint that fails over between masters, run %s.\
+                """,
+                kubectlOptions, request, mainstay("connect")));
+  }
+}

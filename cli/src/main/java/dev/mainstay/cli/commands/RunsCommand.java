@@ -1,0 +1,148 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.engine.Runs;
+import dev.mainstay.operations.RunHistory;
+import dev.mainstay.operations.json.RunJson;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The {@code runs} group of commands. */
+public final class RunsCommand {
+  private static final String NONE = "No runs are recorded on this machine.";
+
+  private RunsCommand() {}
+
+  public static CommandLine commands(Session session) {
+    CommandLine line = new CommandLine(new Group());
+    line.addSubcommand(new ListRuns(session));
+    line.addSubcommand(new ShowRun(session));
+    line.addSubcommand(new ResumeRun(session));
+    return line;
+  }
+
+  @Command(
+      name = "runs",
+      description = "List, show and resume the runs that were started from this machine.",
+      synopsisSubcommandLabel = "COMMAND")
+  static final class Group {}
+
+  @Command(name = "list", description = "List the recorded runs, oldest first.")
+  static final class ListRuns implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    private final Session session;
+
+    ListRuns(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+      List<Runs.Run> runs = new RunHistory(options.cluster(session)).list();
+      if (options.json()) {
+        session.terminal().showJson(runs.stream().map(RunJson::brief).toList());
+        return ExitCode.DONE;
+      }
+      if (runs.isEmpty()) {
+        session.terminal().err().println(NONE);
+      }
+      for (Runs.Run run : runs) {
+        session
+            .terminal()
+            .out()
+            .printf(
+                Locale.ROOT,
+                "%s  %-14s %-12s %3d steps%n",
+                run.id(),
+                RunHistory.command(run),
+                run.result(),
+                run.steps().size());
+      }
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(name = "show", description = "Show what a run did, step by step.")
+  static final class ShowRun implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+
+    @Parameters(
+        paramLabel = "RUN",
+        arity = "0..1",
+        defaultValue = "last",
+        description = "The ID of the run (default: the last run).")
+    String id = "last";
+
+    private final Session session;
+
+    ShowRun(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+      Runs.Run run = new RunHistory(options.cluster(session)).find(id);
+      if (options.json()) {
+        session.terminal().showJson(RunJson.detailed(run));
+        return ExitCode.DONE;
+      }
+      session.terminal().show(run.id() + "  " + run.result() + "  " + RunHistory.owner(run));
+      for (Runs.RunStep step : run.steps()) {
+        session
+            .terminal()
+            .out()
+            .printf(
+                Locale.ROOT,
+                "%-10s %7.1f s  %s: %s%s%n",
+                step.result(),
+                step.seconds(),
+                step.id(),
+                step.what(),
+                step.detail().isEmpty() ? "" : "\n    " + step.detail().replace("\n", "\n    "));
+      }
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "resume",
+      description =
+          "Resume the last apply if it did not succeed, with the same options. It inspects the"
+              + " hosts and does what is left.")
+  static final class ResumeRun implements Callable<Integer> {
+    @Mixin GlobalOptions options = new GlobalOptions();
+    private final Session session;
+
+    ResumeRun(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      ManagedCluster cluster = options.cluster(session);
+      RunHistory history = new RunHistory(cluster);
+      List<Runs.Run> runs = history.list();
+      if (runs.isEmpty() || !runs.getLast().isUnfinished()) {
+        session
+            .terminal()
+            .err()
+            .println(
+                runs.isEmpty() ? NONE : "The last run succeeded, so there is nothing to resume.");
+        return ExitCode.DONE;
+      }
+      Runs.Run last = runs.getLast();
+      Operation operation = history.resume(last);
+      session.terminal().tell("Resuming run " + last.id() + " (" + last.result() + ").");
+      return options.run(session, cluster, operation);
+    }
+  }
+}

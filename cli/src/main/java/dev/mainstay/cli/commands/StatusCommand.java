@@ -1,0 +1,90 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.text.StatusText;
+import dev.mainstay.cli.text.StatusWatch;
+import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.operations.StatusOperation;
+import dev.mainstay.operations.json.Json;
+import dev.mainstay.operations.json.StatusJson;
+import java.io.PrintStream;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "status",
+    description =
+        "Show the health of nodes, etcd, proxies and certificates. Exits with 0 if the cluster is"
+            + " healthy, 11 if it is degraded and 12 if it is down.")
+public final class StatusCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = {"-w", "--watch"},
+      description =
+          "Refresh the status until Ctrl-C and report changes. With -o json, print one line per"
+              + " refresh. A terminal gets a full-screen view unless --no-color is given.")
+  boolean watch;
+
+  private final Session session;
+
+  public StatusCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    StatusOperation operation = new StatusOperation(options.cluster(session));
+    ClusterStatus status = watch ? operation.watch(new Watch()) : show(operation.show());
+    return switch (status.state()) {
+      case HEALTHY -> ExitCode.DONE;
+      case DEGRADED -> ExitCode.DEGRADED;
+      case DOWN -> ExitCode.DOWN;
+    };
+  }
+
+  private ClusterStatus show(ClusterStatus status) {
+    if (options.json()) {
+      session.terminal().showJson(StatusJson.of(status, session.clock().instant()));
+    } else {
+      session.terminal().show(StatusText.of(status, session.clock(), options.verbose));
+    }
+    return status;
+  }
+
+  /** Mutable: prints each sample until the output is closed. */
+  private final class Watch implements Predicate<StatusOperation.Sample> {
+    private static final String CLEAR = "\u001b[H\u001b[J";
+
+    private final StatusWatch view = new StatusWatch(ZoneId.systemDefault());
+    private boolean isFirst = true;
+
+    @Override
+    public boolean test(StatusOperation.Sample sample) {
+      PrintStream out = session.terminal().out();
+      List<String> changes = view.look(sample.status(), sample.latencies(), sample.at());
+      if (options.json()) {
+        out.println(Json.line(StatusJson.of(sample)));
+      } else if (options.mode(session).live()) {
+        out.print(CLEAR + screen(sample, session.terminal().rows()));
+      } else if (isFirst) {
+        out.print(screen(sample, Integer.MAX_VALUE));
+      } else {
+        changes.forEach(out::println);
+      }
+      isFirst = false;
+      return !out.checkError(); // which also flushes
+    }
+
+    private String screen(StatusOperation.Sample sample, int rows) {
+      return view.screen(sample.status(), sample.latencies(), sample.at(), rows);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cli.text.Counts;
+import dev.mainstay.cli.text.EtcdText;
+import dev.mainstay.cluster.etcd.BackupEtcd;
+import dev.mainstay.cluster.etcd.BackupRecord;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.json.EtcdJson;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "backup",
+    description =
+        "Take a snapshot from a healthy follower and download it. The snapshot is verified by"
+            + " restoring it into a temporary directory and comparing it with the running members."
+            + " It contains every Secret of the cluster.")
+final class EtcdBackupCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = "--to",
+      paramLabel = "DIR",
+      description = {
+        "Write the backup to this directory. The default is beside the cluster file:",
+        ".mainstay/NAME/etcd"
+      })
+  @Nullable Path folder;
+
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "Write the backup to this file, which must not exist.")
+  @Nullable Path file;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "Afterwards, delete all but the N newest backups of this cluster in the directory.")
+  @Nullable Integer keep;
+
+  @Option(
+      names = "--recipient",
+      paramLabel = "age1...",
+      description = "Encrypt the backup for this age recipient. Can be repeated.")
+  List<String> recipients = List.of();
+
+  private final Session session;
+
+  EtcdBackupCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    if (file != null && (folder != null || keep != null)) {
+      throw Usage.conflict("--out", "--to or --keep");
+    }
+    Integer number = keep;
+    if (number != null && number < 1) {
+      throw Usage.error("--keep " + number + " would delete every backup", "Pass 1 or more.");
+    }
+    ManagedCluster cluster = options.cluster(session);
+    ClusterSpec spec = cluster.spec();
+    Path to = folder;
+    BackupEtcd.Request request =
+        new BackupEtcd.Request(
+            to == null ? cluster.home().etcdBackups() : to,
+            Optional.ofNullable(file),
+            recipients,
+            number == null ? OptionalInt.empty() : OptionalInt.of(number));
+    long start = System.nanoTime();
+    BackupEtcd.Made made;
+    try (Hosts hosts = cluster.connect()) {
+      made = new BackupEtcd(hosts, session.clock()).backup(spec, request);
+    }
+    double seconds = Math.round((System.nanoTime() - start) / 1e6) / 1e3;
+    Terminal terminal = session.terminal();
+    made.failed().forEach(terminal::tell);
+    if (options.json()) {
+      terminal.showJson(EtcdJson.of(made, seconds));
+      return ExitCode.DONE;
+    }
+    BackupRecord record = made.record();
+    terminal.out().println(made.file());
+    terminal
+        .err()
+        .printf(
+            Locale.ROOT,
+            "Backed up %s from %s (%s): revision %d, %d keys, %s, verified against %s, %.1f s%n",
+            record.cluster(),
+            record.from(),
+            record.role(),
+            record.revision(),
+            record.keys(),
+            EtcdText.size(record.size()),
+            Counts.of(record.members(), "member"),
+            seconds);
+    if (recipients.isEmpty()) {
+      terminal
+          .err()
+          .println(
+              "This backup is not encrypted, so it does not include the CA keys, and restoring it"
+                  + " requires a surviving master. A backup made with --recipient can rebuild a"
+                  + " cluster that has lost all masters.");
+    }
+    made.removed().forEach(old -> terminal.err().println("Deleted " + old));
+    return ExitCode.DONE;
+  }
+}

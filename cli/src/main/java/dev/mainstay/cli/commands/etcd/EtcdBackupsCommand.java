@@ -1,0 +1,62 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cli.text.EtcdText;
+import dev.mainstay.cluster.etcd.ListBackups;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.json.EtcdJson;
+import dev.mainstay.operations.json.Json;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "backups",
+    description =
+        "List the verified backups on this machine and the scheduled ones on the masters. This"
+            + " works even if etcd is down.")
+final class EtcdBackupsCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = "--in",
+      paramLabel = "DIR",
+      description = {
+        "The directory on this machine. The default is beside the cluster file:",
+        ".mainstay/NAME/etcd"
+      })
+  @Nullable Path folder;
+
+  private final Session session;
+
+  EtcdBackupsCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Path in = folder;
+    if (in != null && !Files.isDirectory(in)) {
+      throw Usage.error("--in: " + in + " is not a directory", "Check the path.");
+    }
+    ManagedCluster cluster = options.cluster(session);
+    ClusterSpec spec = cluster.spec();
+    Path here = in == null ? cluster.home().etcdBackups() : in;
+    ListBackups.Listed listed;
+    try (Hosts hosts = cluster.connect()) {
+      listed = new ListBackups(hosts).list(spec, here);
+    }
+    Terminal terminal = session.terminal();
+    terminal.show(options.json() ? Json.text(EtcdJson.of(listed)) : EtcdText.table(listed, here));
+    return terminal.exitCodeWithout(listed.unreachable());
+  }
+}

@@ -1,0 +1,30 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.operations.DefragOperation;
+import dev.mainstay.operations.run.ManagedCluster;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "defrag",
+    description =
+        "Reclaim space in the etcd database: compact old revisions, then defragment one member at a"
+            + " time, the leader last. This also clears the alarm of a full database.")
+final class EtcdDefragCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  private final Session session;
+
+  EtcdDefragCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ManagedCluster cluster = options.cluster(session);
+    return options.run(session, cluster, new DefragOperation(cluster));
+  }
+}

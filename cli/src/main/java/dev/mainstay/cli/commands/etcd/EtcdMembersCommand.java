@@ -1,0 +1,52 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cli.text.EtcdText;
+import dev.mainstay.cluster.etcd.EtcdMembers;
+import dev.mainstay.cluster.etcd.ListMembers;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.json.EtcdJson;
+import dev.mainstay.operations.json.Json;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "members",
+    description =
+        "List the members with their role, health, size and lag. This works even without quorum."
+            + " Exits with 11 if a member is unhealthy and 12 if quorum is lost.")
+final class EtcdMembersCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+  private final Session session;
+
+  EtcdMembersCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    ManagedCluster cluster = options.cluster(session);
+    ClusterSpec spec = cluster.spec();
+    EtcdMembers members;
+    try (Hosts hosts = cluster.connect()) {
+      members = new ListMembers(hosts).list(spec);
+    }
+    Terminal terminal = session.terminal();
+    terminal.show(options.json() ? Json.text(EtcdJson.of(members)) : EtcdText.table(members));
+    terminal.report(members.unreachable());
+    if (!members.hasQuorum()) {
+      return ExitCode.DOWN;
+    }
+    return members.healthy() == members.voters()
+            && !members.hasFaults()
+            && members.unreachable().isEmpty()
+        ? ExitCode.DONE
+        : ExitCode.DEGRADED;
+  }
+}

@@ -1,0 +1,42 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.RecoverOperation;
+import dev.mainstay.operations.run.ManagedCluster;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "recover",
+    description =
+        "Recover from a permanent loss of quorum by rebuilding etcd as one member from the newest"
+            + " surviving data. Afterwards, apply adds the other masters again.")
+final class EtcdRecoverCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = "--lost",
+      paramLabel = "NAME",
+      description =
+          "Give up this master even if it appears to be running, because it or its data is"
+              + " permanently lost. Can be repeated.")
+  List<String> lost = List.of();
+
+  private final Session session;
+
+  EtcdRecoverCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ManagedCluster cluster = options.cluster(session);
+    return options.runDestructive(
+        session, cluster, new RecoverOperation(cluster, NodeOptions.parse("--lost", lost)));
+  }
+}

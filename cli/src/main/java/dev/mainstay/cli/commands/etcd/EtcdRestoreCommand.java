@@ -1,0 +1,46 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.BackupChoice;
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.RestoreOperation;
+import dev.mainstay.operations.run.ManagedCluster;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "restore",
+    description =
+        "Restore etcd from a backup on all masters. Everything written since the backup is lost,"
+            + " but the previous data is kept on the masters. If no master is left, an encrypted"
+            + " backup rebuilds the cluster.")
+final class EtcdRestoreCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+  @Mixin BackupChoice backup = new BackupChoice();
+
+  @Option(
+      names = "--replace",
+      paramLabel = "NAME",
+      description = "If no master is left: master NAME has a new machine. Can be repeated.")
+  List<String> replace = List.of();
+
+  private final Session session;
+
+  EtcdRestoreCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ManagedCluster cluster = options.cluster(session);
+    return options.runDestructive(
+        session,
+        cluster,
+        new RestoreOperation(
+            cluster, backup.file, backup.identity(), NodeOptions.parse("--replace", replace)));
+  }
+}

@@ -1,0 +1,41 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.UndoOperation;
+import dev.mainstay.operations.run.ManagedCluster;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "undo",
+    description =
+        "Return the masters to their previous data after an interrupted restore or recovery. This"
+            + " is possible until a master has started on the new data.")
+final class EtcdUndoCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = "--lost",
+      paramLabel = "NAME",
+      description =
+          "Continue without this master, because it is permanently lost. Can be repeated.")
+  List<String> lost = List.of();
+
+  private final Session session;
+
+  EtcdUndoCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ManagedCluster cluster = options.cluster(session);
+    return options.run(
+        session, cluster, new UndoOperation(cluster, NodeOptions.parse("--lost", lost)));
+  }
+}

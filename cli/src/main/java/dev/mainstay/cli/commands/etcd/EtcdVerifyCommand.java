@@ -1,0 +1,49 @@
+package dev.mainstay.cli.commands.etcd;
+
+import dev.mainstay.cli.options.BackupChoice;
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cluster.etcd.VerifyBackup;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.json.EtcdJson;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "verify",
+    description =
+        "Verify a backup: check its checksums and metadata, and restore it into a temporary"
+            + " directory on a master. Reports what was and was not verified.")
+final class EtcdVerifyCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Mixin BackupChoice backup = new BackupChoice();
+  private final Session session;
+
+  EtcdVerifyCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    ManagedCluster cluster = options.cluster(session);
+    ClusterSpec spec = cluster.spec();
+    VerifyBackup.Proof proof;
+    try (Hosts hosts = cluster.connect()) {
+      proof = new VerifyBackup(hosts).verify(spec, backup.file, backup.identity());
+    }
+    Terminal terminal = session.terminal();
+    if (options.json()) {
+      terminal.showJson(EtcdJson.of(proof));
+    } else {
+      proof.proven().forEach(line -> terminal.out().println("verified: " + line));
+      proof.open().forEach(line -> terminal.out().println("not verified: " + line));
+    }
+    return proof.open().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+  }
+}

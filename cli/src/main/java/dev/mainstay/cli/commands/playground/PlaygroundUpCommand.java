@@ -1,0 +1,270 @@
+package dev.mainstay.cli.commands.playground;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.bundle.Artifact;
+import dev.mainstay.cli.options.BundleChoice;
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.model.Architecture;
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Role;
+import dev.mainstay.model.SuggestedCommand;
+import dev.mainstay.operations.ApplyOperation;
+import dev.mainstay.operations.ApplyRequest;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.playground.IpFamilies;
+import dev.mainstay.playground.Playground;
+import dev.mainstay.playground.PlaygroundHost;
+import dev.mainstay.playground.PlaygroundSpec;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+    name = "up",
+    description = "Create hosts and install a cluster on them. A second run changes nothing.")
+final class PlaygroundUpCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+  @Mixin PlaygroundCommand.Choice choice = new PlaygroundCommand.Choice();
+
+  @Option(
+      names = "--masters",
+      paramLabel = "N",
+      description = "The number of masters (default: 3).")
+  int masters = 3;
+
+  @Option(
+      names = "--workers",
+      paramLabel = "N",
+      description = "The number of workers (default: 2).")
+  int workers = 2;
+
+  @Option(
+      names = "--kubernetes",
+      paramLabel = "VERSION",
+      description = "The Kubernetes version (default: ${DEFAULT-VALUE}).")
+  String version = KubernetesVersion.DEFAULT.toString();
+
+  @Option(
+      names = "--ip-family",
+      paramLabel = "FAMILY",
+      description =
+          "The IP family of the cluster: ipv4, ipv6 or dual-stack (default: ${DEFAULT-VALUE}).")
+  String family = IpFamilies.IPV4.word();
+
+  @Option(
+      names = "--hosts-only",
+      description = "Create the hosts and the cluster file, but do not install the cluster.")
+  boolean hostsOnly;
+
+  @Spec @Nullable CommandSpec command;
+
+  private final Session session;
+
+  PlaygroundUpCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Playground playground = choice.playground(session, options);
+    options.playground = choice.name;
+    PlaygroundSpec asked = asked();
+    // not after the minutes that a bundle may take
+    Playground.requireHosts();
+    // what is wrong with it is said later, by who needs it
+    Optional<ClusterSpec> present =
+        Files.exists(playground.clusterFile())
+            ? ClusterFile.read(playground.clusterFile(), session.home()).spec()
+            : Optional.empty();
+    if (playground.exists()) {
+      ignored(asked, present, playground.hosts()).forEach(session.terminal()::tell);
+    }
+    if (!hostsOnly) {
+      present
+          .map(spec -> options.bundles(session, spec))
+          .orElseGet(() -> BundleChoice.plainSupply(session))
+          .forPlayground(present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes()));
+    }
+    playground.up(asked, PlaygroundCommand.talk(session));
+    int code = ExitCode.DONE;
+    if (!hostsOnly) {
+      options.yes = true;
+      ManagedCluster cluster = options.cluster(session);
+      code =
+          options.run(
+              session, cluster, new ApplyOperation(cluster, ApplyRequest.PLAIN, "playground up"));
+    }
+    if (code == ExitCode.DONE && !options.json()) {
+      session
+          .terminal()
+          .show(
+              hostsOnly
+                  ? Message.of(
+                      "The hosts are running. Their cluster file is %s.\nNext, run %s.",
+                      playground.clusterFile(), mainstay("plan"))
+                  : "The cluster file is %s.\nTry these commands:\n%s"
+                      .formatted(playground.clusterFile(), suggestions(playground, present)));
+    }
+    return code;
+  }
+
+  PlaygroundSpec asked() {
+    return PlaygroundSpec.DEFAULT
+        .withMasters(masters)
+        .withWorkers(workers)
+        .withKubernetes(BundleChoice.parse(version))
+        .withFamilies(
+            IpFamilies.of(family)
+                .orElseThrow(() ->
+                    Usage.error(
+                        "--ip-family: \"" + family + "\" is not an IP family",
+                        "Use ipv4, ipv6 or dual-stack.")));
+  }
+
+  /**
+   * Lines that say which options ask for something else than the playground has, which keeps what
+   * it has, and what to do instead; empty where there are none.
+   *
+   * @param present what its cluster file says; empty where an earlier call did not come so far
+   */
+  List<Message> ignored(
+      PlaygroundSpec asked, Optional<ClusterSpec> present, List<PlaygroundHost> hosts) {
+    List<Role> roles =
+        present
+            .map(spec -> spec.nodes().stream().map(NodeSpec::role).toList())
+            .orElseGet(() -> hosts.stream().map(PlaygroundHost::role).toList());
+    long hasMasters = roles.stream().filter(role -> role == Role.MASTER).count();
+    long hasWorkers = roles.size() - hasMasters;
+    KubernetesVersion has = present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes());
+    IpFamilies reached = present.map(PlaygroundUpCommand::families).orElse(asked.families());
+    List<String> ignored = new ArrayList<>();
+    List<Message> instead = new ArrayList<>();
+    if (isGiven("--masters") && hasMasters != masters) {
+      ignored.add("--masters " + masters);
+      if (hasMasters < masters) {
+        instead.add(
+            Message.of("    To add a master, run %s.", playgroundCommand("add", " --master NAME")));
+      }
+    }
+    if (isGiven("--workers") && hasWorkers != workers) {
+      ignored.add("--workers " + workers);
+      if (hasWorkers < workers) {
+        instead.add(
+            Message.of("    To add a worker, run %s.", playgroundCommand("add", " --worker NAME")));
+      }
+    }
+    if (isGiven("--kubernetes") && !has.equals(asked.kubernetes())) {
+      ignored.add("--kubernetes " + asked.kubernetes());
+      instead.add(
+          Message.of(
+              "    To change the version, edit the cluster file and run %s.", mainstay("apply")));
+    }
+    if (isGiven("--ip-family") && reached != asked.families()) {
+      ignored.add("--ip-family " + family);
+    }
+    if (ignored.isEmpty()) {
+      return List.of();
+    }
+    instead.add(
+        Message.of(
+            "    To start over with these options, first run %s.", playgroundCommand("down", "")));
+    instead.addFirst(
+        Message.of(
+            "Ignoring %s, because playground %s already exists (masters: %d, workers: %d,"
+                + " Kubernetes %s, %s).",
+            String.join(" ", ignored), choice.name, hasMasters, hasWorkers, has, reached.word()));
+    return instead;
+  }
+
+  private SuggestedCommand playgroundCommand(String name, String arguments) {
+    return mainstay("playground " + name + choice.named() + arguments);
+  }
+
+  private boolean isGiven(String option) {
+    return Objects.requireNonNull(command).commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private static IpFamilies families(ClusterSpec spec) {
+    return spec.network().pods().of(true).isEmpty()
+        ? IpFamilies.IPV4
+        : spec.network().pods().of(false).isEmpty() ? IpFamilies.IPV6 : IpFamilies.DUAL_STACK;
+  }
+
+  private String suggestions(Playground playground, Optional<ClusterSpec> present) {
+    ClusterSpec spec = present.orElseGet(() -> options.spec(session));
+    return suggestions(spec, playground.hosts(), pauseImage(spec.kubernetes()));
+  }
+
+  /**
+   * Commands to try, one a line.
+   *
+   * @param hosts those of the playground, of which some may be no nodes
+   * @param image one that is on every node and runs as it is
+   */
+  String suggestions(ClusterSpec spec, List<PlaygroundHost> hosts, Optional<String> image) {
+    Function<SuggestedCommand, String> spell = session.terminal().suggestions()::spell;
+    NodeName master = host(spec.masters().getFirst(), hosts);
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        spell.apply(mainstay("kubeconfig --playground " + choice.name))
+            + " | "
+            + spell.apply(
+                playgroundCommand(
+                    "exec",
+                    " %s -- kubectl --kubeconfig /dev/stdin --context %s get nodes"
+                        .formatted(host(spec.nodes().getLast(), hosts), choice.name))));
+    lines.add(spell.apply(mainstay("status --playground " + choice.name)));
+    if (!spec.workers().isEmpty() && image.isPresent()) {
+      lines.add(
+          spell.apply(
+                  playgroundCommand(
+                      "exec",
+                      " %s -- kubectl create deployment hello --image %s"
+                          .formatted(master, image.get())))
+              + "   # the hosts reach no registry, but they have this image");
+    }
+    if (spec.masters().size() > 2) {
+      lines.add(
+          spell.apply(playgroundCommand("stop", " " + master))
+              + "   # then check the status again: the cluster stays available");
+    }
+    lines.add(spell.apply(playgroundCommand("down", "")) + "   # removes everything");
+    return "  " + String.join("\n  ", lines);
+  }
+
+  /** The host that is the node, which has another name where it replaced one. */
+  private static NodeName host(NodeSpec node, List<PlaygroundHost> hosts) {
+    return hosts.stream()
+        .filter(host -> host.isAt(node.address()))
+        .map(PlaygroundHost::name)
+        .findFirst()
+        .orElse(node.name());
+  }
+
+  private Optional<String> pauseImage(KubernetesVersion kubernetes) {
+    return BundleChoice.plainSupply(session).cache().find(kubernetes, Architecture.here()).stream()
+        .flatMap(bundle -> bundle.manifest().artifacts().stream())
+        .filter(artifact -> artifact.name().endsWith("/pause"))
+        .map(Artifact::reference)
+        .findFirst();
+  }
+}

@@ -1,0 +1,5 @@
+/** The {@code playground} commands. */
+@NullMarked
+package dev.mainstay.cli.commands.playground;
+
+import org.jspecify.annotations.NullMarked;

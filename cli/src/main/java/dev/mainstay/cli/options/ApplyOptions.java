@@ -1,0 +1,75 @@
+package dev.mainstay.cli.options;
+
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.operations.ApplyRequest;
+import dev.mainstay.operations.NodeOptions;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** Mutable (filled by picocli): the options that {@code plan} and {@code apply} share. */
+public final class ApplyOptions {
+  @Option(
+      names = "--replace",
+      paramLabel = "NAME",
+      description =
+          "Replace the machine of node NAME with the one at its address in the cluster file, or"
+              + " reinstall a broken node on the same machine. The old machine is removed from the"
+              + " cluster first.")
+  List<String> replace = List.of();
+
+  @Option(
+      names = "--reboot",
+      paramLabel = "NAME",
+      description =
+          "Reboot the host of node NAME. A worker is drained first; a master is rebooted only while"
+              + " the others are healthy. Can be repeated.")
+  List<String> reboot = List.of();
+
+  @Option(
+      names = "--reboot-required",
+      description = "As --reboot, for every host whose package updates require a reboot.")
+  boolean rebootRequired;
+
+  @Option(
+      names = "--drain-timeout",
+      paramLabel = "DURATION",
+      defaultValue = "5m",
+      description =
+          "How long to wait for a node to drain before it is removed, upgraded or rebooted"
+              + " (default: 5m).")
+  String drainTimeout = "5m";
+
+  @Option(
+      names = "--only",
+      paramLabel = "PHASE",
+      description =
+          "Run only this phase of the plan (masters/join), or all phases of a group (masters). Can"
+              + " be repeated. Refused if a step depends on one that is left out.")
+  List<String> only = List.of();
+
+  /**
+   * The request, in which the nodes named by {@code remove} may be removed without review.
+   *
+   * @throws Failure.Usage if a value is invalid
+   */
+  public ApplyRequest request(List<String> remove) {
+    Duration timeout =
+        GoDuration.parse(drainTimeout)
+            .filter(Duration::isPositive)
+            .orElseThrow(() ->
+                Usage.error(
+                    "--drain-timeout: \"" + drainTimeout + "\" is not a duration",
+                    "Use a value such as 90s, 5m or 1h."));
+    return new ApplyRequest(
+        new PlanChanges.Wishes(
+                NodeOptions.parse("--replace", replace),
+                timeout,
+                NodeOptions.parse("--reboot", reboot))
+            .rebooting(rebootRequired),
+        NodeOptions.parse("--remove", remove),
+        only);
+  }
+}

@@ -1,0 +1,235 @@
+package dev.mainstay.cli.options;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cli.terminal.BundleView;
+import dev.mainstay.cli.terminal.CliError;
+import dev.mainstay.cli.terminal.OutputMode;
+import dev.mainstay.cli.terminal.RunView;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.SshPrompts;
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import dev.mainstay.operations.BundleSupply;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import dev.mainstay.playground.Playground;
+import dev.mainstay.playground.PlaygroundHome;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.KnownHosts;
+import dev.mainstay.ssh.SshUser;
+import dev.mainstay.ssh.mina.MinaHosts;
+import dev.mainstay.ssh.names.NodeNames;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Mutable (filled by picocli): the options that every command has. */
+public final class GlobalOptions {
+  private static final String USUAL_FILE = "cluster.yaml";
+
+  /** How a result is printed. */
+  public enum Format {
+    text,
+    json
+  }
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      defaultValue = USUAL_FILE,
+      description = "The cluster file (default: cluster.yaml).")
+  Path file = Path.of(USUAL_FILE);
+
+  @Option(
+      names = "--playground",
+      paramLabel = "NAME",
+      description = "Use the cluster file of this playground instead.")
+  public @Nullable String playground;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      defaultValue = "text",
+      description = "Output format: text or json (default: text).")
+  public Format format = Format.text;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation, even before deleting data.")
+  public boolean yes;
+
+  @Option(names = "--no-color", description = "Do not use colors or redraw lines.")
+  boolean noColor;
+
+  @Option(
+      names = "-v",
+      description = "Verbose: list every node and problem, and show when each step starts.")
+  public boolean verbose;
+
+  @Option(
+      names = "--accept-new-host-keys",
+      description = "Trust and pin the SSH key of an unknown host without asking.")
+  boolean acceptNewHostKeys;
+
+  @Option(
+      names = "--ask-sudo-password",
+      description = "Ask for the sudo password. Alternatively, set MAINSTAY_SUDO_PASSWORD.")
+  boolean askSudoPassword;
+
+  private @Nullable SshUser user;
+
+  public boolean json() {
+    return format == Format.json;
+  }
+
+  /**
+   * The cluster file that is meant.
+   *
+   * @throws Failure.InvalidFile if it is that of a playground which does not exist
+   */
+  public Path clusterFile(Session session) {
+    if (playground == null) {
+      return file;
+    }
+    Path its =
+        Playground.of(PlaygroundHome.ofUser(session.environment()), playground).clusterFile();
+    if (!Files.exists(its)) {
+      throw new Failure.InvalidFile(
+          CliError.NO_SUCH_PLAYGROUND,
+          "there is no playground " + playground,
+          Message.of("Run %s to create it.", mainstay("playground up --name " + playground)));
+    }
+    return its;
+  }
+
+  /**
+   * The cluster that the file describes; warnings go to standard error.
+   *
+   * @throws Failure.InvalidFile with every problem
+   */
+  public ClusterSpec spec(Session session) {
+    if (playground != null && !file.equals(Path.of(USUAL_FILE))) {
+      session
+          .terminal()
+          .tell(
+              "Ignoring -f %s, because --playground %s has its own cluster file."
+                  .formatted(file, playground));
+    }
+    ClusterFile.Decoded decoded = read(session);
+    ClusterSpec spec = validSpec(decoded);
+    session.terminal().report(decoded.problems());
+    return spec;
+  }
+
+  /** Throws {@link Failure.InvalidFile} with every problem if the file has errors. */
+  static ClusterSpec validSpec(ClusterFile.Decoded decoded) {
+    return decoded
+        .spec()
+        .orElseThrow(() ->
+            new Failure.InvalidFile(
+                CliError.INVALID_CLUSTER_FILE,
+                Message.join("\n", decoded.problems().stream().map(Problem::report).toList()),
+                "Correct the cluster file, then run the same command again."));
+  }
+
+  /** Reads the cluster file and resolves the names of its nodes, which may need a login. */
+  public ClusterFile.Decoded read(Session session) {
+    Path path = clusterFile(session);
+    return ClusterFile.read(
+        path,
+        session.home(),
+        (cluster, queries) ->
+            new NodeNames(
+                    path,
+                    user(session).destinations(),
+                    Optional.of(home -> {
+                      home.keepOutOfGit();
+                      return hosts(session, new KnownHosts(home.knownHosts()));
+                    }))
+                .resolve(cluster, queries));
+  }
+
+  /** The same without contacting a host. A name that cannot be resolved is only a warning. */
+  public ClusterFile.Decoded validate(Session session) {
+    Path path = clusterFile(session);
+    return ClusterFile.validate(
+        path,
+        session.home(),
+        (cluster, queries) ->
+            new NodeNames(path, SshPrompts.destinations(session), Optional.empty())
+                .resolve(cluster, queries));
+  }
+
+  /** The cluster that the cluster file describes; throws as {@link #spec} does. */
+  public ManagedCluster cluster(Session session) {
+    return cluster(session, spec(session));
+  }
+
+  public ManagedCluster cluster(Session session, ClusterSpec spec) {
+    return new ManagedCluster(
+        clusterFile(session),
+        spec,
+        known -> hosts(session, known),
+        (version, architecture) -> bundles(session, spec).forApply(version, architecture),
+        session.clock());
+  }
+
+  /** Bundles as the cluster file and its lock file specify them. */
+  public BundleSupply bundles(Session session, ClusterSpec spec) {
+    return BundleSupply.of(
+        clusterFile(session), spec, session.environment(), new BundleView(session));
+  }
+
+  public OutputMode mode(Session session) {
+    return new OutputMode(json(), verbose, session.terminal().colour() && !noColor && !json());
+  }
+
+  /**
+   * Runs {@code operation} and returns its exit code. On a terminal it asks first, unless --yes was
+   * given.
+   */
+  public int run(Session session, ManagedCluster cluster, Operation operation)
+      throws InterruptedException {
+    return view(session, cluster).run(operation, !yes && session.terminal().interactive());
+  }
+
+  /** As {@link #run}, for an operation that destroys data: without a terminal it requires --yes. */
+  public int runDestructive(Session session, ManagedCluster cluster, Operation operation)
+      throws InterruptedException {
+    return view(session, cluster).run(operation, !yes);
+  }
+
+  public RunView view(Session session, ManagedCluster cluster) {
+    return new RunView(session.terminal(), mode(session), cluster);
+  }
+
+  /** Connections that verify the {@code known} host keys and ask about unknown ones. */
+  public Hosts hosts(Session session, KnownHosts known) {
+    return new MinaHosts(known, user(session));
+  }
+
+  /** Created once, so that a command asks for each password once. */
+  private SshUser user(Session session) {
+    if (user == null) {
+      SshPrompts prompts = new SshPrompts(session, yes);
+      user =
+          new SshUser(
+              SshPrompts.destinations(session),
+              acceptNewHostKeys ? prompts.acceptNewHostKeys() : prompts::trustsHostKey,
+              prompts::passphrase,
+              prompts.sudoPassword(askSudoPassword));
+    }
+    return user;
+  }
+
+  /** Returns only if the user types the name of the cluster or has passed --yes. */
+  public void confirmByName(Session session, ClusterSpec spec, String danger) {
+    if (!yes) {
+      session.terminal().confirmByName(spec.name(), danger);
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package dev.mainstay.cli.terminal;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes that only the command line reports. */
+public enum CliError implements ErrorCode {
+  NOT_CONFIRMED,
+  INVALID_CLUSTER_FILE,
+  CLUSTER_FILE_IGNORED,
+  HOST_KEY_CONFLICT_ACCEPTED,
+  NO_SUCH_PLAYGROUND,
+  PLAYGROUND_HOST_IN_USE
+}

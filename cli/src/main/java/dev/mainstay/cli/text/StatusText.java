@@ -1,0 +1,107 @@
+package dev.mainstay.cli.text;
+
+import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
+import dev.mainstay.model.Role;
+import dev.mainstay.operations.StatusOperation;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The report of {@code status}. */
+public final class StatusText {
+  private static final int MAX_NODES_LISTED = 50;
+
+  private StatusText() {}
+
+  private static long days(Instant expiry, Clock clock) {
+    return Duration.between(clock.instant(), expiry).toDays();
+  }
+
+  /** The report; a summary for a large cluster, unless {@code everyNode} is set. */
+  public static Message of(ClusterStatus status, Clock clock, boolean everyNode) {
+    StringBuilder text = new StringBuilder();
+    ClusterSpec spec = status.spec();
+    List<KubernetesVersion> newer = StatusOperation.upgrades(spec);
+    text.append(
+        "%s %s   Kubernetes %s%s\nendpoint: https://%s\n"
+            .formatted(
+                spec.name(),
+                status.nodes().stream().anyMatch(ClusterStatus.NodeStatus::reachable)
+                    ? "is " + status.state().word()
+                    : "cannot be reached from this machine",
+                status.versions(),
+                newer.isEmpty() ? "" : " (" + newer.getLast() + " is available)",
+                spec.endpoint()));
+    text.append("etcd: ").append(status.etcd().text()).append("\n\n");
+    Table table =
+        new Table("NODE", "ROLE", "ADDRESS", "STATE", "KUBELET", "PROXY", "HOSTS", "CERTIFICATES");
+    boolean isSummary = !everyNode && status.nodes().size() > MAX_NODES_LISTED;
+    Map<Object, List<ClusterStatus.NodeStatus>> rows = new LinkedHashMap<>();
+    for (ClusterStatus.NodeStatus node : status.nodes()) {
+      Object row =
+          isSummary && !node.role().equals(Role.MASTER.word())
+              ? List.of(state(node), node.kubelet(), proxy(node), node.hostsBlock())
+              : node.name();
+      rows.computeIfAbsent(row, _ -> new ArrayList<>()).add(node);
+    }
+    rows.values().forEach(nodes -> addRow(table, nodes, clock));
+    text.append(table);
+    if (rows.size() < status.nodes().size()) {
+      text.append("NAME+N stands for that worker and N more in the same state.\n");
+    }
+    List<Problem> problems = everyNode ? status.problems() : ProblemSummary.of(status.problems());
+    Message report = ProblemText.below(text.toString(), problems);
+    return isSummary || problems.size() < status.problems().size()
+        ? Message.of(
+            "%s\n\nThis is a summary. Add -v or -o json to list every node and problem.", report)
+        : report;
+  }
+
+  /** One row for nodes that are in the same state, with the earliest expiry among them. */
+  private static void addRow(Table table, List<ClusterStatus.NodeStatus> nodes, Clock clock) {
+    ClusterStatus.NodeStatus node = nodes.getFirst();
+    boolean isOne = nodes.size() == 1;
+    table.row(
+        isOne ? node.name() : node.name() + "+" + (nodes.size() - 1),
+        node.role(),
+        isOne ? node.address() : "-",
+        state(node),
+        node.kubelet().isEmpty() ? "-" : node.kubelet(),
+        proxy(node),
+        node.hostsBlock(),
+        certificates(
+            nodes.stream().flatMap(one -> one.earliestExpiry().stream()).min(Instant::compareTo),
+            clock));
+  }
+
+  static String state(ClusterStatus.NodeStatus node) {
+    return !node.reachable() ? "no ssh" : node.ready() ? "ready" : "not ready";
+  }
+
+  private static String proxy(ClusterStatus.NodeStatus node) {
+    if (!node.reachable()) {
+      return "-";
+    }
+    if (!node.proxyActive()) {
+      return "stopped";
+    }
+    long up = node.backends().stream().filter(ClusterStatus.BackendStatus::up).count();
+    return node.backends().size() == 1 && node.backends().getFirst().name().equals(node.name())
+        ? up == 1 ? "itself" : "itself down"
+        : up + " of " + node.backends().size() + " up";
+  }
+
+  private static String certificates(Optional<Instant> expiry, Clock clock) {
+    return expiry.map(end -> days(end, clock) + " days").orElse("-");
+  }
+}

@@ -1,0 +1,228 @@
+package dev.mainstay.operations;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.nodes.KnownLogins;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.LockedPlan;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.run.Owner;
+import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.PlanRunner;
+import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.operations.run.RunError;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.ssh.Hosts;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Makes the cluster match its cluster file. This can take several plans:
+ *
+ * <pre>
+ * 1. A partial plan (repairs only, or made without the API) is followed by another plan.
+ * 2. An upgrade across several minor versions has one plan for each version.
+ * </pre>
+ */
+public final class ApplyOperation implements Operation {
+  private static final int MAX_PLANS_PER_VERSION = 4;
+
+  private final ManagedCluster cluster;
+  private final ApplyRequest request;
+  private final String command;
+
+  public ApplyOperation(ManagedCluster cluster, ApplyRequest request) {
+    this(cluster, request, "apply");
+  }
+
+  /** {@code command} is the name of the run in the journal. */
+  public ApplyOperation(ManagedCluster cluster, ApplyRequest request, String command) {
+    this.cluster = cluster;
+    this.request = request;
+    this.command = command;
+  }
+
+  @Override
+  public Proposal plan() throws InterruptedException {
+    request.options().ensureKnown(cluster.spec());
+    try (Hosts hosts = cluster.connect(request.options().replaced())) {
+      return proposal(changes(cluster, hosts, request), request, List.of());
+    }
+  }
+
+  @Override
+  public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
+      throws InterruptedException {
+    PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
+    run(runner);
+    return runner.result();
+  }
+
+  void run(PlanRunner runner) throws InterruptedException {
+    PlanResult last = reachNextVersion(runner, request);
+    boolean stayed = false;
+    while (last.isDone()
+        && request.only().isEmpty()
+        && version(last).compareTo(cluster.spec().kubernetes()) < 0) {
+      KubernetesVersion before = version(last);
+      last = reachNextVersion(runner, request.afterReplacements());
+      // one plan may stay at a version, to finish an upgrade that an earlier run started
+      if (last.isDone() && version(last).compareTo(before) < (stayed ? 1 : 0)) {
+        throw new IllegalStateException("the cluster stays at " + before);
+      }
+      stayed = version(last).equals(before);
+    }
+  }
+
+  private static KubernetesVersion version(PlanResult result) {
+    return result.proposal().spec().kubernetes();
+  }
+
+  /** Plans again after each partial plan, so that success means that nothing is left. */
+  private PlanResult reachNextVersion(PlanRunner runner, ApplyRequest first)
+      throws InterruptedException {
+    ApplyRequest current = first;
+    for (int plans = 0; plans < MAX_PLANS_PER_VERSION; plans++) {
+      Attempt attempt = new Attempt(current, runner.isReviewed());
+      PlanResult result = runner.run(command, current.options().replaced(), attempt);
+      if (!result.isDone() || attempt.remaining.isEmpty()) {
+        return result;
+      }
+      current = attempt.remaining.get();
+    }
+    throw new Failure.Failed(
+        RunError.REPAIRS_DO_NOT_HOLD,
+        "after "
+            + MAX_PLANS_PER_VERSION
+            + " plans the cluster still needs repairs, or its API is down again",
+        Message.of(
+            "Run %s to find the cause and correct it. Then run %s again.",
+            mainstay("status"), mainstay("apply")));
+  }
+
+  /** Mutable: makes one plan, and remembers what that plan leaves for the next one. */
+  private final class Attempt implements LockedPlan.Source {
+    private final ApplyRequest request;
+    private final boolean isReviewed;
+    private Optional<ApplyRequest> remaining = Optional.empty();
+
+    Attempt(ApplyRequest request, boolean isReviewed) {
+      this.request = request;
+      this.isReviewed = isReviewed;
+    }
+
+    @Override
+    public LockedPlan open(Hosts hosts) throws InterruptedException {
+      ApplyChanges.Run run = begin(cluster, hosts, request, isReviewed);
+      Changes changes = run.changes();
+      ApplyChanges.Request rest = run.remaining();
+      remaining =
+          changes.isPartial() && request.only().isEmpty()
+              ? Optional.of(new ApplyRequest(rest.wishes(), rest.removable(), rest.only()))
+              : Optional.empty();
+      List<Message> notes =
+          run.unknown().stream()
+              .map(
+                  name -> Message.of("%s is neither in the cluster file nor in the cluster.", name))
+              .toList();
+      return locked(run, proposal(changes, request, notes), request.toJournal());
+    }
+  }
+
+  /** Plans without taking the lock. */
+  static Changes changes(ManagedCluster cluster, Hosts hosts, ApplyRequest request)
+      throws InterruptedException {
+    return new PlanChanges(
+            hosts,
+            cluster.clock(),
+            () -> UUID.randomUUID().toString(),
+            new KnownLogins(cluster.home().logins()).all())
+        .plan(cluster.spec(), cluster.bundles(), request.options())
+        .only(request.only());
+  }
+
+  /** Takes the lock and plans. */
+  static ApplyChanges.Run begin(
+      ManagedCluster cluster, Hosts hosts, ApplyRequest request, boolean isReviewed)
+      throws InterruptedException {
+    return new ApplyChanges(
+            hosts, cluster.home(), Owner.thisProcess(cluster.clock()), cluster.clock())
+        .begin(
+            cluster.spec(),
+            cluster.bundles(),
+            new ApplyChanges.Request(
+                request.options(), request.removable(), isReviewed, request.only()));
+  }
+
+  static LockedPlan locked(ApplyChanges.Run run, Proposal proposal, Map<String, String> facts) {
+    return new LockedPlan(
+        new PreparedPlan(proposal, facts, (listeners, _) -> run.carryOut(listeners)),
+        run.stop(),
+        run::close);
+  }
+
+  private static Proposal proposal(Changes changes, ApplyRequest request, List<Message> notes) {
+    return new Proposal(
+        changes.spec(),
+        changes.plan(),
+        changes.warnings(),
+        List.copyOf(new TreeMap<>(changes.unreachable()).values()),
+        notes,
+        Optional.empty(),
+        new Proposal.Wording(
+            nothingToDo(changes, request.only()),
+            success(changes, request.only()),
+            request.command()));
+  }
+
+  private static Message nothingToDo(Changes changes, List<String> only) {
+    boolean allReached = changes.unreachable().isEmpty();
+    if (!only.isEmpty()) {
+      return Message.of(
+          "Nothing to do in %s%s. Run %s to see all phases.",
+          String.join(", ", only), allReached ? "" : " on the reachable hosts", mainstay("plan"));
+    }
+    if (!allReached) {
+      return Message.of(
+          "Nothing to do on the reachable hosts. The state of the other hosts is unknown.\n"
+              + "    If a machine is permanently lost, set its node's address to a new machine and"
+              + " run %s.",
+          mainstay("apply --replace NAME"));
+    }
+    return Message.from(
+        changes.leavesChangesByHand()
+            ? "Nothing to do. Some nodes differ from the cluster file because of manual changes,"
+                + " which apply keeps."
+            : "Nothing to do. The cluster matches the cluster file.");
+  }
+
+  private static Message success(Changes changes, List<String> only) {
+    if (!only.isEmpty()) {
+      return Message.of(
+          "The selected phases are complete. Run %s to see what is left.", mainstay("plan"));
+    }
+    String state =
+        changes.isPartial()
+            ? "Planning the remaining changes."
+            : "The cluster matches the cluster file. Its API endpoint on every node is https://"
+                + changes.spec().endpoint();
+    return changes.movesMasters()
+        ? Message.of(
+            "%s\nMasters have new addresses. Run %s to update your kubeconfig.",
+            state, mainstay("kubeconfig --merge"))
+        : Message.from(state);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.mainstay.operations;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.SuggestedCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * What an apply does in addition to making the cluster match its cluster file.
+ *
+ * @param options nodes to replace or reboot, and the drain timeout
+ * @param removable nodes that may be removed even if no person reviews the plan
+ * @param only the phases, or groups of phases, to run; empty for all
+ */
+public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, List<String> only) {
+  /** Applies the cluster file and removes no node without review. */
+  public static final ApplyRequest PLAIN =
+      new ApplyRequest(PlanChanges.Wishes.NONE, Set.of(), List.of());
+
+  // keys in the journal, which is a stored format
+  private static final String REPLACED = "replaced";
+  private static final String REBOOTED = "rebooted";
+  private static final String REBOOT_REQUIRED = "rebootRequired";
+  private static final String REMOVABLE = "removable";
+  private static final String DRAIN_TIMEOUT = "drainTimeout";
+  private static final String ONLY = "only";
+
+  /**
+   * Validates the request.
+   *
+   * @throws Failure.Usage if {@code only} names an unknown phase
+   */
+  public ApplyRequest {
+    removable = Set.copyOf(removable);
+    only = List.copyOf(only);
+    for (String phase : only) {
+      if (PlanChanges.PHASES.stream().noneMatch(path -> Phase.isIn(path, phase))) {
+        throw new Failure.Usage(
+            GeneralError.USAGE,
+            "--only: there is no phase \"" + phase + "\"",
+            "Use one of these phases, or the part before its slash: "
+                + String.join(", ", new TreeSet<>(PlanChanges.PHASES))
+                + ".");
+      }
+    }
+  }
+
+  /** The request of a recorded run; empty if that run was not an apply. */
+  static Optional<ApplyRequest> fromJournal(Map<String, String> facts) {
+    return Optional.ofNullable(facts.get(DRAIN_TIMEOUT))
+        .map(timeout ->
+            new ApplyRequest(
+                new PlanChanges.Wishes(
+                        names(facts, REPLACED), Duration.parse(timeout), names(facts, REBOOTED))
+                    .rebooting(Boolean.parseBoolean(facts.get(REBOOT_REQUIRED))),
+                names(facts, REMOVABLE),
+                words(facts, ONLY)));
+  }
+
+  Map<String, String> toJournal() {
+    return Map.of(
+        REPLACED,
+        joined(options.replaced()),
+        REBOOTED,
+        joined(options.rebooted()),
+        REBOOT_REQUIRED,
+        String.valueOf(options.rebootsRequired()),
+        REMOVABLE,
+        joined(removable),
+        DRAIN_TIMEOUT,
+        options.drainTimeout().toString(),
+        ONLY,
+        String.join(" ", only));
+  }
+
+  /** The command that makes this request. */
+  SuggestedCommand command() {
+    Duration timeout = options.drainTimeout();
+    return mainstay(
+        "apply"
+            + NodeOptions.text("--replace", options.replaced())
+            + NodeOptions.text("--reboot", options.rebooted())
+            + (options.rebootsRequired() ? " --reboot-required" : "")
+            + NodeOptions.text("--remove", removable)
+            + only.stream().map(phase -> " --only " + phase).collect(Collectors.joining())
+            + (timeout.equals(PlanChanges.Wishes.NONE.drainTimeout())
+                ? ""
+                : " --drain-timeout " + GoDuration.text(timeout)));
+  }
+
+  /** What is left of this request once its nodes have been replaced and removed. */
+  ApplyRequest afterReplacements() {
+    return new ApplyRequest(
+        new PlanChanges.Wishes(Set.of(), options.drainTimeout(), options.rebooted())
+            .rebooting(options.rebootsRequired()),
+        Set.of(),
+        only);
+  }
+
+  private static Set<NodeName> names(Map<String, String> facts, String key) {
+    return NodeOptions.parse(key, words(facts, key));
+  }
+
+  private static List<String> words(Map<String, String> facts, String key) {
+    String words = facts.getOrDefault(key, "");
+    return words.isEmpty() ? List.of() : List.of(words.split(" ", -1));
+  }
+
+  private static String joined(Set<NodeName> names) {
+    return names.stream().sorted().map(NodeName::value).collect(Collectors.joining(" "));
+  }
+}

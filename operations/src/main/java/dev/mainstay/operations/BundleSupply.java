@@ -1,0 +1,183 @@
+package dev.mainstay.operations;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.bundle.ArtifactLock;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.bundle.BundleException;
+import dev.mainstay.bundle.BundleProgress;
+import dev.mainstay.bundle.Pins;
+import dev.mainstay.bundle.Upstream;
+import dev.mainstay.bundle.make.BundleBuild;
+import dev.mainstay.bundle.make.BundleFetch;
+import dev.mainstay.model.Architecture;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.UpstreamSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Provides the bundle that an operation needs: from the cache, otherwise from upstream, otherwise
+ * built from source.
+ */
+public final class BundleSupply {
+  private final Listener listener;
+  private final BundleCache cache;
+  private final UpstreamSpec upstream;
+  private final Optional<Path> clusterFile;
+  private final Way fetch;
+  private final Way build;
+
+  /** Receives the progress of getting a bundle. */
+  public interface Listener {
+    /** A download or build starts now. Returns the receiver of its progress. */
+    BundleProgress starting();
+
+    void note(Message message);
+  }
+
+  /** One way to get a bundle that is not in the cache. */
+  interface Way {
+    Bundle run(Pins pins, Architecture architecture, ArtifactLock lock, BundleProgress progress);
+  }
+
+  /** Without a cluster file: no mirrors, no overridden versions and no lock file. */
+  public BundleSupply(Map<String, String> environment, Listener listener) {
+    this(environment, listener, UpstreamSpec.DEFAULT, Optional.empty());
+  }
+
+  /** With the {@code upstream} key of {@code spec} and the lock file beside {@code clusterFile}. */
+  public static BundleSupply of(
+      Path clusterFile, ClusterSpec spec, Map<String, String> environment, Listener listener) {
+    return new BundleSupply(
+        environment, listener, spec.delivery().upstream(), Optional.of(clusterFile));
+  }
+
+  private BundleSupply(
+      Map<String, String> environment,
+      Listener listener,
+      UpstreamSpec upstream,
+      Optional<Path> clusterFile) {
+    this.listener = listener;
+    this.cache = BundleCache.ofUser(environment);
+    this.upstream = upstream;
+    this.clusterFile = clusterFile;
+    this.fetch =
+        (pins, architecture, lock, progress) ->
+            new BundleFetch(cache, new Upstream(upstream, environment), environment)
+                .run(pins, architecture, lock, progress);
+    this.build =
+        (pins, architecture, _, progress) ->
+            new BundleBuild(cache, environment).run(pins, architecture, progress);
+  }
+
+  BundleSupply(BundleCache cache, Listener listener, Way fetch, Way build) {
+    this.listener = listener;
+    this.cache = cache;
+    this.upstream = UpstreamSpec.DEFAULT;
+    this.clusterFile = Optional.empty();
+    this.fetch = fetch;
+    this.build = build;
+  }
+
+  public BundleCache cache() {
+    return cache;
+  }
+
+  /**
+   * The bundle of {@code version} for hosts of {@code architecture}, fetched now if the cache has
+   * none.
+   *
+   * @throws Failure.Failed if it cannot be had
+   */
+  public Bundle forApply(KubernetesVersion version, Architecture architecture)
+      throws InterruptedException {
+    Optional<Bundle> cached = cached(version, architecture);
+    try {
+      return cached.isPresent() ? cached.get() : fetch(version, architecture);
+    } catch (BundleException.Unreachable unreachable) {
+      throw new BundleException.Unreachable(
+          unreachable.where(),
+          unreachable.what(),
+          unreachable.advice()
+              + ". Or build it from source: mainstay bundle build --kubernetes "
+              + version
+              + (architecture == Architecture.here() ? "" : " --arch " + architecture));
+    }
+  }
+
+  /**
+   * That for hosts on this machine. As {@link #forApply}, but built from source where upstream
+   * cannot be reached. A fetch that fails for another reason, such as a full disk or a wrong
+   * checksum, is no reason for a build of 10 GB.
+   */
+  public Bundle forPlayground(KubernetesVersion version) throws InterruptedException {
+    Architecture architecture = Architecture.here();
+    Optional<Bundle> cached = cached(version, architecture);
+    if (cached.isPresent()) {
+      return cached.get();
+    }
+    try {
+      return fetch(version, architecture);
+    } catch (BundleException.Unreachable unreachable) {
+      listener.note(Message.from(unreachable.getMessage()));
+      listener.note(
+          Message.from(
+              "Upstream releases cannot be downloaded here. Building the bundle from source, which"
+                  + " takes about fifteen minutes the first time."));
+      return build(version, architecture);
+    }
+  }
+
+  public Bundle fetch(KubernetesVersion version, Architecture architecture)
+      throws InterruptedException {
+    return make(fetch, version, architecture);
+  }
+
+  public Bundle build(KubernetesVersion version, Architecture architecture)
+      throws InterruptedException {
+    return make(build, version, architecture);
+  }
+
+  private Optional<Bundle> cached(KubernetesVersion version, Architecture architecture) {
+    return cache
+        .find(version, architecture, upstream.versions())
+        .map(bundle -> recorded(bundle, lock()));
+  }
+
+  private Bundle make(Way way, KubernetesVersion version, Architecture architecture) {
+    Pins pins = Pins.of(version).overriding(upstream.versions());
+    ArtifactLock lock = lock();
+    return recorded(way.run(pins, architecture, lock, listener.starting()), lock);
+  }
+
+  private ArtifactLock lock() {
+    return clusterFile.map(ArtifactLock::beside).orElseGet(ArtifactLock::none);
+  }
+
+  /** A read-only directory, as in some CI jobs, is no reason to refuse a repair. */
+  private Bundle recorded(Bundle bundle, ArtifactLock lock) {
+    lock.verify(bundle);
+    try {
+      lock.save();
+    } catch (IOException unwritable) {
+      listener.note(
+          Problem.warning(
+                  OperationError.LOCK_FILE_NOT_WRITABLE,
+                  "bundle",
+                  "cannot write the lock file beside the cluster file: " + unwritable,
+                  Message.of(
+                      "Run %s in a writable directory and commit the lock file.",
+                      mainstay("bundle fetch")))
+              .report());
+    }
+    return bundle;
+  }
+}

@@ -1,0 +1,62 @@
+package dev.mainstay.operations;
+
+import dev.mainstay.cluster.drill.Drill;
+import dev.mainstay.cluster.drill.DrillReport;
+import dev.mainstay.cluster.drill.Fault;
+import dev.mainstay.cluster.drill.RunDrill;
+import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Owner;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Injects a fault into a healthy cluster, reverts it, and measures the effect on every node. */
+public final class DrillOperation {
+  private final ManagedCluster cluster;
+
+  public DrillOperation(ManagedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /**
+   * Chooses the targets and checks that the cluster can tolerate the fault. It changes nothing.
+   *
+   * @param target empty for the target that the fault implies, or for every master in turn
+   * @throws Failure.Locked if another run is changing the cluster
+   * @throws Failure.Refused if the cluster is not healthy or has too few masters
+   */
+  public Drill plan(Fault fault, Optional<NodeName> target, Duration duration)
+      throws InterruptedException {
+    target.ifPresent(name -> fault.target(cluster.spec(), name));
+    // without the lock, a cluster that is being changed would be reported as unhealthy
+    try (Hosts hosts = cluster.connect();
+        ClusterLock _ = lock(hosts)) {
+      return new RunDrill(hosts, cluster.clock()).plan(cluster.spec(), fault, target, duration);
+    }
+  }
+
+  /**
+   * Runs the drill under the cluster lock. The health of the cluster is checked again before each
+   * fault.
+   *
+   * @param stop a request on it reverts the current fault and injects no further one
+   */
+  public DrillReport run(Drill drill, RunDrill.Listener listener, StopSignal stop)
+      throws InterruptedException {
+    try (Hosts hosts = cluster.connect();
+        ClusterLock lock = lock(hosts)) {
+      StopSignal guarded = new StopSignal(lock::lost);
+      stop.forwardTo(guarded);
+      return new RunDrill(hosts, cluster.clock()).run(drill, listener, guarded);
+    }
+  }
+
+  private ClusterLock lock(Hosts hosts) throws InterruptedException {
+    return ClusterLock.take(
+        cluster.spec(), hosts, Owner.thisProcess(cluster.clock()), cluster.clock());
+  }
+}

@@ -1,0 +1,12 @@
+package dev.mainstay.operations;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes of individual operations. */
+public enum OperationError implements ErrorCode {
+  FILE_EXISTS,
+  KUBECONFIG_NOT_OURS,
+  LOCK_FILE_NOT_WRITABLE,
+  NO_SCHEDULABLE_NODES,
+  STORED_CONFIG_UNREADABLE
+}

@@ -1,0 +1,69 @@
+package dev.mainstay.operations;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.etcd.RecoverEtcd;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.operations.run.SinglePlanOperation;
+import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Rebuilds etcd from one surviving member after quorum is permanently lost. */
+public final class RecoverOperation extends SinglePlanOperation {
+  private final Set<NodeName> lost;
+  private final String id;
+
+  /** {@code lost} names masters that are given up although they appear to be running. */
+  public RecoverOperation(ManagedCluster cluster, Set<NodeName> lost) {
+    super(cluster, "etcd recover");
+    this.lost = NodeOptions.lostMasters(cluster.spec(), lost);
+    this.id = RunIds.create("recover", cluster.clock());
+  }
+
+  @Override
+  protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts) throws InterruptedException {
+    RecoverEtcd recover = new RecoverEtcd(hosts, cluster.clock());
+    RecoverEtcd.Recovery planned = recover.plan(cluster.spec(), lost, id);
+    // unreachable masters are the reason for a recovery, so they do not make it fail
+    List<Message> notes = new ArrayList<>();
+    planned.unreachable().forEach(failure -> notes.add(failure.report()));
+    planned.explained().forEach(paragraph -> notes.add(Message.from(paragraph)));
+    Proposal proposal =
+        new Proposal(
+            cluster.spec(),
+            planned.plan(),
+            List.of(),
+            List.of(),
+            notes,
+            Optional.of(
+                "This rebuilds etcd of cluster " + cluster.spec().name() + " from one member."),
+            new Proposal.Wording(
+                nextSteps(cluster, planned),
+                mainstay("etcd recover" + NodeOptions.text("--lost", lost))));
+    return PreparedPlan.of(proposal, (listeners, stop) -> recover.run(planned, listeners, stop));
+  }
+
+  private static Message nextSteps(ManagedCluster cluster, RecoverEtcd.Recovery planned) {
+    if (planned.startsOnly()) {
+      return Message.of(
+          "The surviving master is running. Run %s again to deal with the other masters.",
+          mainstay("etcd recover"));
+    }
+    return Message.of(
+        """
+        The cluster is running on one master and has no redundancy. To restore it:
+        1. Never start the lost masters again with their old data.
+        2. In the cluster file, set their addresses to those of empty machines.
+        3. Remove the host keys of the old machines from %s.
+        4. Run %s.\
+        """,
+        cluster.home().knownHosts(), mainstay("apply"));
+  }
+}

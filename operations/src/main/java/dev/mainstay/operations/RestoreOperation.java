@@ -1,0 +1,262 @@
+package dev.mainstay.operations;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.etcd.ClusterBackup;
+import dev.mainstay.cluster.etcd.MastersLeft;
+import dev.mainstay.cluster.etcd.RestoreEtcd;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.SuggestedCommand;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.LockedPlan;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.PlanRunner;
+import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Shell;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Restores etcd from a backup. What happens depends on the masters that are left:
+ *
+ * <pre>
+ * some:  all of them switch to the data of the backup in one plan.
+ * none:  the first master is rebuilt from the backup, and an apply then adds the other nodes.
+ * begun: an earlier run has rebuilt the first master, so only the apply is left.
+ * </pre>
+ */
+public final class RestoreOperation implements Operation {
+  private static final String COMMAND = "etcd restore";
+  private static final String LATER_WRITES =
+      "Data written since then is kept. To restore the backup again, run the same command once"
+          + " more.";
+
+  private final ManagedCluster cluster;
+  private final Path backup;
+  private final Optional<Path> identity;
+  private final Set<NodeName> replaced;
+  private final String id;
+
+  /**
+   * Prepares a restore.
+   *
+   * @param identity the age identity file, if the backup is encrypted
+   * @param replaced masters that have a new machine; allowed only if no master is left
+   */
+  public RestoreOperation(
+      ManagedCluster cluster, Path backup, Optional<Path> identity, Set<NodeName> replaced) {
+    new PlanChanges.Wishes(replaced, Duration.ZERO, Set.of()).ensureKnown(cluster.spec());
+    this.cluster = cluster;
+    this.backup = backup;
+    this.identity = identity;
+    this.replaced = Set.copyOf(replaced);
+    this.id = RunIds.create("restore", cluster.clock());
+  }
+
+  @Override
+  public Proposal plan() throws InterruptedException {
+    try (Hosts hosts = cluster.connect(replaced)) {
+      MastersLeft masters = new MastersLeft(hosts);
+      masters.refuseOtherMachines(cluster.spec());
+      return switch (masters.look(cluster.spec())) {
+        case SOME -> restore(hosts, RunObserver.NONE).proposal();
+        case BEGUN -> new ApplyOperation(cluster, ApplyRequest.PLAIN).plan();
+        case NONE -> {
+          ClusterBackup from = ClusterBackup.open(backup, identity);
+          yield rebuild(from, ApplyOperation.changes(cluster, hosts, firstMaster(from)));
+        }
+      };
+    }
+  }
+
+  @Override
+  public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
+      throws InterruptedException {
+    PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
+    Attempt attempt = new Attempt(observer);
+    PlanResult result = runner.run(COMMAND, replaced, attempt);
+    if (result.isDone() && attempt.left != MastersLeft.Left.SOME) {
+      if (attempt.left == MastersLeft.Left.NONE) {
+        // workers that find no API server for minutes lose their pods, so do not wait for an answer
+        runner.approveRemainingPlans();
+      }
+      new ApplyOperation(cluster, ApplyRequest.PLAIN).run(runner);
+    }
+    return runner.result();
+  }
+
+  /** Mutable: makes the first plan, and remembers which masters were left. */
+  private final class Attempt implements LockedPlan.Source {
+    private final RunObserver observer;
+    private MastersLeft.Left left = MastersLeft.Left.SOME;
+
+    Attempt(RunObserver observer) {
+      this.observer = observer;
+    }
+
+    @Override
+    public LockedPlan open(Hosts hosts) throws InterruptedException {
+      MastersLeft masters = new MastersLeft(hosts);
+      masters.refuseOtherMachines(cluster.spec());
+      LockedPlan locked =
+          LockedPlan.take(
+              cluster,
+              hosts,
+              () -> {
+                left = masters.look(cluster.spec());
+                return left == MastersLeft.Left.SOME
+                    ? restore(hosts, observer)
+                    : nothingToRestore();
+              });
+      if (left != MastersLeft.Left.NONE) {
+        return locked;
+      }
+      // the rebuild is an apply, which takes the lock itself
+      locked.close();
+      ClusterBackup from = ClusterBackup.open(backup, identity);
+      ApplyChanges.Run run = ApplyOperation.begin(cluster, hosts, firstMaster(from), true);
+      return ApplyOperation.locked(run, rebuild(from, run.changes()), Map.of());
+    }
+  }
+
+  private PreparedPlan restore(Hosts hosts, RunObserver observer) throws InterruptedException {
+    if (!replaced.isEmpty()) {
+      throw new Failure.Usage(
+          GeneralError.USAGE,
+          "--replace is only for a cluster that has lost all of its masters, but this one has a"
+              + " master left",
+          Message.of(
+              "Nothing was restored. To replace a master after a restore, use %s.",
+              mainstay("apply --replace NAME")));
+    }
+    RestoreEtcd restore = new RestoreEtcd(hosts, cluster.clock());
+    RestoreEtcd.Restore planned = restore.plan(cluster.spec(), backup, identity, id);
+    String danger =
+        planned.endsOnly()
+            ? "This completes a restore of etcd in cluster " + cluster.spec().name() + "."
+            : "This replaces the etcd data of cluster %s with the backup%s."
+                .formatted(cluster.spec().name(), planned.at().map(at -> " from " + at).orElse(""));
+    Proposal proposal =
+        new Proposal(
+            cluster.spec(),
+            planned.plan(),
+            List.of(),
+            List.of(),
+            notes(planned),
+            Optional.of(danger),
+            new Proposal.Wording(success(planned), command()));
+    return PreparedPlan.of(
+        proposal,
+        (listeners, stop) ->
+            restore.run(planned, listeners, stop, line -> observer.note(Message.from(line))));
+  }
+
+  private PreparedPlan nothingToRestore() {
+    Message state =
+        Message.from("The first master has already been rebuilt. The other nodes follow now.");
+    return PreparedPlan.of(
+        new Proposal(
+            cluster.spec(),
+            new Plan<>(List.of()),
+            List.of(),
+            new Proposal.Wording(state, state, command())),
+        (_, _) -> Map.of());
+  }
+
+  private static ApplyRequest firstMaster(ClusterBackup from) {
+    return new ApplyRequest(
+        PlanChanges.Wishes.rebuilding(from), Set.of(), List.of("hosts", "masters/init"));
+  }
+
+  private Proposal rebuild(ClusterBackup from, Changes changes) {
+    String danger =
+        "Cluster %s has no master left. This rebuilds it on %s from the backup from %s. The old masters must never be started again."
+            .formatted(
+                cluster.spec().name(), cluster.spec().masters().getFirst().name(), from.at());
+    return new Proposal(
+        changes.spec(),
+        changes.plan(),
+        changes.warnings(),
+        List.of(),
+        List.of(),
+        Optional.of(danger),
+        new Proposal.Wording(
+            Message.from("The cluster is running again on one master. The other nodes follow now."),
+            command()));
+  }
+
+  private SuggestedCommand command() {
+    return mainstay(
+        COMMAND
+            + " "
+            + Shell.word(backup.toString())
+            + identity.map(file -> " --identity " + Shell.word(file.toString())).orElse("")
+            + NodeOptions.text("--replace", replaced));
+  }
+
+  private static List<Message> notes(RestoreEtcd.Restore planned) {
+    List<Message> notes = new ArrayList<>();
+    if (planned.endsOnly()) {
+      notes.add(
+          Message.of(
+              "%s has already restored this backup, and all masters are serving its data. Only the"
+                  + " remaining steps run now. %s",
+              planned.id(), LATER_WRITES));
+    } else if (planned.goesOn()) {
+      notes.add(Message.from("Resuming an unfinished restore of this backup."));
+    } else {
+      notes.add(
+          Message.of(
+              "The backup%s has revision %d, and the current revision is %s. Everything written in"
+                  + " between will be lost. The API is unavailable for about 30 seconds, and"
+                  + " workloads keep running.",
+              planned.at().map(at -> " from " + at).orElse(""),
+              planned.revision(),
+              planned.now() == 0 ? "unknown" : String.valueOf(planned.now())));
+    }
+    if (!planned.without().isEmpty()) {
+      notes.add(
+          Message.of(
+              "The restore continues without these unreachable masters: %s. Replace them"
+                  + " afterwards, or run the same command again when they are back.",
+              planned.without().stream().map(NodeName::value).collect(Collectors.joining(", "))));
+    }
+    return notes;
+  }
+
+  private static Message success(RestoreEtcd.Restore planned) {
+    return Message.of(
+        "%s The previous data is kept in /var/lib/mainstay/backup on the masters. Delete it when"
+            + " you no longer need it.\n"
+            + "%s",
+        planned.endsOnly() ? planned.id() + " is complete. " + LATER_WRITES : "etcd is restored.",
+        planned.without().isEmpty()
+            ? Message.of(
+                "Now run %s, because the configuration stored in the cluster is as old as the"
+                    + " backup.",
+                mainstay("apply"))
+            : Message.of(
+                "Now run %s to replace the masters that were left out.",
+                mainstay("apply" + NodeOptions.text("--replace", planned.without()))));
+  }
+}

@@ -1,0 +1,73 @@
+package dev.mainstay.operations;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.access.LogIn;
+import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.cluster.status.MeasureEndpoints;
+import dev.mainstay.cluster.status.ShowStatus;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Reports the health of a cluster, once or continuously. It takes no lock. */
+public final class StatusOperation {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(3);
+
+  private final ManagedCluster cluster;
+
+  public StatusOperation(ManagedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /**
+   * One round of a watch.
+   *
+   * @param latencies the response time of the API endpoint by node; nodes without a response are
+   *     missing
+   */
+  public record Sample(ClusterStatus status, Map<String, Duration> latencies, Instant at) {}
+
+  public ClusterStatus show() throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      LogIn.all(hosts, cluster.spec().nodes());
+      return new ShowStatus(hosts, cluster.clock()).show(cluster.spec(), TIMEOUT);
+    }
+  }
+
+  /** Passes samples to {@code wantsMore} until it returns false, and returns the last status. */
+  public ClusterStatus watch(Predicate<Sample> wantsMore) throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      LogIn.all(hosts, cluster.spec().nodes());
+      ShowStatus show = new ShowStatus(hosts, cluster.clock());
+      try (MeasureEndpoints measure = new MeasureEndpoints(cluster.spec(), hosts)) {
+        // a longer first timeout keeps a slow host from being reported as down and then up again
+        for (Duration timeout = TIMEOUT; true; timeout = WATCH_TIMEOUT) {
+          measure.begin();
+          ClusterStatus status = show.show(cluster.spec(), timeout);
+          Map<String, Duration> latencies = new LinkedHashMap<>();
+          measure.take(WATCH_TIMEOUT).forEach((node, time) -> latencies.put(node.value(), time));
+          if (!wantsMore.test(new Sample(status, latencies, cluster.clock().instant()))) {
+            return status;
+          }
+          Thread.sleep(PAUSE);
+        }
+      }
+    }
+  }
+
+  /** The pinned versions that the cluster can be upgraded to, oldest first. */
+  public static List<KubernetesVersion> upgrades(ClusterSpec spec) {
+    return Bundle.versions().stream()
+        .filter(version -> version.compareTo(spec.kubernetes()) > 0)
+        .toList();
+  }
+}

@@ -1,0 +1,42 @@
+package dev.mainstay.operations.run;
+
+import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.ssh.Hosts;
+
+/**
+ * A plan that was made while holding the cluster lock. Closing it releases the lock.
+ *
+ * @param stop forbids further steps once the lock is lost
+ */
+public record LockedPlan(PreparedPlan prepared, StopSignal stop, Runnable unlock)
+    implements AutoCloseable {
+  /** Takes the lock and plans. */
+  public interface Source {
+    LockedPlan open(Hosts hosts) throws InterruptedException;
+  }
+
+  /** Plans, assuming that the caller holds the lock. */
+  public interface Planning {
+    PreparedPlan prepare() throws InterruptedException;
+  }
+
+  /** Takes the lock, and releases it again if {@code planning} fails. */
+  public static LockedPlan take(ManagedCluster cluster, Hosts hosts, Planning planning)
+      throws InterruptedException {
+    ClusterLock lock =
+        ClusterLock.take(
+            cluster.spec(), hosts, Owner.thisProcess(cluster.clock()), cluster.clock());
+    try {
+      return new LockedPlan(planning.prepare(), new StopSignal(lock::lost), lock::close);
+    } catch (RuntimeException | InterruptedException failed) {
+      lock.close();
+      throw failed;
+    }
+  }
+
+  @Override
+  public void close() {
+    unlock.run();
+  }
+}

@@ -1,0 +1,63 @@
+package dev.mainstay.operations.run;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.SuggestedCommand;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A plan, together with what a person needs to know before approving it.
+ *
+ * @param spec what the cluster will look like after this plan
+ * @param unreachable why the hosts that the plan leaves out could not be reached
+ * @param notes what was found and what may be lost, one paragraph each
+ * @param danger one sentence if the plan destroys data; a front end asks for stronger confirmation
+ *     then
+ */
+public record Proposal(
+    ClusterSpec spec,
+    Plan<Action> plan,
+    List<Problem> warnings,
+    List<Failure> unreachable,
+    List<Message> notes,
+    Optional<String> danger,
+    Wording wording) {
+  /**
+   * How an operation describes its outcomes.
+   *
+   * @param nothingToDo shown if the plan is empty
+   * @param success shown after all steps have succeeded
+   * @param resume the command that continues an unfinished run
+   */
+  public record Wording(Message nothingToDo, Message success, SuggestedCommand resume) {
+    /** For an operation whose plan is never empty. */
+    public Wording(Message success, SuggestedCommand resume) {
+      this(Message.from("Nothing to do."), success, resume);
+    }
+  }
+
+  public Proposal {
+    warnings = List.copyOf(warnings);
+    unreachable = List.copyOf(unreachable);
+    notes = List.copyOf(notes);
+  }
+
+  /** A proposal that needs no explanation and destroys no data. */
+  public Proposal(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable, Wording wording) {
+    this(spec, plan, List.of(), unreachable, List.of(), Optional.empty(), wording);
+  }
+
+  /**
+   * A SHA-256 digest of what a person approves: the desired configuration, the steps with their
+   * order, and the danger. Planning again gives the same digest, also in another process, unless
+   * one of these has changed.
+   */
+  public String digest() {
+    return PlanDigest.of(this);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.mainstay.operations.run;
+
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.ssh.Hosts;
+import java.util.Set;
+
+/** An operation that consists of one plan. A subclass only says how to make that plan. */
+public abstract class SinglePlanOperation implements Operation {
+  private final ManagedCluster cluster;
+  private final String command;
+
+  /** {@code command} is the name of the run in the journal. */
+  protected SinglePlanOperation(ManagedCluster cluster, String command) {
+    this.cluster = cluster;
+    this.command = command;
+  }
+
+  /** Observes the hosts and plans. It changes nothing. */
+  protected abstract PreparedPlan prepare(ManagedCluster cluster, Hosts hosts)
+      throws InterruptedException;
+
+  @Override
+  public final Proposal plan() throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return prepare(cluster, hosts).proposal();
+    }
+  }
+
+  @Override
+  public final RunResult run(Approval approval, RunObserver observer, StopSignal stop)
+      throws InterruptedException {
+    PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
+    runner.run(
+        command, Set.of(), hosts -> LockedPlan.take(cluster, hosts, () -> prepare(cluster, hosts)));
+    return runner.result();
+  }
+}
