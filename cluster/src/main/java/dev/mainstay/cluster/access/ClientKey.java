@@ -26,7 +26,10 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/** A person's key pair, made here and never sent anywhere: what leaves is the request. */
+/**
+ * A user's key pair. It is generated on the control machine, and only the signing request leaves
+ * it.
+ */
 final class ClientKey {
   private static final int PEM_LINE = 64;
 

@@ -22,7 +22,9 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 
-/** The JDK's TLS with a kubeconfig's credentials: it trusts the cluster's authority alone. */
+/**
+ * A TLS configuration that uses the credentials of a kubeconfig and trusts only the cluster's CA.
+ */
 public final class ClientTls {
   private static final char[] IN_MEMORY = {};
 
@@ -63,8 +65,9 @@ public final class ClientTls {
       return new ClientTls(keys, trust);
     } catch (GeneralSecurityException | IOException | IllegalArgumentException torn) {
       throw new Failure.Failed(
-          "the credentials that %s gave cannot be used: %s".formatted(credentials.from(), torn),
-          "on that master: kubeadm certs check-expiration");
+          AccessError.CREDENTIALS_INVALID,
+          "the credentials from %s cannot be used: %s".formatted(credentials.from(), torn),
+          "Run `kubeadm certs check-expiration` on that master to check its certificates.");
     }
   }
 
@@ -98,7 +101,7 @@ public final class ClientTls {
               ? pair.getPrivateKeyInfo()
               : read instanceof PrivateKeyInfo plain ? plain : null;
       if (key == null) {
-        throw new IOException("there is no private key in it");
+        throw new IOException("no private key was found");
       }
       boolean rsa =
           key.getPrivateKeyAlgorithm().getAlgorithm().equals(PKCSObjectIdentifiers.rsaEncryption);

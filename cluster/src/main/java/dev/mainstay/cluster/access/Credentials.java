@@ -14,13 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a client needs to enter a cluster: whom to trust, and as whom.
+ * What a client needs to access a cluster: the CA to trust and a client certificate.
  *
- * @param person whom the certificate names; empty for kubeadm's own administrator
- * @param from the master that they were had from
- * @param authority the cluster's authority, PEM in base64 as kubeconfigs have it
- * @param certificate the client certificate, likewise
- * @param key its private key, likewise
+ * @param person the subject of the certificate; empty for kubeadm's administrator
+ * @param from the master that provided them
+ * @param authority the cluster's CA certificate, as base64-encoded PEM
+ * @param certificate the client certificate, in the same encoding
+ * @param key the private key, in the same encoding
  */
 public record Credentials(
     Optional<UserIdentity> person,
@@ -36,8 +36,9 @@ public record Credentials(
     return Certificate.decode(certificate)
         .orElseThrow(() ->
             new Failure.Failed(
-                from + " gave a client certificate that cannot be read",
-                "on that master: kubeadm certs check-expiration"));
+                AccessError.CREDENTIALS_INVALID,
+                from + " returned a client certificate that cannot be parsed",
+                "Run `kubeadm certs check-expiration` on that master to check its certificates."));
   }
 
   /** What tells this cluster from another one of the same name: its digest, begun. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes a kubeconfig for use outside the cluster. */
+/** Creates a kubeconfig for use outside the cluster. */
 public final class ExportKubeconfig {
   /** What reading one may take on a disk that is busy; another master answers sooner. */
   private static final Duration A_FILE = Duration.ofSeconds(5);
@@ -49,7 +49,8 @@ public final class ExportKubeconfig {
         failures.add(failure);
       }
     }
-    throw RemoteScripts.noMaster("no master gave its admin.conf", failures);
+    throw RemoteScripts.noMaster(
+        AccessError.ADMIN_CONF_UNAVAILABLE, "admin.conf could not be read on any master", failures);
   }
 
   /**
@@ -75,8 +76,10 @@ public final class ExportKubeconfig {
             .matcher(kubeconfig);
     if (!matcher.find()) {
       throw new Failure.Failed(
+          AccessError.CREDENTIALS_INVALID,
           "%s (%s): admin.conf has no %s".formatted(master.name(), master.address(), name),
-          "kubeadm wrote it otherwise?");
+          "Check /etc/kubernetes/admin.conf on that master. Mainstay needs the certificates and the"
+              + " key to be embedded in it.");
     }
     return matcher.group(1);
   }

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A kubeconfig as a tree, with somebody's key in it: to be kept secret. Each entry carries our mark
- * as an extension, which kubectl keeps when it writes a file anew, as it does not with comments.
+ * A kubeconfig as a tree. It contains a private key and must be kept secret. Each entry is marked
+ * as Mainstay's with an extension, because kubectl preserves extensions but not comments when it
+ * rewrites a file.
  */
 public record Kubeconfig(Map<String, Object> document) {
   /** The name of the extension that marks an entry as ours. */

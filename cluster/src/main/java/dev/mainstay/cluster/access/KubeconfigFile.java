@@ -3,6 +3,7 @@ package dev.mainstay.cluster.access;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.FileModes;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.WholeFile;
 import dev.mainstay.model.YamlText;
 import java.io.IOException;
@@ -86,11 +87,11 @@ public final class KubeconfigFile {
     Matcher literal = FOR_A_SHELL.matcher(usual.toString());
     if (literal.find() && !Files.exists(usual)) {
       throw new Failure.Usage(
-          "KUBECONFIG has a %s that no shell replaced: kubectl looks for %s"
+          AccessError.KUBECONFIG_PATH_UNEXPANDED,
+          "KUBECONFIG contains %s, which the shell did not expand, so kubectl looks for %s"
               .formatted(literal.group(), usual),
-          "write it without quotes in a shell, or the whole path in a file: "
-              + home
-              + "/.kube/config");
+          "Set KUBECONFIG without quotes in your shell, or use an absolute path such as %s/.kube/config."
+              .formatted(home));
     }
     return new KubeconfigFile(usual, all);
   }
@@ -200,10 +201,11 @@ public final class KubeconfigFile {
         .findFirst()
         .ifPresent(text -> {
           throw new Failure.Refused(
-              "--switch would change nothing: kubectl takes the current context, %s, from %s"
+              AccessError.CONTEXT_SWITCH_SHADOWED,
+              "`--switch` would have no effect, because kubectl reads the current context (%s) from %s"
                   .formatted(text.current(), text.file()),
-              "nothing was written. Leave --into or --switch out, or give KUBECONFIG another"
-                  + " order");
+              "Nothing was written. Omit `--into` or `--switch`, or reorder the files in"
+                  + " KUBECONFIG.");
         });
   }
 
@@ -299,9 +301,10 @@ public final class KubeconfigFile {
       } catch (FileAlreadyExistsException held) {
         if (System.nanoTime() > deadline) {
           throw new Failure.Failed(
-              "another program has been writing %s for %d s: %s is there"
+              AccessError.KUBECONFIG_LOCKED,
+              "%s has been locked by another program for %d s: %s exists"
                   .formatted(file, LOCKED.toSeconds(), lock),
-              "if there is none, remove that file");
+              "If no other program is writing the kubeconfig, delete the lock file.");
         }
         Thread.sleep(Duration.ofMillis(20));
       }
@@ -313,7 +316,7 @@ public final class KubeconfigFile {
     Path target = file;
     for (int links = 0; Files.isSymbolicLink(target); links++) {
       if (links == MOST_LINKS) {
-        throw new IOException("its links lead nowhere");
+        throw new IOException("too many levels of symbolic links");
       }
       target = target.resolveSibling(Files.readSymbolicLink(target));
     }
@@ -327,8 +330,9 @@ public final class KubeconfigFile {
       return "";
     } catch (CharacterCodingException binary) {
       throw new Failure.Refused(
-          target + " is no kubeconfig: it is not text in UTF-8",
-          "the file is left as it is; name another one");
+          AccessError.KUBECONFIG_INVALID,
+          target + " is not a kubeconfig: it is not UTF-8 text",
+          "The file was not changed. Choose another file.");
     }
   }
 
@@ -351,12 +355,16 @@ public final class KubeconfigFile {
       WholeFile.write(file, text, MODE);
     } catch (IOException broken) {
       throw new Failure.Failed(
-          "cannot write " + file + ": " + broken, "is there room, and is the folder yours?");
+          GeneralError.LOCAL_IO,
+          "cannot write " + file + ": " + broken,
+          "Check the free space and the permissions of the directory.");
     }
   }
 
   private Failure cannot(String what, IOException broken) {
     return new Failure.Failed(
-        "cannot %s %s: %s".formatted(what, file, broken), "name another file");
+        GeneralError.LOCAL_IO,
+        "cannot %s %s: %s".formatted(what, file, broken),
+        "Check the path and its permissions, or choose another file.");
   }
 }

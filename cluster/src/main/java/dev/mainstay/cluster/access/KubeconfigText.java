@@ -28,9 +28,9 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Mutable: somebody's kubeconfig as a tree of YAML nodes; {@link MergeKubeconfig} changes its
- * entries. Nodes and not values, so that what is not ours stays as it was written: unknown keys,
- * comments, order, and scalars that another YAML parser may read as another type.
+ * Mutable: a user's kubeconfig as a tree of YAML nodes, whose entries {@link MergeKubeconfig}
+ * changes. Working on nodes instead of values preserves everything else as it was written: unknown
+ * keys, comments, order, and scalars that another YAML parser may read as a different type.
  */
 final class KubeconfigText {
   private static final String CURRENT = "current-context";
@@ -38,7 +38,7 @@ final class KubeconfigText {
   private static final String PROCESS = "process";
   static final String BEFORE = "before";
 
-  /** The lists of a kubeconfig, and what an entry of each holds beside its name. */
+  /** The lists in a kubeconfig, each with the key that holds the value of an entry. */
   enum Section {
     CLUSTERS("clusters", "cluster"),
     USERS("users", "user"),
@@ -54,9 +54,10 @@ final class KubeconfigText {
   }
 
   /**
-   * What our extension says of an entry.
+   * The content of Mainstay's extension in an entry.
    *
-   * @param process of the endpoint on this machine that the entry ends with; empty for others
+   * @param process the process of the local endpoint that the entry belongs to; empty for other
+   *     entries
    */
   record Mark(String cluster, String authority, String process) {}
 
@@ -98,9 +99,9 @@ final class KubeconfigText {
               .getProblemMark()
               .map(mark -> file + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1))
               .orElse(file);
-      throw refused(where + "  is not YAML: " + broken.getProblem());
+      throw refused(where + "  is not valid YAML: " + broken.getProblem());
     } catch (YamlEngineException broken) {
-      throw refused(file + "  is not YAML: " + broken.getMessage());
+      throw refused(file + "  is not valid YAML: " + broken.getMessage());
     }
     String rest = text.substring(first.length());
     if (top.isEmpty() || isNothing(top.get())) {
@@ -113,7 +114,7 @@ final class KubeconfigText {
     }
     if (!(top.get() instanceof MappingNode mapping)) {
       throw refused(
-          where(file, top.get()) + "  is no kubeconfig: a mapping (key: value) is wanted");
+          where(file, top.get()) + "  is not a kubeconfig: expected a mapping (key: value)");
     }
     KubeconfigText kubeconfig = new KubeconfigText(file, mapping, "", rest);
     kubeconfig.check();
@@ -135,7 +136,7 @@ final class KubeconfigText {
     find(root, "kind")
         .ifPresent(kind -> {
           if (!(kind instanceof ScalarNode scalar) || !scalar.getValue().equals("Config")) {
-            throw refused(where(file, kind) + "  is no kubeconfig: its kind is not Config");
+            throw refused(where(file, kind) + "  is not a kubeconfig: its kind is not Config");
           }
         });
     for (Section section : Section.values()) {
@@ -144,7 +145,7 @@ final class KubeconfigText {
           .ifPresent(list -> {
             if (!(list instanceof SequenceNode)) {
               throw refused(
-                  where(file, list) + "  " + section.list + ": a list (- name: ...) is wanted");
+                  where(file, list) + "  " + section.list + ": expected a list (- name: ...)");
             }
           });
     }
@@ -230,7 +231,10 @@ final class KubeconfigText {
   // nodes
 
   private static Failure refused(String what) {
-    return new Failure.Refused(what, "the file is left as it is; mend it, or name another one");
+    return new Failure.Refused(
+        AccessError.KUBECONFIG_INVALID,
+        what,
+        "The file was not changed. Correct it, or choose another file.");
   }
 
   static String where(String file, Node node) {

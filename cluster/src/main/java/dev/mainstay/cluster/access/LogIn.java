@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 
 /**
- * Logs in to hosts before anything whose time is short: a person may have to be asked about a
- * host's key.
+ * Logs in to hosts ahead of work with a short timeout, because the user may have to confirm a host
+ * key first.
  */
 public final class LogIn {
   private static final int WINDOW = 64;

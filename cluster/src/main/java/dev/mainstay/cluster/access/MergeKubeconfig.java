@@ -29,9 +29,8 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
- * Mutable: adds our entries to somebody's kubeconfig, updates them and removes them. Entries of
- * others are neither changed nor replaced, and after a removal the context that was current before
- * is current again.
+ * Mutable: adds, updates and removes Mainstay's entries in a user's kubeconfig. Other entries are
+ * never changed or replaced. After a removal, the previously current context is current again.
  */
 final class MergeKubeconfig {
   private final KubeconfigText text;
@@ -90,25 +89,31 @@ final class MergeKubeconfig {
               where(one.file(), taken.get()) + "  " + section.list + " " + name(entry) + ": ";
           Optional<Mark> theirs = mark(section, taken.get());
           if (theirs.isEmpty() || !theirs.get().cluster().equals(mark.cluster())) {
-            foreign.add(where + "an entry of this name is there that is not ours");
+            foreign.add(
+                where + "an entry with this name already exists and was not created by Mainstay");
           } else if (!theirs.get().authority().equals(mark.authority()) && !replace) {
             namesakes.add(
-                where + "it is of another cluster that is called " + mark.cluster() + " too");
+                where
+                    + "the entry belongs to a different cluster that is also named "
+                    + mark.cluster());
           }
         }
       }
     }
     if (!foreign.isEmpty()) {
       throw new Failure.Refused(
+          AccessError.KUBECONFIG_NAME_TAKEN,
           String.join("\n", foreign),
-          "nothing was written. Rename it (kubectl config rename-context; clusters and users in"
-              + " the file), or name another file with --into");
+          "Nothing was written. Rename the existing entry, or choose another file with `--into`."
+              + " Use `kubectl config rename-context` for a context, and edit the file for a"
+              + " cluster or user.");
     }
     if (!namesakes.isEmpty()) {
       throw new Failure.Refused(
+          AccessError.KUBECONFIG_OTHER_CLUSTER,
           String.join("\n", namesakes),
-          "nothing was written. If that cluster is gone and this one was made in its place, pass"
-              + " --replace; else name another file with --into");
+          "Nothing was written. If this cluster replaces that one, pass `--replace`. Otherwise"
+              + " choose another file with `--into`.");
     }
   }
 

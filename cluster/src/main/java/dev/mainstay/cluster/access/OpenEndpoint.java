@@ -1,11 +1,14 @@
 package dev.mainstay.cluster.access;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.endpoint.Change;
 import dev.mainstay.endpoint.Endpoint;
 import dev.mainstay.endpoint.MasterState;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.io.IOException;
@@ -18,8 +21,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Opens an endpoint over all masters on this machine: directly to the addresses of those that
- * answer there, and through their logins to the others.
+ * Opens a local endpoint that forwards to all masters. It connects directly to the masters that are
+ * reachable, and through SSH to the others.
  */
 public final class OpenEndpoint {
   /** Of the apiserver, on every master. */
@@ -35,10 +38,10 @@ public final class OpenEndpoint {
   }
 
   /**
-   * How it is wished.
+   * The options of an endpoint.
    *
-   * @param port 0 for any that is free
-   * @param throughSsh whether not even to try the masters' addresses
+   * @param port 0 for any free port
+   * @param throughSsh whether to always connect through SSH
    */
   public record Wish(int port, boolean throughSsh) {}
 
@@ -81,7 +84,10 @@ public final class OpenEndpoint {
     silent.append(silence(endpoint));
     endpoint.close();
     throw new Failure.Unreachable(
-        "no master's API answers:" + silent, "mainstay status shows how the masters are", true);
+        AccessError.API_ENDPOINT_UNREACHABLE,
+        "no API server responds:" + silent,
+        Message.of("Run %s to check the masters.", mainstay("status")),
+        true);
   }
 
   /** A kubeconfig that leads to {@code endpoint}. */
@@ -119,10 +125,12 @@ public final class OpenEndpoint {
           spec.masters(), routes, port, spec.domain().endpointName(), _ -> tls.context(), told);
     } catch (BindException taken) {
       throw new Failure.Failed(
+          AccessError.LOCAL_PORT_UNAVAILABLE,
           "cannot listen on 127.0.0.1:%d: %s".formatted(port, taken.getMessage()),
-          "name another port with --port, or none for one that is free");
+          "Choose another port with `--port`, or omit the option to use any free port.");
     } catch (IOException broken) {
-      throw new Failure.Failed("cannot listen on 127.0.0.1: " + broken, "");
+      throw new Failure.Failed(
+          AccessError.LOCAL_PORT_UNAVAILABLE, "cannot listen on 127.0.0.1: " + broken, "");
     }
   }
 
@@ -137,7 +145,7 @@ public final class OpenEndpoint {
     return "\n  %s: %s (%s, %s)"
         .formatted(
             master.name(),
-            why.isEmpty() ? "it does not answer" : why,
+            why.isEmpty() ? "no response" : why,
             master.address(),
             endpoint.mode(master));
   }

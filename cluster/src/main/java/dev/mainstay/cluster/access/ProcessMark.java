@@ -12,13 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One process of one machine for all time, as a word that may be a file's name: {@code
- * PID.START.NAMESPACE@HOST}. Numbers come round again, and mean another process in another
- * container or on another machine that has the same folder.
+ * Uniquely identifies one process on one machine, in a form that is safe as a file name: {@code
+ * PID.START.NAMESPACE@HOST}. A process ID alone is not enough, because IDs are reused and differ
+ * between containers and machines that share a directory.
  *
- * @param start in the kernel's ticks since boot; on other systems than Linux in milliseconds of the
- *     clock
- * @param namespace in which the number counts, the kernel's own number for it
+ * @param start the start time: kernel ticks since boot on Linux, and epoch milliseconds elsewhere
+ * @param namespace the kernel's ID of the PID namespace
  */
 public record ProcessMark(long pid, String start, String namespace, String host) {
   private static final Pattern TEXT =

@@ -20,9 +20,9 @@ import java.util.Optional;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Gives a person a client certificate that ends soon: Kubernetes cannot take one back, so its life
- * is all that limits it. The key is made here and stays here; a request goes to the cluster's own
- * signer through the first master whose API takes it.
+ * Issues a short-lived client certificate for a user. Kubernetes cannot revoke certificates, so
+ * only their expiry limits them. The key is generated on the control machine and stays there. The
+ * signing request goes to the cluster's signer through the first master whose API accepts it.
  */
 public final class SignUser {
   /**
@@ -44,22 +44,25 @@ public final class SignUser {
   }
 
   /**
-   * Whom to sign for, and for how long: a usage failure where the cluster signs for no such span.
+   * The user and the validity of a certificate. A validity that the cluster does not support is a
+   * usage error.
    */
   public record Wish(UserIdentity person, Duration validity) {
     public Wish {
       if (validity.compareTo(SHORTEST) < 0) {
         throw new Failure.Usage(
-            "--for %s is too short: Kubernetes signs for 10m at the least"
+            AccessError.VALIDITY_OUT_OF_RANGE,
+            "--for %s is too short: the minimum that Kubernetes allows is 10m"
                 .formatted(GoDuration.text(validity)),
-            "for example --for 8h");
+            "Pass a longer duration, for example `--for 8h`.");
       }
       if (validity.compareTo(LONGEST) > 0) {
         throw new Failure.Usage(
-            "--for %s is too long: the cluster signs for a year (365d) at the most"
+            AccessError.VALIDITY_OUT_OF_RANGE,
+            "--for %s is too long: the maximum that the cluster allows is one year (365d)"
                 .formatted(GoDuration.text(validity)),
-            "a certificate cannot be taken back before it ends: take a short one, and a new one"
-                + " when it has ended");
+            "A certificate cannot be revoked. Choose a short duration, and issue a new certificate"
+                + " when it expires.");
       }
     }
   }
@@ -81,7 +84,10 @@ public final class SignUser {
         failures.add(failure);
       }
     }
-    throw RemoteScripts.noMaster("no master's API signed", failures);
+    throw RemoteScripts.noMaster(
+        AccessError.SIGNING_FAILED,
+        "the certificate could not be signed through any master",
+        failures);
   }
 
   private String ask(NodeSpec master, String request, Wish wish) throws InterruptedException {
@@ -89,7 +95,7 @@ public final class SignUser {
     String name = "mainstay-" + HexFormat.of().toHexDigits(random.nextLong());
     return remote.feed(
         master,
-        "signing for " + wish.person().user(),
+        "signing a certificate for " + wish.person().user(),
         "access/sign-user",
         Secret.of(manifest(name, request, wish)),
         List.of(name),
@@ -115,9 +121,10 @@ public final class SignUser {
     String certificate = line(master, answer, "certificate");
     if (!key.isCertified(Base64.getDecoder().decode(certificate), person)) {
       throw new Failure.Failed(
-          "%s (%s) answered with a certificate of another key or name"
+          AccessError.SIGNER_RESPONSE_INVALID,
+          "%s (%s) returned a certificate for a different key or name"
               .formatted(master.name(), master.address()),
-          "who has replaced the cluster's signer?");
+          "Check whether the cluster's signer for client certificates was replaced.");
     }
     return new Credentials(
         Optional.of(person),
@@ -136,7 +143,9 @@ public final class SignUser {
         .findFirst()
         .orElseThrow(() ->
             new Failure.Failed(
-                "%s (%s) answered without %s".formatted(master.name(), master.address(), word),
-                "run the same command again"));
+                AccessError.SIGNER_RESPONSE_INVALID,
+                "%s (%s) returned a response without the %s"
+                    .formatted(master.name(), master.address(), word),
+                "Run the same command again."));
   }
 }

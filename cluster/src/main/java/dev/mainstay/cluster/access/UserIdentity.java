@@ -5,7 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
- * Whom a client certificate names: its common name is the user, its organisations are the groups
+ * The subject of a client certificate. The common name is the user, and the organizations are the
+ * groups
  * (https://kubernetes.io/docs/reference/access-authn-authz/authentication/#x509-client-certificates).
  *
  * @param groups in the order given, each once; may be empty
@@ -33,17 +34,19 @@ public record UserIdentity(String user, List<String> groups) {
     check("--user", user);
     if (user.startsWith(COMPONENTS)) {
       throw new Failure.Usage(
-          "--user \"%s\": names that begin with %s are those of Kubernetes' own components"
+          AccessError.IDENTITY_RESERVED,
+          "--user \"%s\": names that start with %s are reserved for Kubernetes components"
               .formatted(user, COMPONENTS),
-          "take the person's own name, and give rights by --group or by a binding");
+          "Use the person's own name, and grant permissions with `--group` or a role binding.");
     }
     for (String group : groups) {
       check("--group", group);
       if (group.equals(MASTERS)) {
         throw new Failure.Usage(
-            "--group %s: Kubernetes signs no request for it (admission refuses), because nothing can take its rights away"
+            AccessError.IDENTITY_RESERVED,
+            "--group %s: Kubernetes refuses to sign certificates for this group, because its permissions cannot be revoked"
                 .formatted(MASTERS),
-            "--group %s is cluster-admin too, by a binding that can be withdrawn"
+            "Use `--group %s` instead. It also grants cluster-admin, through a binding that can be removed."
                 .formatted(CLUSTER_ADMINS));
       }
     }
@@ -55,13 +58,16 @@ public record UserIdentity(String user, List<String> groups) {
         name.isBlank()
             ? "is empty"
             : !name.equals(name.strip()) || name.chars().anyMatch(Character::isISOControl)
-                ? "begins or ends with a blank, or has a control character"
+                ? "starts or ends with whitespace, or contains a control character"
                 : name.length() > LONGEST
-                    ? "is longer than the %d characters that a certificate takes".formatted(LONGEST)
+                    ? "is longer than the %d characters that a certificate allows"
+                        .formatted(LONGEST)
                     : "";
     if (!wrong.isEmpty()) {
       throw new Failure.Usage(
-          "%s \"%s\" %s".formatted(option, name, wrong), "for example " + option + " alice");
+          AccessError.IDENTITY_INVALID,
+          "%s \"%s\" %s".formatted(option, name, wrong),
+          "Pass a plain name, for example `%s alice`.".formatted(option));
     }
   }
 }

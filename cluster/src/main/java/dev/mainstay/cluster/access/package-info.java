@@ -1,5 +1,5 @@
 /**
- * Users' access: credentials, kubeconfigs and an endpoint on their own machine. It does not know
+ * User access to a cluster: credentials, kubeconfigs and a local endpoint. It does not know about
  * plans.
  */
 @NullMarked

@@ -4,27 +4,27 @@ import dev.mainstay.cluster.plan.Action;
 import java.util.List;
 import java.util.Locale;
 
-/** What a step changes through the cluster's API. */
+/** The actions that change objects through the Kubernetes API. */
 public sealed interface AddonAction extends Action.OfAddons {
   /** Applies the network plugin's manifests. */
   record ApplyNetwork(List<String> manifests) implements AddonAction {}
 
-  /** Lets CoreDNS answer for the cluster alone, where no host knows a nameserver. */
+  /** Disables forwarding in CoreDNS when no host has a nameserver. */
   record StopForwardingDns() implements AddonAction {}
 
-  /** Lets it forward other names again, where the former stopped it. */
+  /** Enables forwarding again after {@link StopForwardingDns}. */
   record ForwardDns() implements AddonAction {}
 
-  /** Moves one of CoreDNS's pods to another node, where all are on one. */
+  /** Moves one CoreDNS pod to another node when all of them are on one node. */
   record SpreadDns() implements AddonAction {}
 
-  /** Changes labels, annotations and taints of nodes; as {@code mark-nodes.sh} reads them. */
+  /** Changes labels, annotations and taints of nodes, in the format of {@code mark-nodes.sh}. */
   record MarkNodes(List<String> changes) implements AddonAction {}
 
   /**
    * Stores the cluster's settings where kubeadm finds them when a node joins or is upgraded.
    *
-   * @param addons those of kubeadm's add-ons that are made anew, with the version of the file
+   * @param addons the kubeadm add-ons to recreate with the version in the cluster file
    */
   record UploadConfig(Settings settings, List<String> addons) implements AddonAction {
     public UploadConfig {
@@ -32,7 +32,7 @@ public sealed interface AddonAction extends Action.OfAddons {
     }
   }
 
-  /** Which settings kubeadm is told. */
+  /** Which settings to upload. */
   enum Settings {
     /** Those of the control plane, with the version that the cluster has. */
     CONTROL_PLANE,
@@ -44,9 +44,9 @@ public sealed interface AddonAction extends Action.OfAddons {
     }
   }
 
-  /** Gives kube-proxy other settings and starts its pods anew, a few at a time. */
+  /** Reconfigures kube-proxy with a rolling restart of its pods. */
   record ConfigureKubeProxy() implements AddonAction {}
 
-  /** Stores the cluster's description in the cluster. */
+  /** Stores the configuration in the cluster. */
   record Describe(String manifest) implements AddonAction {}
 }

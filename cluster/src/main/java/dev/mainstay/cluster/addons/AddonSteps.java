@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Changes the cluster's network, DNS and description, through any master that answers. */
+/** Changes the pod network, DNS and stored configuration through any ready master. */
 public final class AddonSteps {
   private static final Duration SHORT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -42,7 +42,7 @@ public final class AddonSteps {
   public boolean run(Action.OfAddons action, Progress progress) throws InterruptedException {
     return switch ((AddonAction) action) {
       case AddonAction.ApplyNetwork(List<String> manifests) ->
-          apply(manifests, "applying the network");
+          apply(manifests, "applying the pod network manifests");
       case AddonAction.StopForwardingDns() -> configureDns("addons/dns-without-forwarding");
       case AddonAction.ForwardDns() -> configureDns("addons/dns-with-forwarding");
       case AddonAction.SpreadDns() -> spreadDns(progress);
@@ -63,7 +63,7 @@ public final class AddonSteps {
               List.of(stored().kubeProxy()),
               master -> KubeadmConfig.ofKubeProxy(spec, master, traits));
       case AddonAction.Describe(String manifest) ->
-          apply(List.of(manifest), "storing the cluster's description");
+          apply(List.of(manifest), "storing the cluster configuration");
     };
   }
 
@@ -82,7 +82,7 @@ public final class AddonSteps {
   private boolean markNodes(List<String> changes) throws InterruptedException {
     remote.run(
         controlPlane.readyMaster(),
-        "labelling nodes",
+        "labeling nodes",
         "addons/mark-nodes",
         changes,
         Stdin.EMPTY,
@@ -117,7 +117,13 @@ public final class AddonSteps {
             not -> progress.at(not.tail(1)));
     return could.isSuccess()
         && !remote
-            .run(master, "spreading CoreDNS", "addons/dns-spread", List.of(), Stdin.EMPTY, SHORT)
+            .run(
+                master,
+                "spreading the CoreDNS pods across nodes",
+                "addons/dns-spread",
+                List.of(),
+                Stdin.EMPTY,
+                SHORT)
             .isBlank();
   }
 }

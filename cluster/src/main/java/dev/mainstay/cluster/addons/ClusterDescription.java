@@ -22,10 +22,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * The copy of the description that the cluster itself keeps, in ConfigMap kube-system/mainstay, so
- * that a lost control machine is harmless.
+ * The stored configuration: the copy of the cluster file in the ConfigMap kube-system/mainstay,
+ * from which a lost control machine can recover it.
  *
- * @param networkManifests what carries the pods' traffic, as YAML texts
+ * @param networkManifests the YAML manifests of the pod network
  */
 public record ClusterDescription(ClusterSpec spec, List<String> networkManifests) {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.addons;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -8,6 +10,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -61,22 +64,25 @@ public final class FindLostEdits {
     } catch (Failure failed) {
       return List.of(
           Problem.warning(
+              AddonError.MANUAL_EDITS_UNCHECKED,
               String.join(", ", new TreeSet<>(addons)),
-              "this plan overwrites any hand edits, and looking for them failed: "
+              "this plan overwrites any manual edits, but the check for such edits failed: "
                   + failed.getMessage(),
-              "run mainstay plan again"));
+              Message.of("Run %s to check again.", mainstay("plan"))));
     }
     List<Problem> problems = new ArrayList<>();
     AddonEdits.find(output, spec.settings().kubeProxy())
         .forEach((object, edits) ->
             problems.add(
                 Problem.warning(
+                    AddonError.MANUAL_EDITS_OVERWRITTEN,
                     object.contains("kube-proxy") ? "kube-proxy" : "coredns",
-                    "%s was changed by hand, and this plan overwrites it. These edits will be lost: %s"
+                    "%s was edited manually, and this plan overwrites it. These edits will be lost: %s"
                         .formatted(object, String.join("; ", edits)),
                     object.equals("ConfigMap kube-proxy")
-                        ? "to keep them, write them under kubeProxy: in the cluster file"
-                        : "repeat them after the run: kubeadm generates this object again")));
+                        ? "To keep them, add them under `kubeProxy` in the cluster file."
+                        : "Make the edits again after the run, because kubeadm regenerates this"
+                            + " object.")));
     return problems;
   }
 }

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the labels, annotations and taints that nodes lack. They belong to a node's name: what the
- * file says is there whichever machine has the name, and what somebody else put there moves to the
- * machine that replaces it.
+ * Finds the labels, annotations and taints that are missing on nodes. They belong to the name of a
+ * node. Those in the cluster file apply to whichever machine has the name, and those that were
+ * added by other means move to a replacement machine.
  */
 final class MarkNodes {
   private static final String MASTER = "node-role.kubernetes.io/control-plane";

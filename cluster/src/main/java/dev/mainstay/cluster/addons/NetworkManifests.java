@@ -1,10 +1,14 @@
 package dev.mainstay.cluster.addons;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
+import dev.mainstay.cluster.provision.ProvisionError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.YamlText;
@@ -16,7 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The manifests of the network plugin that the file chooses. */
+/** The manifests of the network plugin that the cluster file selects. */
 public final class NetworkManifests {
   private NetworkManifests() {}
 
@@ -52,8 +56,9 @@ public final class NetworkManifests {
         manifests.add(YamlText.read(file));
       } catch (IOException unreadable) {
         throw new Failure.InvalidFile(
+            AddonError.NETWORK_MANIFEST_UNREADABLE,
             "network.manifests: cannot read " + file + ": " + unreadable.getMessage(),
-            "name files that exist; paths are relative to the cluster file");
+            "Check that the file exists. Paths are relative to the cluster file.");
       }
     }
     return manifests;
@@ -83,9 +88,11 @@ public final class NetworkManifests {
         .findFirst()
         .orElseThrow(() ->
             new Failure.Failed(
+                ProvisionError.BUNDLE_IMAGE_ABSENT,
                 "the bundle in " + bundle.directory() + " has no flannel image",
-                "make it anew: mainstay bundle build --kubernetes "
-                    + bundle.manifest().kubernetes()));
+                Message.of(
+                    "Rebuild the bundle with %s.",
+                    mainstay("bundle build --kubernetes " + bundle.manifest().kubernetes()))));
   }
 
   private static String flannel() {

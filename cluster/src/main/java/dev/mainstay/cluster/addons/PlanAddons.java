@@ -21,7 +21,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Plans what is changed through the cluster's API: its network, DNS and description. */
+/**
+ * Plans the changes that go through the Kubernetes API: the pod network, DNS and the stored
+ * configuration.
+ */
 public final class PlanAddons {
   public static final String ADDONS = "cluster/addons";
   public static final String SETTINGS = "cluster/settings";
@@ -31,17 +34,16 @@ public final class PlanAddons {
       Pattern.compile("\\n *prometheus :9153\\n *cache 30( \\{[^}]*})?\\n *reload\\n");
 
   /**
-   * What the rest of the plan does, as far as add-ons wait for it.
+   * The parts of the plan that add-on steps depend on.
    *
-   * @param founds whether this plan finishes the first master of a new cluster
-   * @param serving the steps after which there is a finished master that answers, and masters have
-   *     their new version
-   * @param founded the same, and all nodes in use are changed
-   * @param empties whether nodes that stay are emptied for a while
+   * @param founds whether this plan provisions the first master of a new cluster
+   * @param serving the steps after which a provisioned master responds and all masters are upgraded
+   * @param founded the same, and all running nodes have been changed
+   * @param empties whether nodes that stay in the cluster are temporarily drained
    * @param joins the step after which there is another node; empty where none joins
-   * @param settled the steps after which nodes neither join as masters nor leave
-   * @param apiComesBack whether the API is silent only until masters that moved find each other:
-   *     nothing is known of its add-ons, and the next plan finds what is amiss
+   * @param settled the steps after which no master joins and no node is removed
+   * @param apiComesBack whether the API is down only until moved masters reconnect. The add-ons
+   *     cannot be inspected then, so the next plan checks them
    */
   public record Surroundings(
       boolean founds,
@@ -145,14 +147,14 @@ public final class PlanAddons {
                 "",
                 isOlder ? StepReason.VERSION_DIFFERS : StepReason.SETTINGS_DIFFER,
                 isOlder
-                    ? "let nodes that join, kube-proxy and CoreDNS have %s; the cluster says %s"
+                    ? "update kube-proxy, CoreDNS and the settings for joining nodes to %s; the cluster has recorded %s"
                         .formatted(
                             spec.kubernetes(),
                             recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
                     : missing.isEmpty()
-                        ? "store the settings for nodes that join, in ConfigMaps kubeadm-config and"
-                            + " kubelet-config"
-                        : "make %s anew, which somebody deleted"
+                        ? "store the settings for joining nodes in the ConfigMaps kubeadm-config"
+                            + " and kubelet-config"
+                        : "recreate the missing add-ons: %s"
                             .formatted(String.join(" and ", missing)),
                 Disruption.NONE,
                 after,
@@ -187,7 +189,7 @@ public final class PlanAddons {
                 phase + "/settings",
                 "",
                 StepReason.SETTINGS_DIFFER,
-                "store the settings of the control plane in ConfigMap kubeadm-config",
+                "store the control plane settings in the ConfigMap kubeadm-config",
                 Disruption.NONE,
                 after,
                 new AddonAction.UploadConfig(AddonAction.Settings.CONTROL_PLANE, List.of()))));
@@ -216,7 +218,7 @@ public final class PlanAddons {
       add(
           "description",
           StepReason.DESCRIPTION_DIFFERS,
-          "store the cluster's description in ConfigMap kube-system/mainstay",
+          "store the cluster configuration in the ConfigMap kube-system/mainstay",
           last,
           new AddonAction.Describe(description.manifest(clusterId)));
     }
@@ -241,7 +243,7 @@ public final class PlanAddons {
         add(
             "making",
             StepReason.DESCRIPTION_DIFFERS,
-            "store what counts only when a cluster is made in ConfigMap kube-system/mainstay",
+            "store the immutable settings in the ConfigMap kube-system/mainstay",
             around.founded(),
             new AddonAction.Describe(
                 description.foundingManifest(clusterId, facts.founder(spec)))));
@@ -257,7 +259,7 @@ public final class PlanAddons {
       add(
           "dns",
           StepReason.SETTINGS_DIFFER,
-          "let CoreDNS forward other names than the cluster's: there is a nameserver now",
+          "enable forwarding of external names in CoreDNS, because a host now has a nameserver",
           around.founded(),
           new AddonAction.ForwardDns());
     }
@@ -267,7 +269,7 @@ public final class PlanAddons {
       add(
           "dns",
           StepReason.NO_NAMESERVER,
-          "let CoreDNS answer for the cluster alone: no host knows a nameserver",
+          "limit CoreDNS to cluster names, because no host has a nameserver",
           around.founded(),
           new AddonAction.StopForwardingDns());
     }
@@ -284,7 +286,7 @@ public final class PlanAddons {
         add(
             "network",
             StepReason.NETWORK_DIFFERS,
-            "apply the manifests of the network: " + spec.network().plugin().word(),
+            "apply the pod network manifests: " + spec.network().plugin().word(),
             around.founded(),
             new AddonAction.ApplyNetwork(description.networkManifests())));
   }
@@ -295,8 +297,7 @@ public final class PlanAddons {
             add(
                 "dns-spread",
                 StepReason.DNS_ON_ONE_NODE,
-                "move one of CoreDNS's pods to another node: a node's death must not take all of"
-                    + " them",
+                "move one CoreDNS pod to another node so that DNS survives a node failure",
                 after,
                 new AddonAction.SpreadDns()));
   }
@@ -312,7 +313,7 @@ public final class PlanAddons {
         add(
             "kube-proxy",
             StepReason.SETTINGS_DIFFER,
-            "give kube-proxy its new settings, and restart its pods, a few at a time",
+            "apply the new kube-proxy settings with a rolling restart of its pods",
             around.serving(),
             new AddonAction.ConfigureKubeProxy()));
   }

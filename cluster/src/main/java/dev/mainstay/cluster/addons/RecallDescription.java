@@ -1,9 +1,12 @@
 package dev.mainstay.cluster.addons;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
@@ -25,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Asks a master for the description that the cluster keeps of itself, for a control machine that
- * lost its files. Changes nothing.
+ * Reads the stored configuration from a master, for a control machine that has lost its files.
+ * Changes nothing.
  */
 public final class RecallDescription {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -42,11 +45,12 @@ public final class RecallDescription {
   }
 
   /**
-   * What a cluster says of itself.
+   * The recovered configuration.
    *
-   * @param node the short name of the master that was asked
-   * @param file the cluster file's text, without what belonged to the lost machine
-   * @param files those that it names, by their paths beside it
+   * @param node the short name of the master that provided it
+   * @param file the text of the cluster file, without the settings that were specific to the lost
+   *     machine
+   * @param files the files that it refers to, by relative path
    */
   public record Recalled(String cluster, String node, String file, Map<String, String> files) {}
 
@@ -63,32 +67,36 @@ public final class RecallDescription {
     Optional<NodeIdentity> identity = NodeIdentity.parse(parts.getOrDefault("node", ""));
     if (identity.isEmpty()) {
       throw new Failure.Failed(
-          host.address() + ": is not a node of a cluster that Mainstay made",
-          "name the address of one of its masters");
+          AddonError.NOT_A_MASTER,
+          host.address() + ": this host is not a node of a cluster that Mainstay created",
+          "Pass the address of one of the cluster's masters.");
     }
     if (!identity.get().role().equals("master")) {
       throw new Failure.Failed(
-          "%s: is worker %s of %s, and only masters can tell"
+          AddonError.NOT_A_MASTER,
+          "%s: this host is the worker %s of the cluster %s, but only a master can provide the configuration"
               .formatted(host.address(), identity.get().node(), identity.get().cluster()),
-          "its hosts file knows these nodes: "
+          "Pass the address of a master. This worker's /etc/hosts lists these nodes: "
               + new HostsFile(parts.getOrDefault("hosts", ""))
                   .addresses().entrySet().stream()
                       .map(entry -> entry.getKey() + " " + entry.getValue())
-                      .collect(Collectors.joining(", ")));
+                      .collect(Collectors.joining(", ", "", ".")));
     }
     JsonNode data = tree(parts.getOrDefault("description", "")).path("data");
     String file = tree(data.path("cluster.json").asString("")).path("file").asString("");
     if (file.isEmpty()) {
       throw new Failure.Failed(
-          "%s: master %s of %s has no description to give: %s"
+          AddonError.STORED_CONFIGURATION_UNAVAILABLE,
+          "%s: the master %s of the cluster %s cannot provide the stored configuration: %s"
               .formatted(
                   host.address(),
                   identity.get().node(),
                   identity.get().cluster(),
-                  output.tail(2).isEmpty() ? "its API has none" : output.tail(2)),
-          "try another master. If etcd has lost its quorum, write the file by hand (mainstay init);"
-              + " this node's hosts file knows: "
-              + new HostsFile(parts.getOrDefault("hosts", "")).addresses());
+                  output.tail(2).isEmpty() ? "the API has none" : output.tail(2)),
+          Message.of(
+              "Try another master. If etcd has lost its quorum, write the cluster file yourself,"
+                  + " starting with %s. This node's /etc/hosts lists %s.",
+              mainstay("init"), new HostsFile(parts.getOrDefault("hosts", "")).addresses()));
     }
     Map<String, String> files = new LinkedHashMap<>();
     data.properties()
@@ -106,11 +114,12 @@ public final class RecallDescription {
   private static Map<String, String> parts(NodeSpec host, Output output) {
     if (output.stdout().lines().noneMatch("end"::equals)) {
       throw new Failure.Failed(
-          "%s: its answer broke off: %s"
+          AddonError.HOST_RESPONSE_INVALID,
+          "%s: the response is truncated: %s"
               .formatted(
                   host.address(),
                   output.tail(2).isEmpty() ? "exit status " + output.exit() : output.tail(2)),
-          "run the same command again, or name another master");
+          "Run the same command again, or pass the address of another master.");
     }
     Map<String, String> parts = new HashMap<>();
     for (String line : output.stdout().lines().toList()) {
@@ -127,8 +136,11 @@ public final class RecallDescription {
       return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
-          "%s: what it says of its %s is no base64: %s".formatted(host.address(), key, base64),
-          "run the same command again; does root's profile on that host print something?");
+          AddonError.HOST_RESPONSE_INVALID,
+          "%s: the \"%s\" part of the response is not valid base64: %s"
+              .formatted(host.address(), key, base64),
+          "Check whether root's shell profile on that host prints anything, then run the same"
+              + " command again.");
     }
   }
 

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Digests of the settings that kubeadm keeps for nodes that join. The file that the cluster
- * recorded does not tell: settings of a run that broke off are stored, and in no recorded file.
+ * Digests of the settings that kubeadm stores for joining nodes. The stored cluster file cannot be
+ * used instead, because an interrupted run may have uploaded settings without storing its file.
  */
 final class StoredSettings {
   private StoredSettings() {}

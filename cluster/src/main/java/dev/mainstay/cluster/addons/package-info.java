@@ -1,6 +1,6 @@
 /**
- * What is changed through the cluster's API: its network, its DNS and its own description. It does
- * not know hosts' files.
+ * Changes that go through the Kubernetes API: the pod network, DNS and the stored configuration. It
+ * does not know about files on hosts.
  */
 @NullMarked
 package dev.mainstay.cluster.addons;

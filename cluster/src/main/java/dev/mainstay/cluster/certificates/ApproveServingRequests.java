@@ -71,9 +71,10 @@ final class ApproveServingRequests {
                   .collect(Collectors.joining(", ", "no serving certificate on ", ""));
       if (System.nanoTime() - giveUp >= 0 || remote.endsWaits()) {
         throw new Failure.Failed(
-            "approving the kubelets' requests failed: " + state,
-            "see kubectl get csr, and journalctl -u kubelet on the node; then run the same command"
-                + " again");
+            CertificateError.SERVING_CERTIFICATE_MISSING,
+            "the kubelets' certificate signing requests could not be approved: " + state,
+            "Check `kubectl get csr`, and `journalctl -u kubelet` on the node. Then run the same"
+                + " command again.");
       }
       progress.at(state);
       Thread.sleep(PAUSE);

@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * An X.509 certificate, as far as Mainstay asks.
+ * The fields of an X.509 certificate that Mainstay uses.
  *
  * @param subject as RFC 2253 writes it: {@code O=system:nodes,CN=system:node:m1.demo.internal}
  * @param names the subject's alternative names, sorted: {@code DNS:localhost}, {@code IP:127.0.0.1}
  * @param usages the bits of its key usage, then the object identifiers of its extended usages
- * @param authority whether it may sign others
- * @param sha256 of all of it, in hexadecimal
+ * @param authority whether it is a CA certificate
+ * @param sha256 the digest of the whole certificate, in hexadecimal
  */
 public record Certificate(
     String subject,

@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a step does by which certificates are renewed. */
+/** The actions that renew and repair certificates. */
 public sealed interface CertificateAction extends Action.OfCertificates {
   /**
-   * Renews certificates of a master and lets its components take them.
+   * Renews certificates of a master and makes its components load them.
    *
-   * @param names those to renew; empty where components only have to take what lies on disk
-   * @param forMoreNames whether the apiserver's is made anew for the names of the file: a renewal
-   *     keeps those that it has
-   * @param gate the other masters that must serve before it is this one's turn
+   * @param names the certificates to renew; empty if components only need to load the files on disk
+   * @param forMoreNames whether to reissue the API server certificate with the names in the cluster
+   *     file, because a renewal keeps the existing names
+   * @param gate the other masters that must be healthy first
    */
   record RenewCertificates(
       NodeSpec node,
@@ -35,13 +35,15 @@ public sealed interface CertificateAction extends Action.OfCertificates {
       return true;
     }
 
-    /** How many of the host's certificates the names are; kubeadm is faster with all at once. */
+    /**
+     * Whether all or only some of the host's certificates are renewed. kubeadm is faster with all.
+     */
     public enum Share {
       ALL,
       SOME
     }
 
-    /** What holds once the master has new certificates. */
+    /** The state to expect after the renewal. */
     public enum Afterwards {
       /** Its etcd member is healthy and its API ready. */
       SERVES,
@@ -89,9 +91,9 @@ public sealed interface CertificateAction extends Action.OfCertificates {
   }
 
   /**
-   * Renews what a kubelet could not renew itself.
+   * Renews the certificates that a kubelet could not renew itself.
    *
-   * @param signer the master that signs, where anything has to be signed
+   * @param signer the master that signs them, if any need signing
    */
   record RenewKubelet(NodeSpec node, Optional<NodeSpec> signer, List<KubeletCertificate> overdue)
       implements CertificateAction {

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.certificates;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,16 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is wrong with the certificates of a host, or will be soon: a pure function. */
+/** Finds expired, expiring and damaged certificates on a host. A pure function. */
 public final class CertificateHealth {
   private static final Duration AUTHORITY_SPAN = Duration.ofDays(365);
 
   /** What to do about an authority that ends. */
   static final String AUTHORITY =
-      "Mainstay never replaces an authority by itself: all clients trust its bytes. See"
-          + " kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates";
+      "Mainstay never replaces a CA, because every client trusts that exact certificate. To rotate"
+          + " it manually, follow"
+          + " https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/ before you"
+          + " renew other certificates.";
 
-  private static final String RENEW = "run mainstay certs renew";
+  private static final Message RENEW = Message.of("Run %s.", mainstay("certs renew"));
 
   private CertificateHealth() {}
 
@@ -56,7 +61,12 @@ public final class CertificateHealth {
   public static List<Problem> problems(String where, HostCertificates host, Instant now) {
     List<Problem> problems = new ArrayList<>();
     if (!host.damage().files().isEmpty()) {
-      problems.add(Problem.error(where, host.damage().describe(_ -> true), RENEW));
+      problems.add(
+          Problem.error(
+              CertificateError.CERTIFICATE_FILE_DAMAGED,
+              where,
+              host.damage().describe(_ -> true),
+              RENEW));
     }
     leaf(where, host, now).ifPresent(problems::add);
     authority(where, host, now).ifPresent(problems::add);
@@ -65,17 +75,22 @@ public final class CertificateHealth {
         .forEach(component ->
             problems.add(
                 Problem.warning(
-                    where, component + " runs with an older certificate than on disk", RENEW)));
+                    CertificateError.CERTIFICATE_NOT_LOADED,
+                    where,
+                    component + " is still using an older certificate than the one on disk",
+                    RENEW)));
     for (int port : HostCertificates.PORTS) {
       Certificate served = host.served().get(port);
       Optional<String> file = host.fileOf(port).filter(its -> !host.serves(port, its));
       if (served != null && file.isPresent()) {
         problems.add(
             Problem.warning(
+                CertificateError.CERTIFICATE_NOT_LOADED,
                 where,
-                "port %d serves another certificate, to %s, than lies in %s"
+                "port %d presents a certificate (expires %s) that differs from the one in %s"
                     .formatted(port, served.notAfter(), file.get()),
-                "it should follow within seconds; if it does not, restart what listens there"));
+                "The new certificate is normally loaded within seconds. If it is not, restart the"
+                    + " component on that port."));
       }
     }
     return problems;
@@ -92,13 +107,23 @@ public final class CertificateHealth {
                 .thenComparing(Map.Entry::getKey))
         .map(first -> {
           Instant end = first.getValue().notAfter();
-          String advice =
+          Message advice =
               first.getKey().endsWith("/kubelet-server-current.pem")
-                  ? "run mainstay apply, which approves the kubelet's request for a new one"
+                  ? Message.of(
+                      "Run %s to approve the kubelet's request for a new certificate.",
+                      mainstay("apply"))
                   : RENEW;
           return first.getValue().hasEnded(now)
-              ? Problem.error(where, "a certificate ended " + end + ": " + first.getKey(), advice)
-              : Problem.warning(where, "a certificate ends " + end + ": " + first.getKey(), advice);
+              ? Problem.error(
+                  CertificateError.CERTIFICATE_EXPIRED,
+                  where,
+                  "the certificate %s expired at %s".formatted(first.getKey(), end),
+                  advice)
+              : Problem.warning(
+                  CertificateError.CERTIFICATE_EXPIRING,
+                  where,
+                  "the certificate %s expires at %s".formatted(first.getKey(), end),
+                  advice);
         });
   }
 
@@ -111,9 +136,16 @@ public final class CertificateHealth {
         .map(first -> {
           Instant end = first.getValue().notAfter();
           return first.getValue().hasEnded(now)
-              ? Problem.error(where, "an authority ended " + end + ": " + first.getKey(), AUTHORITY)
+              ? Problem.error(
+                  CertificateError.CA_EXPIRED,
+                  where,
+                  "the CA certificate %s expired at %s".formatted(first.getKey(), end),
+                  AUTHORITY)
               : Problem.warning(
-                  where, "an authority ends " + end + ": " + first.getKey(), AUTHORITY);
+                  CertificateError.CA_EXPIRING,
+                  where,
+                  "the CA certificate %s expires at %s".formatted(first.getKey(), end),
+                  AUTHORITY);
         });
   }
 }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Every certificate and kubeconfig of a cluster, as data.
+ * All certificates and kubeconfigs of a cluster.
  *
- * @param at when they were looked at
+ * @param at when they were inspected
  * @param rows by node in the file's order, then by file
- * @param unreachable the hosts that could not be looked at, and why
+ * @param unreachable the hosts that could not be inspected, with the reason
  */
 public record CertificateList(
     ClusterName cluster,
@@ -30,7 +30,7 @@ public record CertificateList(
    * One certificate.
    *
    * @param name kubeadm's name of it, where it has one: {@code apiserver}, {@code admin.conf}
-   * @param served what the ports present that should serve it
+   * @param served what each port that should present it actually presents
    */
   public record Row(
       String node,
@@ -44,7 +44,7 @@ public record CertificateList(
     }
   }
 
-  /** How a certificate stands. */
+  /** Whether a certificate is valid, due for renewal or expired. */
   public enum State {
     VALID,
     /** To be renewed; of an authority: to be thought of. */
@@ -57,10 +57,10 @@ public record CertificateList(
     }
   }
 
-  /** What a port really presents. */
+  /** The certificate that a port actually presents. */
   public record Served(int port, Match match) {}
 
-  /** What a port presents, against what lies on disk. */
+  /** How the certificate on a port compares with the one on disk. */
   public enum Match {
     SAME,
     /** Another certificate than the one on disk. */

@@ -5,10 +5,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When a certificate is due for renewal: 30 days before its end, or when a third of its life is
- * left if that is later, so that one that lives for minutes is not renewed by each run.
+ * Decides when a certificate is due for renewal: 30 days before it expires, or when a third of its
+ * validity remains, whichever is later. A certificate that is valid for only minutes is therefore
+ * not renewed by every run.
  *
- * @param within the user's own span before the end; empty for the rule above
+ * @param within a period before expiry that the user chose; empty for the default rule
  */
 record DueDate(Optional<Duration> within) {
   static final DueDate RULE = new DueDate(Optional.empty());

@@ -58,10 +58,11 @@ public final class FindServingRequests {
       if (!request.isGenuine()) {
         warnings.add(
             Problem.warning(
+                CertificateError.SERVING_REQUEST_SUSPICIOUS,
                 request.node().name().value(),
-                "its request %s for a serving certificate is not approved: %s"
+                "the kubelet's request %s for a serving certificate will not be approved: %s"
                     .formatted(request.name(), request.objection()),
-                "inspect it with kubectl describe csr %s, then approve or deny it"
+                "Inspect it with `kubectl describe csr %s`, then approve or deny it yourself."
                     .formatted(request.name())));
       }
     }

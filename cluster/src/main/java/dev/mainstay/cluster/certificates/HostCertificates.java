@@ -11,14 +11,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The certificates of one host at one moment.
+ * The certificates of one host at one point in time.
  *
  * @param onDisk by file; of a kubeconfig, its client certificate
- * @param served what TCP ports present to whoever connects, by port; a port that does not answer is
- *     not in it
- * @param looked whether the ports could be looked at: the host needs openssl for it
- * @param authorityKeys the private keys of authorities that lie on the host, by file
- * @param outdated the components that run with an older client certificate than lies on disk
+ * @param served the certificate that each TCP port presents; ports that do not respond are omitted
+ * @param looked whether the ports could be checked, which needs openssl on the host
+ * @param authorityKeys the paths of the CA private keys on the host
+ * @param outdated the components that use an older client certificate than the one on disk
  * @param damage the files that the node needs and cannot use
  */
 public record HostCertificates(
@@ -120,7 +119,7 @@ public record HostCertificates(
       }
     }
     if (!whole) {
-      throw new IllegalArgumentException("the list of certificates broke off");
+      throw new IllegalArgumentException("the output of the script is truncated");
     }
     return new HostCertificates(
         onDisk, served, looked, keys, outdated, new Damage(damaged, spares));

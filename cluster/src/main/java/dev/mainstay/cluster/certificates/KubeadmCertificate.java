@@ -23,9 +23,7 @@ public enum KubeadmCertificate {
   CONTROLLER_MANAGER("controller-manager.conf", "controller-manager.conf", Authority.CLUSTER),
   SCHEDULER("scheduler.conf", "scheduler.conf", Authority.CLUSTER);
 
-  /**
-   * Who signs certificates, as the file that lies on masters with {@code .crt} and {@code .key}.
-   */
+  /** A CA, identified by its {@code .crt} and {@code .key} files on the masters. */
   public enum Authority {
     CLUSTER("/etc/kubernetes/pki/ca"),
     ETCD("/etc/kubernetes/pki/etcd/ca"),

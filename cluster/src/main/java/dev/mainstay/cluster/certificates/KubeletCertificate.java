@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.certificates;
 
-/** The certificates of a kubelet that Mainstay renews where kubelet does not. */
+/** The kubelet certificates that Mainstay renews when the kubelet does not. */
 enum KubeletCertificate {
   /** By which it speaks to the API; kubelet renews it itself as long as it and the API work. */
   CLIENT("client", HostCertificates.KUBELET_CLIENT),

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.certificates;
 
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Failure;
@@ -15,12 +16,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Looks at the certificates of hosts side by side; needs no API and changes nothing. */
+/** Inspects the certificates of hosts in parallel. Changes nothing and needs no API. */
 public final class ObserveCertificates {
   private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-  /** How far a look goes. */
+  /** How much to inspect. */
   public enum Extent {
     /** What lies on disk: all that a plan needs. */
     DISK,
@@ -85,8 +86,9 @@ public final class ObserveCertificates {
       return HostCertificates.parse(output.stdout());
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
-          node.name() + ": its certificates cannot be listed: " + torn.getMessage(),
-          output.tail(3).isEmpty() ? "run the same command again" : output.tail(3));
+          ObservationError.HOST_INSPECTION_FAILED,
+          node.name() + ": cannot list the certificates: " + torn.getMessage(),
+          output.tail(3).isEmpty() ? "Run the same command again." : output.tail(3));
     }
   }
 }

@@ -28,39 +28,40 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which certificates have to be renewed, and in which order: a pure function of what was seen.
+ * Plans which certificates to renew, and in which order. A pure function of the observed state.
  *
  * <pre>
- * 0. files that are missing, empty or truncated: {@link PlanRepairs}
- * 1. kubelets whose certificate ended, side by side: without one a kubelet starts nothing, and so
- *    not the controllers that step 2 restarts; a master's key signs, no API is needed
- * 2. masters one at a time, those whose API or etcd member is cut off by an ended certificate
- *    first: the gate of the others waits until these are back
+ * 0. Replace files that are missing, empty or truncated: {@link PlanRepairs}
+ * 1. Renew expired kubelet certificates in parallel. Without one, a kubelet cannot start the
+ *    controllers that step 2 restarts. A master's CA key signs them, so no API is needed.
+ * 2. Renew masters one at a time. Those whose API server or etcd member is down because of an
+ *    expired certificate go first, because the others wait for them to be healthy.
  * </pre>
  *
- * <p>Before each master's turn every other master must serve, but for those whose own turn is yet
- * to come after their certificate ended. Where the rest is no quorum there is none to protect: the
- * master is renewed without waiting, and the next one makes a quorum with it.
+ * <p>Before a master is renewed, all other masters must be healthy, except those that are still
+ * waiting for their own expired certificates to be renewed. If the remaining masters have no
+ * quorum, there is none to protect. The master is then renewed without waiting, and the next one
+ * forms a quorum with it.
  *
- * <p>Authorities are never replaced: every client of the cluster trusts them by their bytes.
+ * <p>CAs are never replaced, because every client trusts those exact certificates.
  */
 public final class PlanRenewal {
   static final String KUBELETS = "certificates/kubelet";
   static final String MASTERS = "certificates/renew";
 
-  /** What is renewed beyond what has to be. */
+  /** Whether to renew only the certificates that are due, or all of them. */
   enum Extent {
     DUE,
     ALL
   }
 
   /**
-   * What has to be renewed.
+   * A planned renewal.
    *
    * @param phases in reading order; empty where nothing is due
-   * @param problems what is due and cannot be renewed
-   * @param bringsBack whether a master's API or etcd member is cut off until then, or its kubelet
-   *     starts nothing
+   * @param problems the certificates that are due but cannot be renewed
+   * @param bringsBack whether a master's API server, etcd member or kubelet is down until the
+   *     renewal
    */
   public record Renewal(List<Phase<Action>> phases, List<Problem> problems, boolean bringsBack) {
     public static final Renewal NONE = new Renewal(List.of(), List.of(), false);
@@ -160,9 +161,10 @@ public final class PlanRenewal {
     }
     return new Renewal(
         List.of(
-            new Phase<>(PlanRepairs.PHASE, "damaged certificates, keys and kubeconfigs", repaired),
-            new Phase<>(KUBELETS, "kubelets' certificates", kubelets),
-            new Phase<>(MASTERS, "certificates, one master at a time", masters)),
+            new Phase<>(
+                PlanRepairs.PHASE, "repair damaged certificates, keys and kubeconfigs", repaired),
+            new Phase<>(KUBELETS, "renew kubelet certificates", kubelets),
+            new Phase<>(MASTERS, "renew certificates, one master at a time", masters)),
         problems,
         (!masters.isEmpty() && members().stream().anyMatch(this::isCutOff))
             || members().stream().anyMatch(this::isKubeletCutOff));
@@ -226,11 +228,11 @@ public final class PlanRenewal {
     if (signer.isEmpty() && overdue.remove(KubeletCertificate.CLIENT)) {
       problems.add(
           Problem.error(
+              CertificateError.CA_KEY_MISSING,
               node.name().value(),
-              "its kubelet's certificate is due, and no master has the key of its authority",
-              "sign a new one where the authority's key is: CN=system:node:"
-                  + spec.fullName(node)
-                  + ", O=system:nodes"));
+              "the kubelet's certificate is due for renewal, but no master has the CA key",
+              "Issue a new certificate where the CA key is kept, with the subject `CN=system:node:%s, O=system:nodes`."
+                  .formatted(spec.fullName(node))));
       if (overdue.isEmpty()) {
         return Optional.empty();
       }
@@ -242,9 +244,9 @@ public final class PlanRenewal {
             overdue.stream().anyMatch(host.damage()::has)
                 ? StepReason.CERTIFICATE_DAMAGED
                 : ended ? StepReason.CERTIFICATE_ENDED : StepReason.CERTIFICATE_DUE,
-            "renew kubelet's "
+            "renew the kubelet's "
                 + String.join(" and ", overdue.stream().map(KubeletCertificate::word).toList())
-                + " certificate and restart kubelet"
+                + " certificate and restart the kubelet"
                 + (damaged.isEmpty() ? "" : ": " + damaged),
             Disruption.NODE,
             Set.of(),
@@ -318,8 +320,13 @@ public final class PlanRenewal {
                             ? StepReason.CERTIFICATE_LACKS_NAMES
                             : StepReason.RENEWAL_ASKED,
             what(host, names)
-                + (lacksNames ? ", for " + String.join(", ", spec.certificates().certSANs()) : "")
-                + (quorumWithout ? "" : "; nobody is waited for: quorum is gone with certificates"),
+                + (lacksNames
+                    ? ", with the names " + String.join(", ", spec.certificates().certSANs())
+                    : "")
+                + (quorumWithout
+                    ? ""
+                    : ", without waiting for the other masters, because expired certificates have"
+                        + " already broken the quorum"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(
@@ -354,7 +361,7 @@ public final class PlanRenewal {
     if (names.isEmpty()) {
       return "restart "
           + String.join(" and ", host.outdated().stream().sorted().toList())
-          + ": older certificates than on disk are in use";
+          + "to load the current certificates";
     }
     return share(host, names) == Share.ALL
         ? "renew all " + names.size() + " certificates"
@@ -374,19 +381,21 @@ public final class PlanRenewal {
     if (!host.hasKeyOf(authority)) {
       problem(
           Problem.error(
+              CertificateError.CA_KEY_MISSING,
               where,
-              "certificates are due, and " + authority.key() + " is not here (an external CA)",
-              "renew "
-                  + name.word()
-                  + " where that key is and copy it to the host: Mainstay signs with keys on the"
-                  + " masters alone"));
+              "certificates are due for renewal, but the CA key %s is not on this master (external CA)"
+                  .formatted(authority.key()),
+              "Renew %s where that key is kept, and copy it to the host. Mainstay signs only with keys that are on the masters."
+                  .formatted(name.word())));
       return false;
     }
     if (host.of(authority).map(one -> one.hasEnded(now)).orElse(true)) {
       problem(
           Problem.error(
+              CertificateError.CA_EXPIRED,
               where,
-              "the authority in " + authority.certificate() + " has ended: nothing it signs counts",
+              "the CA certificate %s has expired, so it cannot issue valid certificates"
+                  .formatted(authority.certificate()),
               CertificateHealth.AUTHORITY));
       return false;
     }

@@ -73,10 +73,11 @@ final class PlanRepairs {
                 () ->
                     problems.add(
                         Problem.error(
+                            CertificateError.CA_FILE_LOST,
                             node.name().value(),
                             damage.describe(file::equals) + ", and no reachable node has a copy",
-                            "copy it back from a backup of /etc/kubernetes/pki. A new one would"
-                                + " invalidate the cluster's certificates or tokens")));
+                            "Restore it from a backup of /etc/kubernetes/pki. A new file would"
+                                + " invalidate the cluster's certificates or tokens.")));
       }
     }
     List<String> reissued = new ArrayList<>();
@@ -86,10 +87,11 @@ final class PlanRepairs {
       } else if (damage.has(name)) {
         problems.add(
             Problem.error(
+                CertificateError.CA_KEY_MISSING,
                 node.name().value(),
                 "%s is damaged, and this master cannot sign with %s"
                     .formatted(name.word(), name.authority().key()),
-                "issue it where that key is, and copy it to the master"));
+                "Issue it where that key is kept, and copy it to the master."));
       }
     }
     String ca = KubeadmCertificate.Authority.CLUSTER.certificate();

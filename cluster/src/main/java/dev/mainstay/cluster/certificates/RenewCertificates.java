@@ -14,6 +14,7 @@ import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -25,11 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
- * Renews certificates and nothing else. It plans from the certificates alone, so that it is the
- * same whether the API answers or ended together with them.
+ * Renews certificates and changes nothing else. The plan depends only on the certificates, so it
+ * also works when their expiry has taken the API down.
  */
 public final class RenewCertificates {
   private static final int WINDOW = 64;
@@ -43,9 +43,9 @@ public final class RenewCertificates {
   }
 
   /**
-   * What a renewal would do.
+   * A planned renewal.
    *
-   * @param unreachable the hosts that cannot be reached and are left as they are
+   * @param unreachable the hosts that are skipped because they are unreachable
    */
   public record Renewal(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable) {
     public Renewal {
@@ -76,8 +76,9 @@ public final class RenewCertificates {
     PlanRenewal.Renewal renewal = PlanRenewal.of(spec, seen, extent, due, clock.instant());
     if (!renewal.problems().isEmpty()) {
       throw new Failure.Refused(
-          renewal.problems().stream().map(Problem::toString).collect(Collectors.joining("\n")),
-          "nothing was changed");
+          CertificateError.RENEWAL_NOT_POSSIBLE,
+          Message.join("\n", renewal.problems().stream().map(Problem::report).toList()),
+          "Nothing was changed. Fix these problems, then run the same command again.");
     }
     List<Phase<Action>> phases = new ArrayList<>(renewal.phases());
     Set<String> ids = renewal.ids();

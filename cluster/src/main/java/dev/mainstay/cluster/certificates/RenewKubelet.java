@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Gives a kubelet the certificates that it could not renew itself. A master signs with its own key
- * of the authority, and not the cluster's signer after a bootstrap: that would need an API and a
- * controller-manager, and the latter needs this kubelet to be started again.
+ * Gives a kubelet the certificates that it could not renew itself. A master signs them directly
+ * with its CA key. TLS bootstrapping cannot be used, because it needs the API and
+ * kube-controller-manager, which may in turn need this kubelet to start.
  */
 final class RenewKubelet {
   private static final Duration DEADLINE = Duration.ofMinutes(12);
@@ -38,15 +38,16 @@ final class RenewKubelet {
               .signer()
               .orElseThrow(() ->
                   new Failure.Failed(
-                      node.name() + ": no master can sign for its kubelet",
-                      "run the same command again"));
-      progress.at("signed by " + signer.name());
+                      CertificateError.CA_KEY_MISSING,
+                      node.name() + ": no master can sign a certificate for this kubelet",
+                      "Run the same command again."));
+      progress.at("signing the certificate on " + signer.name());
       pair = sign(node, signer);
     }
-    progress.at("restarting kubelet");
+    progress.at("restarting the kubelet");
     remote.feed(
         node,
-        "renewing kubelet's certificates",
+        "renewing the kubelet's certificates",
         "certificates/renew-kubelet",
         pair,
         action.overdue().stream().map(KubeletCertificate::word).toList(),
@@ -60,7 +61,7 @@ final class RenewKubelet {
     return Secret.of(
         remote.feed(
             signer,
-            "signing for the kubelet of " + node.name(),
+            "signing a kubelet certificate for " + node.name(),
             "certificates/sign-kubelet",
             Secret.of(KubeadmConfig.ofCluster(spec, signer)),
             List.of(

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.certificates;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.certificates.CertificateAction.RenewCertificates.Afterwards;
 import dev.mainstay.cluster.certificates.CertificateAction.RenewCertificates.Share;
 import dev.mainstay.cluster.certificates.KubeadmCertificate.Authority;
@@ -9,6 +11,7 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
@@ -24,13 +27,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Renews one master's certificates.
+ * Renews the certificates of one master.
  *
  * <pre>
- * 1. wait until the other masters serve that the plan names: all, unless quorum is gone anyway
- * 2. on the host: put aside what was, renew by kubeadm, restart controller-manager and scheduler,
- *    wait until the ports serve what lies on disk and etcd and the API answer
- * 3. compare: same names, subject, issuer and usages as before, another key; authorities untouched
+ * 1. Wait until the other masters in the plan are healthy: all of them, unless quorum is lost.
+ * 2. On the host, back up the old files, renew them with kubeadm, and restart the controller
+ *    manager and the scheduler. Wait until the ports present the new certificates and etcd and
+ *    the API respond.
+ * 3. Verify that names, subject, issuer and usages are unchanged, that the key is new, and that
+ *    the CAs are untouched.
  * </pre>
  */
 final class RenewMaster {
@@ -55,7 +60,7 @@ final class RenewMaster {
       throws InterruptedException {
     NodeSpec master = action.node();
     awaitOthers(action, progress);
-    progress.at("kubeadm certs renew");
+    progress.at("running kubeadm certs renew");
     String printed =
         remote.feed(
             master,
@@ -82,11 +87,12 @@ final class RenewMaster {
             name -> action.forMoreNames() && isForeign(name));
     if (!wrong.isEmpty()) {
       throw new Failure.Failed(
+          CertificateError.RENEWAL_VERIFICATION_FAILED,
           master.name()
-              + ": its new certificates are not as they should be:\n"
+              + ": the renewed certificates failed verification:\n"
               + String.join("\n", wrong),
-          "what was there before lies on the host under /var/lib/mainstay/backup; nothing was done"
-              + " to the other masters");
+          "The previous files are in /var/lib/mainstay/backup on the host. The run stopped before"
+              + " it changed another master.");
     }
     return true;
   }
@@ -122,11 +128,15 @@ final class RenewMaster {
       Thread.sleep(PAUSE);
     }
     throw new Failure.Refused(
+        CertificateError.RENEWAL_QUORUM_AT_RISK,
         "the certificates of "
             + action.node().name()
-            + " are left as they are, to protect quorum: not every other master serves\n"
+            + " were not renewed, because other masters are unhealthy and etcd could lose its"
+            + " quorum\n"
             + String.join("\n", silent),
-        "mainstay status shows them; repair what is named, then run the same command again");
+        Message.of(
+            "Run %s and repair these masters, then run the same command again.",
+            mainstay("status")));
   }
 
   private Optional<String> silence(NodeSpec other) {
@@ -167,7 +177,7 @@ final class RenewMaster {
     List<String> wrong = new ArrayList<>();
     for (Authority authority : Authority.values()) {
       if (!before.of(authority).equals(after.of(authority))) {
-        wrong.add(authority.certificate() + " is another one than before");
+        wrong.add(authority.certificate() + " has changed");
       }
     }
     for (KubeadmCertificate name : names) {
@@ -177,14 +187,14 @@ final class RenewMaster {
         continue;
       }
       if (is.isEmpty()) {
-        wrong.add(name.file() + " is gone");
+        wrong.add(name.file() + " is missing");
       } else if (is.get().sha256().equals(was.get().sha256())) {
         wrong.add(name.file() + " was not renewed");
       } else if (!is.get()
           .isLike(was.get(), its -> name == KubeadmCertificate.APISERVER && mayGo.test(its))) {
         wrong.add(
             name.file()
-                + " is for %s %s by %s, was for %s %s by %s"
+                + " is now issued for %s %s by %s, but was issued for %s %s by %s"
                     .formatted(
                         is.get().subject(),
                         is.get().names(),
@@ -193,17 +203,17 @@ final class RenewMaster {
                         was.get().names(),
                         was.get().issuer()));
       } else if (is.get().hasEnded(now)) {
-        wrong.add(name.file() + " has ended already; does the host's clock go right?");
+        wrong.add(name.file() + " has already expired; check the host's clock");
       }
     }
     after.outdated().stream()
         .sorted()
-        .forEach(component -> wrong.add(component + " still runs with an older certificate"));
+        .forEach(component -> wrong.add(component + " is still using an older certificate"));
     for (int port : List.of(6443, 2379, 2380)) {
       after
           .fileOf(port)
           .filter(file -> after.looked() && !after.serves(port, file))
-          .ifPresent(file -> wrong.add("port " + port + " does not serve " + file));
+          .ifPresent(file -> wrong.add("port " + port + " does not present " + file));
     }
     return wrong;
   }

@@ -1,7 +1,4 @@
-/**
- * Which certificates there are, when they are due, and how they are renewed. It does not know
- * users' access.
- */
+/** Lists, checks and renews the cluster's certificates. It does not know about user access. */
 @NullMarked
 package dev.mainstay.cluster.certificates;
 

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.changes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.cluster.nodes.KnownLogins;
@@ -17,6 +19,7 @@ import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
@@ -30,14 +33,14 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Makes the cluster what the file says, under the same rules whatever front end asks for it.
+ * Makes the cluster match the cluster file, with the same rules for every front end.
  *
  * <pre>
- * 1. begin: the cluster's lock is taken, hosts are observed, changes are planned;
- *    a node that is no longer in the file is only taken out where it is named, or the plan is shown
- * 2. the front end shows the plan and asks, where it can
- * 3. carryOut: each step runs only while the lock is held; then certificates are compared
- * 4. close: the lock is given up
+ * 1. begin: takes the cluster lock, inspects the hosts and plans the changes. A node that is no
+ *    longer in the file is removed only if the request names it or the user sees the plan.
+ * 2. The front end shows the plan and asks for confirmation, if it can.
+ * 3. carryOut: runs each step while the lock is held, then compares the certificates.
+ * 4. close: releases the lock.
  * </pre>
  */
 public final class ApplyChanges {
@@ -62,11 +65,11 @@ public final class ApplyChanges {
   }
 
   /**
-   * What is asked for beyond what the file says.
+   * The options of a run that are not part of the cluster file.
    *
-   * @param removable nodes that may be taken out though nobody is shown the plan
-   * @param planIsShown whether a person sees the plan and agrees before it is carried out
-   * @param only the phases that the run is confined to, as in {@link Changes#only}; none: all
+   * @param removable nodes that may be removed even if the plan is not shown
+   * @param planIsShown whether a person sees and confirms the plan before it runs
+   * @param only the phases to run, as in {@link Changes#only}; empty for all phases
    */
   public record Request(
       PlanChanges.Wishes wishes, Set<NodeName> removable, boolean planIsShown, List<String> only) {
@@ -81,11 +84,11 @@ public final class ApplyChanges {
   }
 
   /**
-   * What came of a run.
+   * The outcome of a run.
    *
-   * @param steps one result a step, in the plan's order
-   * @param certificates what became of certificates and keys that were there before; empty where
-   *     there were none
+   * @param steps the result of each step, in plan order
+   * @param certificates the comparison of certificates and keys before and after the run; empty if
+   *     none existed before
    */
   public record Result(
       Map<Step<Action>, StepResult> steps, Optional<ProveCertificates.Proof> certificates) {
@@ -116,8 +119,9 @@ public final class ApplyChanges {
     for (NodeName name : request.removable()) {
       if (spec.node(name).isPresent()) {
         throw new Failure.Usage(
-            "--remove " + name + ": the file still has it",
-            "take its line out of the cluster file first");
+            ChangeError.REMOVED_NODE_IN_FILE,
+            "--remove " + name + ": the node is still in the cluster file",
+            "Delete the node from the cluster file first.");
       }
     }
     ClusterLock lock = ClusterLock.take(spec, hosts, owner, clock);
@@ -150,9 +154,11 @@ public final class ApplyChanges {
         && (!request.wishes().rebooted().isEmpty() || request.wishes().rebootsRequired())
         && !changes.spec().kubernetes().equals(spec.kubernetes())) {
       throw new Failure.Refused(
-          "--reboot comes after the upgrade to " + spec.kubernetes() + ", which --only leaves out",
-          "nothing was changed. Run it without --only, or write the version that runs into the"
-              + " file");
+          ChangeError.REBOOT_NEEDS_UPGRADE,
+          "`--reboot` runs after the upgrade to %s, but `--only` skips that upgrade"
+              .formatted(spec.kubernetes()),
+          "Nothing was changed. Run the command without `--only`, or set the version in the cluster"
+              + " file to the one that the cluster runs.");
     }
   }
 
@@ -162,16 +168,21 @@ public final class ApplyChanges {
         removed.stream().filter(name -> !request.removable().contains(name)).toList();
     if (!unnamed.isEmpty() && !request.planIsShown()) {
       throw new Failure.Refused(
+          ChangeError.REMOVAL_NOT_CONFIRMED,
           unnamed.stream().map(NodeName::value).collect(Collectors.joining(", "))
-              + ": in the cluster and not in the file. Without a terminal, or with --yes, apply"
-              + " removes only nodes that are named; nothing was changed",
-          "to remove: mainstay apply "
-              + removed.stream().map(name -> "--remove " + name).collect(Collectors.joining(" "))
-              + ". To keep: put the line back into the file");
+              + ": in the cluster but not in the cluster file",
+          Message.of(
+              "Nothing was changed. With `--yes` or without a terminal, Mainstay removes only the"
+                  + " nodes that you name. To remove them, run %s. To keep them, add them back to"
+                  + " the cluster file.",
+              mainstay(
+                  removed.stream()
+                      .map(name -> "--remove " + name)
+                      .collect(Collectors.joining(" ", "apply ", "")))));
     }
   }
 
-  /** Mutable: a planned run that holds the cluster's lock until it is closed. */
+  /** Mutable: a planned run. It holds the cluster lock until it is closed. */
   public final class Run implements AutoCloseable {
     private final Changes changes;
     private final Request request;

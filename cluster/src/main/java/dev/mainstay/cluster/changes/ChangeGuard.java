@@ -1,7 +1,11 @@
 package dev.mainstay.cluster.changes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.etcd.PlanRestore;
+import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
@@ -9,8 +13,12 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.NodeRemoval;
+import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.provision.ProvisionError;
+import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -21,11 +29,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The rules by which a difference between the file and the cluster must not be planned. */
+/** Refuses differences between the cluster file and the cluster that are not safe to apply. */
 final class ChangeGuard {
-  private static final String WAY =
-      "To change it, make a second cluster and move the workloads there; if nothing runs yet,"
-          + " mainstay reset and apply make this one anew";
+  private static final Message WAY =
+      Message.of(
+          "To change it, create a second cluster and move the workloads there. If the cluster has"
+              + " no workloads yet, recreate it with %s and %s.",
+          mainstay("reset"), mainstay("apply"));
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -52,6 +62,7 @@ final class ChangeGuard {
           .filter(identity -> !identity.clusterId().equals(clusterId))
           .ifPresent(identity -> {
             throw new Failure.Refused(
+                ProvisionError.HOST_IN_OTHER_CLUSTER,
                 host.node()
                     + " belongs to another cluster called "
                     + identity.cluster()
@@ -60,8 +71,10 @@ final class ChangeGuard {
                     + ", not "
                     + clusterId
                     + ")",
-                "is the address right? mainstay reset with that cluster's file would free the"
-                    + " host, and destroy that cluster");
+                Message.of(
+                    "Check the address in the cluster file. Running %s with the other cluster's"
+                        + " file would free the host, but it would also destroy that cluster.",
+                    mainstay("reset")));
           });
     }
     facts.hosts().values().forEach(this::refuseOtherDomain);
@@ -83,13 +96,13 @@ final class ChangeGuard {
         .filter(domain -> !domain.equals(spec.domain().value()))
         .ifPresent(domain -> {
           throw new Failure.Refused(
-              "%s is a node of the cluster in the domain %s; the file says %s"
+              ChangeError.DOMAIN_IMMUTABLE,
+              "%s is a node in the domain %s, but the cluster file specifies %s"
                   .formatted(host.node(), domain, spec.domain()),
-              "nothing was changed. A cluster keeps its domain, which is in its certificates: put"
-                  + " \"domain: "
-                  + domain
-                  + "\" into the file. "
-                  + WAY);
+              Message.of(
+                  "Nothing was changed. The domain is immutable because the certificates contain"
+                      + " it. Set `domain: %s` in the cluster file. %s",
+                  domain, WAY));
         });
   }
 
@@ -102,11 +115,13 @@ final class ChangeGuard {
         .forEach(host -> differences.addAll(LastingSettings.otherwise(spec, host)));
     if (!differences.isEmpty()) {
       throw new Failure.Refused(
-          "the file asks for what counts only when a cluster is made: "
+          ChangeError.SETTING_IMMUTABLE,
+          "the cluster file changes settings that are immutable after a cluster is created: "
               + String.join("; ", differences),
-          "nothing was changed. Put the file back as it was: pods, Services and their tokens keep"
-              + " what they were made with. "
-              + WAY);
+          Message.of(
+              "Nothing was changed. Restore the previous values in the cluster file, because"
+                  + " existing pods, Services and tokens depend on them. %s",
+              WAY));
     }
   }
 
@@ -114,10 +129,12 @@ final class ChangeGuard {
     for (ClusterApi.KubeNode node : api.nodes()) {
       if (!node.name().endsWith("." + spec.domain().value())) {
         throw new Failure.Refused(
+            ChangeError.UNMANAGED_NODE,
             node.name()
-                + " is a node of the cluster that Mainstay did not make: its name is not in "
+                + " is a node that Mainstay did not create: its name is not in the domain "
                 + spec.domain().value(),
-            "nothing was changed. If it is gone: kubectl delete node " + node.name());
+            "Nothing was changed. If the machine no longer exists, run `kubectl delete node %s`."
+                .formatted(node.name()));
       }
     }
   }
@@ -133,7 +150,8 @@ final class ChangeGuard {
           && facts.removals().stream().noneMatch(one -> one.node().name().equals(node.name()))
           && !known.get().machineId().equals(host.get().machineId())) {
         throw new Failure.Unreachable(
-            "%s (%s): another machine answers: its machine id is %s, that of the cluster's %s is %s; its host key is %s"
+            ObservationError.MACHINE_ID_CHANGED,
+            "%s (%s): a different machine responds at this address: its machine ID is %s, but the node %s has %s (host key: %s)"
                 .formatted(
                     node.name(),
                     node.address(),
@@ -141,9 +159,10 @@ final class ChangeGuard {
                     node.name(),
                     known.get().machineId(),
                     host.get().fingerprint()),
-            "nothing was changed. If the address is wrong, mend it in the file; if the machine is"
-                + " to take the node's place: mainstay apply --replace "
-                + node.name(),
+            Message.of(
+                "Nothing was changed. If the address is wrong, correct it in the cluster file. If"
+                    + " this machine is meant to replace the node, run %s.",
+                mainstay("apply --replace " + node.name())),
             false);
       }
     }
@@ -165,11 +184,13 @@ final class ChangeGuard {
     if (!estranged.isEmpty()) {
       boolean newer = estranged.stream().anyMatch(name -> facts.isNewer(spec, name));
       throw new Failure.Refused(
+          newer ? ObservationError.API_HAS_STALE_DATA : ObservationError.ETCD_SPLIT_BRAIN,
           estranged.stream().map(NodeName::value).collect(Collectors.joining(", "))
               + ": "
               + (newer ? ClusterFacts.NEWER : ClusterFacts.ESTRANGED),
-          "nothing was changed. "
-              + (newer ? ClusterFacts.NEWER_ADVICE : ClusterFacts.ESTRANGED_ADVICE));
+          Message.of(
+              "Nothing was changed. %s",
+              newer ? ClusterFacts.NEWER_ADVICE : ClusterFacts.ESTRANGED_ADVICE));
     }
   }
 
@@ -181,7 +202,9 @@ final class ChangeGuard {
             .doubled(spec, node)
             .ifPresent(what -> {
               throw new Failure.Refused(
-                  node.name() + ": " + what, "nothing was changed; " + ClusterFacts.DOUBLED_ADVICE);
+                  ObservationError.DUPLICATE_NODE_MACHINE,
+                  node.name() + ": " + what,
+                  Message.of("Nothing was changed. %s", ClusterFacts.DOUBLED_ADVICE));
             });
       }
     }
@@ -195,10 +218,13 @@ final class ChangeGuard {
     for (NodeSpec worker : spec.workers()) {
       if (facts.stage(worker).compareTo(Stage.JOINED) >= 0) {
         throw new Failure.Refused(
-            worker.name() + " is a node of the cluster, but no master that can be reached is",
-            "bring a master back. If all are gone for good: mainstay etcd restore FILE makes the"
-                + " cluster anew from an encrypted backup; without one mainstay reset gives the"
-                + " hosts back");
+            ChangeError.ALL_MASTERS_LOST,
+            worker.name() + " belongs to the cluster, but none of the reachable masters does",
+            Message.of(
+                "Bring a master back. If all masters are permanently lost, rebuild the cluster from"
+                    + " an encrypted backup with %s. If you have no backup, free the hosts with"
+                    + " %s.",
+                mainstay("etcd restore FILE"), mainstay("reset")));
       }
     }
   }
@@ -219,8 +245,9 @@ final class ChangeGuard {
             .collect(Collectors.joining(", "));
     if (!names.isEmpty()) {
       throw new Failure.Refused(
-          "a restore or recovery of etcd is not at its end on " + names,
-          "nothing was changed; " + PlanRestore.GO_ON);
+          EtcdError.RESTORE_UNFINISHED,
+          "an etcd restore or recovery has not finished on " + names,
+          Message.of("Nothing was changed. %s", PlanRestore.GO_ON));
     }
   }
 
@@ -233,8 +260,9 @@ final class ChangeGuard {
         .findFirst()
         .ifPresent(name -> {
           throw new Failure.Refused(
-              name + " has lost its etcd's data",
-              "nothing was changed; " + HostFacts.madeAnew(name));
+              HostError.ETCD_DATA_LOST,
+              name + " has lost its etcd data",
+              Message.of("Nothing was changed. %s", HostFacts.madeAnew(name)));
         });
   }
 
@@ -249,7 +277,9 @@ final class ChangeGuard {
         .findFirst()
         .ifPresent(crash -> {
           throw new Failure.Refused(
-              crash.where() + ": " + crash.what(), "nothing was changed; " + crash.advice());
+              crash.code(),
+              crash.where() + ": " + crash.what(),
+              Message.of("Nothing was changed. %s", crash.remedy()));
         });
   }
 
@@ -264,9 +294,12 @@ final class ChangeGuard {
             .filter(failure -> !exists || !anyMaster || !failure.isRetryable())
             .toList();
     if (!blocking.isEmpty()) {
-      throw new Failure.Unreachable(
-          blocking.stream().map(Failure::text).collect(Collectors.joining("\n")),
-          exists ? "" : "nothing was changed: a new cluster is made when all its hosts answer",
+      throw Logins.unreachable(
+          ObservationError.HOSTS_UNREACHABLE,
+          blocking,
+          exists
+              ? "Nothing was changed."
+              : "Nothing was changed. All hosts must be reachable to create a cluster.",
           true);
     }
   }

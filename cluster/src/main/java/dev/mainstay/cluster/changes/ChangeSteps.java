@@ -23,8 +23,8 @@ import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 
 /**
- * Says which feature carries out an action of a plan. Each remote script checks whether its effect
- * holds already, so that a step may be run again after a crash at any point.
+ * Dispatches each action of a plan to the feature that runs it. Every remote script is idempotent,
+ * so a step can run again after a crash at any point.
  */
 public final class ChangeSteps implements StepRunner<Action> {
   private final HostSteps hosts;
@@ -88,7 +88,7 @@ public final class ChangeSteps implements StepRunner<Action> {
       case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
       case Action.Verify() -> verify.await(progress);
       case Action.OfEtcd other ->
-          throw new IllegalArgumentException("no plan of changes has " + other);
+          throw new IllegalArgumentException("a plan of changes cannot contain " + other);
     };
   }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.changes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
@@ -14,6 +16,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.util.LinkedHashSet;
@@ -23,7 +26,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A plan together with what it follows from. */
+/** A plan, together with the cluster file, the facts and the bundle that it was made from. */
 public final class Changes {
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -166,10 +169,13 @@ public final class Changes {
           .findFirst()
           .ifPresent(first -> {
             throw new Failure.Refused(
-                "--only %s: %s waits for %s, which would be left out"
+                ChangeError.REQUIRED_PHASE_SKIPPED,
+                "--only %s: step %s depends on %s, which would be skipped"
                     .formatted(String.join(", ", phases), step.id(), first),
-                "nothing was changed. Name its phase as well (--only may be given more than"
-                    + " once), or leave --only out; mainstay plan shows all of it");
+                Message.of(
+                    "Nothing was changed. Add the phase of that step with another `--only`, or omit"
+                        + " `--only`. Run %s to see all phases.",
+                    mainstay("plan")));
           });
     }
     return new Changes(spec, facts, bundle, plan.only(part), problems, isOfRepairs);
@@ -182,11 +188,12 @@ public final class Changes {
     }
     Problem partial =
         Problem.warning(
+            ChangeError.PLAN_INCOMPLETE,
             spec.name().value(),
             isOfRepairs
-                ? "this plan only repairs what keeps nodes from running"
+                ? "this plan only repairs the faults that prevent nodes from running"
                 : "no API server responds, so this plan may be incomplete",
-            "apply plans the remaining changes afterwards");
+            Message.of("After these steps, %s plans the remaining changes.", mainstay("apply")));
     return Stream.concat(problems.stream(), Stream.of(partial)).toList();
   }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.changes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.cluster.addons.ClusterDescription;
@@ -33,6 +35,7 @@ import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -52,7 +55,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Looks at the hosts and plans what makes them the cluster that the file describes. */
+/** Inspects the hosts and plans the changes that make them match the cluster file. */
 public final class PlanChanges {
   /** The paths of all phases that a plan may have. */
   public static final Set<String> PHASES =
@@ -84,13 +87,13 @@ public final class PlanChanges {
           "workers/upgrade");
 
   /**
-   * What the user wants beyond what the file says.
+   * The planning options that are not part of the cluster file.
    *
-   * @param replaced the names that get another machine, or the same one anew
-   * @param drainTimeout how long the pods of a node may take to go
-   * @param rebooted the nodes whose hosts are rebooted
-   * @param rebootsRequired whether all nodes are rebooted whose packages want that
-   * @param backup what the cluster is made anew from, where none of its masters is left
+   * @param replaced the nodes to move to another machine, or to recreate on the same one
+   * @param drainTimeout how long to wait for the pods of a node to be evicted
+   * @param rebooted the nodes to reboot
+   * @param rebootsRequired whether to reboot every node whose package updates require it
+   * @param backup the backup to rebuild the cluster from if all masters are lost
    */
   public record Wishes(
       Set<NodeName> replaced,
@@ -128,20 +131,25 @@ public final class PlanChanges {
     public void ensureKnown(ClusterSpec spec) {
       for (NodeName name : rebooted) {
         if (spec.node(name).isEmpty()) {
-          throw new Failure.Usage("--reboot " + name + ": the file has no such node", "");
+          throw new Failure.Usage(
+              ChangeError.NODE_NOT_IN_FILE,
+              "--reboot " + name + ": the cluster file has no such node",
+              "");
         }
       }
       for (NodeName name : replaced) {
         if (spec.node(name).isEmpty()) {
           throw new Failure.Usage(
-              "--replace " + name + ": the file has no such node",
-              "to take a node out, take its line out of the file and name it: --remove " + name);
+              ChangeError.NODE_NOT_IN_FILE,
+              "--replace " + name + ": the cluster file has no such node",
+              "To remove a node, delete it from the cluster file and pass `--remove %s`."
+                  .formatted(name));
         }
       }
     }
   }
 
-  /** Where the bundle comes from, which may take long: asked for only where it is needed. */
+  /** Provides bundles. This can be slow, so a bundle is requested only when it is needed. */
   @FunctionalInterface
   public interface BundleSource {
     /** The bundle of {@code version} for hosts of {@code architecture}. */
@@ -206,7 +214,7 @@ public final class PlanChanges {
     return patiently(changes, () -> look(spec, source, wishes), MOMENT, PAUSE);
   }
 
-  /** Another look at the hosts and the cluster. */
+  /** Inspects the hosts and the cluster again. */
   interface Look {
     Changes again() throws InterruptedException;
   }
@@ -304,10 +312,14 @@ public final class PlanChanges {
     if (!spec.kubernetes().equals(wanted.kubernetes())) {
       warnings.add(
           Problem.warning(
+              ChangeError.INTERMEDIATE_UPGRADE,
               "kubernetes",
-              "this plan leads to %s, on the way to %s"
+              "this plan upgrades to %s as an intermediate step to %s"
                   .formatted(spec.kubernetes(), wanted.kubernetes()),
-              "apply goes on by itself, with a plan for each version"));
+              Message.of(
+                  "No action is needed: %s continues automatically, with one plan for each"
+                      + " version.",
+                  mainstay("apply"))));
     }
     warnings.addAll(silent(facts));
     facts
@@ -356,17 +368,19 @@ public final class PlanChanges {
           .ifPresent(why ->
               silent.add(
                   Problem.warning(
+                      ChangeError.REMOVED_HOST_UNREACHABLE,
                       removal.node().name().value(),
-                      "leaves without its machine: " + why.getMessage(),
-                      "should the old machine ever come back, reset it before it meets the others:"
-                          + " it still holds keys of the cluster")));
+                      "the node will be removed without resetting its host: " + why.getMessage(),
+                      "The old machine still holds keys of the cluster. If it ever comes back, wipe"
+                          + " it before it can reach the other nodes.")));
     }
     return silent;
   }
 
   static Failure preflightFailed(List<Problem> errors) {
     return new Failure.PreflightFailed(
-        "hosts are not fit for their nodes; nothing was changed\n" + ProblemSummary.text(errors),
-        "");
+        ChangeError.PREFLIGHT_FAILED,
+        Message.of("some hosts failed the preflight checks\n%s", ProblemSummary.report(errors)),
+        "Nothing was changed. Fix these problems, then run the same command again.");
   }
 }

@@ -39,24 +39,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What has to be done so that the cluster becomes what the file says: a pure function of the file,
- * of what was observed and of the bundle.
+ * Plans the steps that make the cluster match the cluster file. The plan is a pure function of the
+ * file, the observed facts and the bundle.
  *
  * <pre>
- * 1. machines that leave: {@link PlanRemovals}
- * 2. every host: artifacts it lacks, then files and units, then images        (side by side)
- *    then masters and workers that moved, or whose static pods differ: {@link PlanAmendments}
- *    then certificates that are due: {@link PlanRenewal}; first of both where no API answers
- *    then nodes that get another version or other settings of kubelet: {@link PlanUpgrade}
- * 3. no cluster: the first master is initialised and finished: {@link PlanJoins}
- * 4. network and description: {@link PlanAddons}                             (beside 5 and 6)
- * 5. the other masters one at a time: join, finish
- * 6. workers as soon as one master is finished                               (side by side)
+ * 1. remove nodes: {@link PlanRemovals}
+ * 2. on every host: missing artifacts, then files and units, then images     (in parallel)
+ *    then masters and workers that moved or whose static pods differ: {@link PlanAmendments}
+ *    then certificates that are due: {@link PlanRenewal}; these go first if no API responds
+ *    then upgrades and new kubelet settings: {@link PlanUpgrade}
+ * 3. if there is no cluster, initialize the first master: {@link PlanJoins}
+ * 4. pod network and stored configuration: {@link PlanAddons}                (during 5 and 6)
+ * 5. join the other masters, one at a time
+ * 6. join the workers as soon as one master is provisioned                   (in parallel)
  * 7. verify the cluster
  * </pre>
  *
- * <p>Each feature plans its own steps; here stands who waits for whom. A finished node gets no step
- * that it does not need.
+ * <p>Each feature plans its own steps, and this class defines the dependencies between them. A
+ * provisioned node gets only the steps that it needs.
  */
 public final class Planner {
   private static final String FORGET = "workers/forget";
@@ -375,7 +375,7 @@ public final class Planner {
         facts
             .api()
             .map(api -> ClusterHealth.lacks(spec, facts, api).stream().map(Lack::toString).toList())
-            .orElse(List.of("no master answers at its API"));
+            .orElse(List.of("no API server responds"));
     if (all.isEmpty() && lacks.isEmpty()) {
       return;
     }
@@ -386,7 +386,7 @@ public final class Planner {
                 VerifyCluster.ID,
                 "",
                 StepReason.CLUSTER_NOT_WELL,
-                "wait until it is well; now: " + String.join("; ", lacks),
+                "wait until the cluster is healthy; current problems: " + String.join("; ", lacks),
                 Disruption.NONE,
                 all,
                 new Action.Verify())
@@ -399,7 +399,7 @@ public final class Planner {
               "cluster/connections",
               "",
               StepReason.ADDRESS_CHANGED,
-              "close what is left of connections to " + String.join(", ", abandoned),
+              "close stale connections to " + String.join(", ", abandoned),
               Disruption.NONE,
               Set.of(VerifyCluster.ID),
               new NodeAction.CloseStaleConnections(abandoned)));
@@ -408,45 +408,45 @@ public final class Planner {
 
   private List<Phase<Action>> phases() {
     List<Phase<Action>> phases = new ArrayList<>();
-    phases.add(draft.phase(DRAIN, "drain the nodes that leave"));
-    phases.add(draft.phase(RETURN, "nodes that stay after all"));
-    phases.add(draft.phase(PlanHosts.DELIVER, "artifacts to the hosts"));
-    phases.add(draft.phase(FORGET, "workers' proxies forget the masters that leave"));
-    phases.add(draft.phase(REMOVE, "machines that leave the cluster"));
-    phases.add(draft.phase(PlanHosts.CONFIGURE, "files and units on the hosts"));
-    phases.add(draft.phase(PlanHosts.IMAGES, "images into containerd"));
+    phases.add(draft.phase(DRAIN, "drain the nodes to be removed"));
+    phases.add(draft.phase(RETURN, "return nodes to service"));
+    phases.add(draft.phase(PlanHosts.DELIVER, "copy artifacts to the hosts"));
+    phases.add(draft.phase(FORGET, "remove masters from the workers' proxies"));
+    phases.add(draft.phase(REMOVE, "remove nodes"));
+    phases.add(draft.phase(PlanHosts.CONFIGURE, "configure the hosts"));
+    phases.add(draft.phase(PlanHosts.IMAGES, "import images into containerd"));
     if (recovers()) {
       phases.addAll(renewals());
     }
-    phases.add(draft.phase(PlanAmendments.MASTERS, "masters that moved or differ"));
+    phases.add(draft.phase(PlanAmendments.MASTERS, "reconfigure masters"));
     if (!recovers()) {
       phases.addAll(renewals());
     }
-    phases.add(draft.phase(FOLLOW, "files and units on the workers"));
-    phases.add(draft.phase(PlanAmendments.WORKERS, "workers that moved or differ"));
-    Phase<Action> joined = draft.phase(PlanJoins.MASTERS, "the other masters, one at a time");
+    phases.add(draft.phase(FOLLOW, "configure the workers' hosts"));
+    phases.add(draft.phase(PlanAmendments.WORKERS, "reconfigure workers"));
+    Phase<Action> joined = draft.phase(PlanJoins.MASTERS, "join the other masters, one at a time");
     if (joinsBeforeUpgrades()) {
       phases.add(joined);
     }
-    phases.add(draft.phase(PlanUpgrade.MASTERS, "masters get their new version, one at a time"));
-    phases.add(draft.phase(PlanUpgrade.WORKERS, "workers get their new version"));
-    phases.add(draft.phase(PlanUpgrade.KUBELETS, "kubelets get their new settings"));
-    phases.add(draft.phase(PlanUpgrade.REBOOTS, "hosts that reboot"));
-    phases.add(draft.phase(PlanAddons.SETTINGS, "settings for nodes that join"));
-    phases.add(draft.phase(PlanJoins.INIT, "the first master"));
+    phases.add(draft.phase(PlanUpgrade.MASTERS, "upgrade masters, one at a time"));
+    phases.add(draft.phase(PlanUpgrade.WORKERS, "upgrade workers"));
+    phases.add(draft.phase(PlanUpgrade.KUBELETS, "reconfigure kubelets"));
+    phases.add(draft.phase(PlanUpgrade.REBOOTS, "reboot hosts"));
+    phases.add(draft.phase(PlanAddons.SETTINGS, "store the settings for joining nodes"));
+    phases.add(draft.phase(PlanJoins.INIT, "initialize the first master"));
     if (!joinsBeforeUpgrades()) {
       phases.add(joined);
     }
-    phases.add(draft.phase(PlanJoins.WORKERS, "workers, side by side"));
-    phases.add(draft.phase(PlanJoins.REGISTER, "nodes that the cluster has forgotten"));
-    phases.add(draft.phase(PlanAddons.ADDONS, "network and description"));
-    phases.add(draft.phase(FindServingRequests.PHASE, "serving certificates of kubelets"));
+    phases.add(draft.phase(PlanJoins.WORKERS, "join workers in parallel"));
+    phases.add(draft.phase(PlanJoins.REGISTER, "register missing nodes again"));
+    phases.add(draft.phase(PlanAddons.ADDONS, "apply add-ons and store the configuration"));
+    phases.add(draft.phase(FindServingRequests.PHASE, "approve kubelet serving certificates"));
     phases.add(draft.phase(VerifyCluster.ID, VerifyCluster.TITLE));
     phases.stream()
         .map(Phase::path)
         .filter(path -> !PlanChanges.PHASES.contains(path))
         .forEach(path -> {
-          throw new IllegalStateException("phase " + path + " is not among the known ones");
+          throw new IllegalStateException("phase " + path + " is not a known phase");
         });
     return phases;
   }

@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 
 /**
- * Compares every certificate and key of the nodes that were there before a run with what lies there
- * after it: only a renewal that the plan showed may change any.
+ * Compares every certificate and key of the existing nodes before and after a run. Only a renewal
+ * that was in the plan may change one.
  */
 public final class ProveCertificates {
   private static final int WINDOW = 64;
@@ -41,10 +41,10 @@ public final class ProveCertificates {
   }
 
   /**
-   * One file's fingerprints, sha256 in lower-case hexadecimal.
+   * The SHA-256 digests of one file before and after the run, in lower-case hexadecimal.
    *
-   * @param after empty where the file is gone
-   * @param expected whether the run, or kubelet by itself, may have changed it
+   * @param after empty if the file no longer exists
+   * @param expected whether the run or the kubelet was allowed to change the file
    */
   public record Fingerprint(
       String node, String file, String before, String after, boolean expected) {
@@ -54,9 +54,9 @@ public final class ProveCertificates {
   }
 
   /**
-   * All files that were compared, by node and file.
+   * All compared files, sorted by node and file.
    *
-   * @param silent the nodes that could not be asked afterwards, sorted
+   * @param silent the nodes that could not be inspected after the run, sorted
    */
   public record Proof(List<Fingerprint> fingerprints, List<String> silent) {
     public Proof {

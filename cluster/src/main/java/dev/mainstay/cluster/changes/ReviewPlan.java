@@ -2,6 +2,7 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.addons.AddonAction;
 import dev.mainstay.cluster.addons.FindLostEdits;
+import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.NodeSteps;
@@ -9,6 +10,7 @@ import dev.mainstay.cluster.nodes.PlanJoins;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
 import dev.mainstay.cluster.observe.MissingNetwork;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.FindBlockingBudgets;
@@ -49,9 +51,9 @@ final class ReviewPlan {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final String CONTROL_PLANE = "control-plane";
   private static final String ADMISSION_ADVICE =
-      "repair the webhook or policy, or exempt the namespaces kube-system and kube-flannel from it"
-          + " (kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,"
-          + "validatingadmissionpolicybindings)";
+      "Repair the webhook or policy, or exempt the kube-system and kube-flannel namespaces from it."
+          + " To list them, run `kubectl get"
+          + " validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicybindings`.";
 
   private final Hosts hosts;
   private final ClusterSpec spec;
@@ -86,8 +88,9 @@ final class ReviewPlan {
     if (MissingNetwork.isAwaited(spec, facts)
         && (has(PlanUpgrade.MASTERS) || has("workers/upgrade") || has("nodes/reboot"))) {
       throw new Failure.Refused(
-          "an upgrade or a reboot waits for nodes to become Ready, and no pod network is installed",
-          "nothing was changed. Install a pod network, then run the same command again");
+          ObservationError.POD_NETWORK_MISSING,
+          "an upgrade or a reboot requires Ready nodes, but no pod network is installed",
+          "Nothing was changed. Install a pod network, then run the same command again.");
     }
   }
 
@@ -126,9 +129,10 @@ final class ReviewPlan {
     }
     if (!problems.isEmpty()) {
       throw new Failure.Refused(
+          HostError.DUPLICATE_STATIC_POD,
           String.join("\n", problems),
-          "nothing was changed. Move each extra file out of /etc/kubernetes/manifests, then run the"
-              + " same command again");
+          "Nothing was changed. Move each extra file out of /etc/kubernetes/manifests, then run the"
+              + " same command again.");
     }
   }
 
@@ -167,18 +171,20 @@ final class ReviewPlan {
     boolean resumes = facts.hosts().values().stream().anyMatch(HostFacts::isInUpgrade);
     if (!resumes && rejections.keySet().stream().anyMatch(replaced::contains)) {
       throw new Failure.Refused(
+          ChangeError.ADMISSION_REJECTS_PODS,
           rejections.entrySet().stream()
               .map(rejection -> "  " + rejection.getKey() + ": " + rejection.getValue())
               .collect(
                   Collectors.joining(
                       "\n",
-                      "admission control rejects a dry run of what this plan has to replace:\n",
+                      "admission control rejected a dry run of the pods that this plan replaces:\n",
                       "")),
-          "nothing was changed. First " + ADMISSION_ADVICE);
+          "Nothing was changed. " + ADMISSION_ADVICE);
     }
     return rejections.entrySet().stream()
         .map(rejection ->
             Problem.warning(
+                ChangeError.ADMISSION_REJECTS_PODS,
                 rejection.getKey(),
                 "admission control rejects its new pods: " + rejection.getValue(),
                 ADMISSION_ADVICE))

@@ -1,6 +1,6 @@
 /**
- * From the cluster file to the plan and its end: puts the features in order. It does not know how a
- * step is done.
+ * Plans and applies the changes that make a cluster match its cluster file. It orders the steps of
+ * the features and does not know how a step is done.
  */
 @NullMarked
 package dev.mainstay.cluster.changes;

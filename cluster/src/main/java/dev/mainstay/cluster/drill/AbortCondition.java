@@ -1,9 +1,12 @@
 package dev.mainstay.cluster.drill;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.Quorum;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,11 +16,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Mutable: keeps asking how the cluster is while a fault lasts, so that the fault goes when more is
- * lost than what the drill took.
+ * Mutable: checks the cluster continuously during a fault, so that the fault is reverted if more
+ * fails than the drill intended.
  *
- * <p>One bad answer proves nothing: while etcd elects a leader no member is healthy and the API may
- * be silent. Two in a row do.
+ * <p>One failed check is not enough, because no member is healthy and the API may not respond
+ * during an etcd leader election. Two in a row abort the drill.
  */
 final class AbortCondition implements AutoCloseable {
   private static final Duration ENDING = Duration.ofSeconds(1);
@@ -62,10 +65,14 @@ final class AbortCondition implements AutoCloseable {
       danger =
           Optional.of(
               new Failure.Failed(
+                  DrillError.DRILL_ABORTED,
                   answer.isEmpty()
-                      ? master.name() + ", which was not struck, no longer answers at its API"
-                      : "etcd has lost its majority: more is gone than what was struck",
-                  "the fault was ended at once; mainstay status shows what is still missing"));
+                      ? "the API server on %s stopped responding, although it was not the target of the drill"
+                          .formatted(master.name())
+                      : "etcd lost its quorum, so more has failed than the drill's target",
+                  Message.of(
+                      "The fault was reverted immediately. Run %s to see what is still down.",
+                      mainstay("status"))));
     }
   }
 

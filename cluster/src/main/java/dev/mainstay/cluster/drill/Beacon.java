@@ -15,8 +15,8 @@ import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 
 /**
- * Mutable: changes a ConfigMap all the time, through one master, so that whoever watches it should
- * hear something all the time. The ConfigMap goes with it.
+ * Mutable: updates a ConfigMap continuously through one master, so that watchers receive a steady
+ * stream of events. Closing it deletes the ConfigMap.
  */
 final class Beacon implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(200);

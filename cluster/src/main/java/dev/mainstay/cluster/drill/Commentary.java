@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Mutable: tells a listener how it looks several times a second, whatever else is waited for, and
- * in between what happens.
+ * Mutable: reports events to a listener, and sends it the current measurements several times a
+ * second, even while the drill waits.
  */
 final class Commentary implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(250);

@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A drill as it was agreed to.
+ * A drill as the user confirmed it.
  *
- * @param targets the nodes that are struck, one after the other; where the leader of etcd is to be
- *     struck, who led when it was agreed to
- * @param lasts how long each fault stays; zero for what is over the moment that it is there
+ * @param targets the nodes to inject the fault into, in order; for the etcd leader, the leader at
+ *     the time of confirmation
+ * @param lasts how long each fault lasts; zero for an instantaneous fault
  */
 public record Drill(ClusterSpec spec, Fault fault, List<NodeSpec> targets, Duration lasts) {
   /** What {@link Fault#MASTER_DOWN} is called where it goes from master to master. */

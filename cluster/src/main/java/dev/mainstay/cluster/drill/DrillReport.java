@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a drill came to.
+ * The result of a drill.
  *
- * @param rounds one a target that was struck, in order
- * @param broken why it ended before its end, the cause first; empty where it did not
+ * @param rounds one for each target that received the fault, in order
+ * @param broken why the drill stopped early, the root cause first; empty if it finished
  */
 public record DrillReport(Drill drill, Instant began, List<Round> rounds, List<Failure> broken) {
   public DrillReport {
@@ -21,12 +21,12 @@ public record DrillReport(Drill drill, Instant began, List<Round> rounds, List<F
   }
 
   /**
-   * One target's turn.
+   * The result for one target.
    *
-   * @param recovery from the healing until all was well; empty where it did not come to that
-   * @param notReady full names of nodes, beside the target, that the API showed as not Ready
-   * @param broken what went badly once the target was struck, the cause first; empty where nothing
-   *     did
+   * @param recovery the time from reverting the fault until the cluster was healthy; empty if it
+   *     never was
+   * @param notReady the full names of the other nodes that the API reported as not Ready
+   * @param broken the failures after the fault was injected, the root cause first
    */
   public record Round(
       NodeSpec target,
@@ -42,7 +42,7 @@ public record DrillReport(Drill drill, Instant began, List<Round> rounds, List<F
     }
   }
 
-  /** What it came to on one node. */
+  /** The measurements from one node. */
   public record NodeReport(NodeSpec node, NodeFigures figures, List<Sample> samples) {
     public NodeReport {
       samples = List.copyOf(samples);

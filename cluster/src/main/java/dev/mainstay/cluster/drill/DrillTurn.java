@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.drill;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.drill.DrillReport.Round;
 import dev.mainstay.cluster.drill.NodeFigures.Moments;
 import dev.mainstay.cluster.drill.RunDrill.Listener;
@@ -11,6 +13,8 @@ import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
@@ -22,18 +26,18 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Mutable: one target's turn.
+ * Mutable: runs the drill on one target.
  *
  * <pre>
- * 1. a moment of calm: what the nodes see when nothing is broken
- * 2. may it be struck, this very moment? etcd's majority, the lock of the cluster, the user
- * 3. a timer on the target that heals it; then the fault                              {@link FaultInjection}
- * 4. if it lasts: as long as was asked for, unless more is lost than it took         {@link AbortCondition}
- * 5. it is healed, and the cluster is waited for until all of it is well
+ * 1. Measure a short baseline without a fault.
+ * 2. Check the etcd quorum, the cluster lock and the stop signal once more.
+ * 3. Start a timer on the target that reverts the fault, then inject it: {@link FaultInjection}
+ * 4. Keep a lasting fault for the requested time, unless more fails:     {@link AbortCondition}
+ * 5. Revert the fault and wait until the cluster is healthy.
  * </pre>
  *
- * <p>Until 3 a failure is thrown. From then on it is part of the result, 5 is always done, and what
- * was measured is never lost.
+ * <p>Before step 3, a failure is thrown. After that it becomes part of the result, step 5 always
+ * runs, and the measurements are kept.
  */
 final class DrillTurn {
   private static final Duration CALM = Duration.ofSeconds(2);
@@ -43,11 +47,12 @@ final class DrillTurn {
   private static final Duration LOOK = Duration.ofMillis(100);
 
   /**
-   * What a turn goes by.
+   * The inputs of a turn.
    *
-   * @param drill as it was agreed to
-   * @param facts how the hosts were when the turn was planned
-   * @param stop heals what is broken and strikes nobody else; its guard forbids to strike
+   * @param drill as the user confirmed it
+   * @param facts the state of the hosts when the turn was planned
+   * @param stop reverts the current fault and prevents further ones; its guard can forbid an
+   *     injection
    */
   record Setting(
       Drill drill,
@@ -123,8 +128,11 @@ final class DrillTurn {
             .ask(through)
             .orElseThrow(() ->
                 new Failure.Refused(
-                    through.name() + " no longer answers at its API",
-                    "nothing was broken. mainstay status shows how it is"));
+                    DrillError.DRILL_CLUSTER_UNHEALTHY,
+                    "the API server on %s stopped responding".formatted(through.name()),
+                    Message.of(
+                        "No fault was injected. Run %s to check the cluster.",
+                        mainstay("status"))));
     PlanDrill.ensureAffordable(drill.spec(), its.facts(), api, drill.fault(), target);
     Optional<Failure> forbidden = its.stop().forbids();
     if (forbidden.isPresent()) {
@@ -170,7 +178,7 @@ final class DrillTurn {
     try {
       strike.heal(AGAIN);
       if (its.drill().fault().lasts() && strike.struck().isPresent()) {
-        commentary.happened(strike.healed().orElseThrow(), target.name() + ": healed");
+        commentary.happened(strike.healed().orElseThrow(), target.name() + ": fault reverted");
       }
     } catch (Failure failure) {
       breaks(failure, commentary);
@@ -187,14 +195,16 @@ final class DrillTurn {
               its.stop()::isRequested, lacks -> commentary.happened(its.stopwatch().now(), lacks))
           && awaitUp()) {
         well = Optional.of(its.stopwatch().now());
-        commentary.happened(well.get(), "all is well");
+        commentary.happened(well.get(), "the cluster is healthy");
         boolean _ = await(AFTERWARDS, () -> false);
       }
     } catch (Failure failure) {
       breaks(failure, commentary);
     }
     if (well.isEmpty() && its.stop().isRequested()) {
-      breaks(new Failure.Failed("interrupted", ""), commentary);
+      breaks(
+          new Failure.Failed(GeneralError.INTERRUPTED, "the drill was interrupted", ""),
+          commentary);
     }
     return well;
   }
@@ -205,8 +215,11 @@ final class DrillTurn {
       return observers.allUp(target);
     }
     throw new Failure.Failed(
-        target.name() + ": not every local proxy leads to it again after a minute",
-        "mainstay status shows which; journalctl -u mainstay-proxy there says why");
+        DrillError.DRILL_RECOVERY_INCOMPLETE,
+        target.name() + ": some local proxies still do not forward to this master after one minute",
+        Message.of(
+            "Run %s to find those nodes, and check `journalctl -u mainstay-proxy` on them.",
+            mainstay("status")));
   }
 
   /** Returns whether {@code until} came true before the time was over. */

@@ -7,13 +7,13 @@ import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Something that a drill breaks on one node, and that heals again. */
+/** A fault that a drill injects into one node and later reverts. */
 public enum Fault {
-  MASTER_DOWN("master-down", "its kubelet, static pods and local proxy end at once"),
-  MASTER_BLACK_HOLE("master-black-hole", "no packet comes in or goes out, but for logins"),
-  MASTER_FROZEN("master-frozen", "its apiserver stops in the middle of what it does (SIGSTOP)"),
-  ETCD_LEADER("etcd-leader", "the leader of etcd is killed; kubelet starts it again"),
-  PROXY_RESTART("proxy-restart", "its local proxy is restarted");
+  MASTER_DOWN("master-down", "the kubelet, the static pods and the local proxy are killed"),
+  MASTER_BLACK_HOLE("master-black-hole", "all network traffic except SSH is dropped"),
+  MASTER_FROZEN("master-frozen", "the API server is frozen (SIGSTOP)"),
+  ETCD_LEADER("etcd-leader", "the etcd leader is killed, and the kubelet restarts it"),
+  PROXY_RESTART("proxy-restart", "the local proxy is restarted");
 
   private final String word;
   private final String meaning;
@@ -60,13 +60,14 @@ public enum Fault {
         .findFirst()
         .orElseThrow(() ->
             new Failure.Usage(
+                DrillError.DRILL_TARGET_INVALID,
                 spec.node(name).isPresent()
-                    ? word + ": " + name + " is a worker"
-                    : "the file has no node " + name,
-                "name one of "
+                    ? word + ": " + name + " is a worker, but this fault needs a master"
+                    : "the cluster file has no node named " + name,
+                "Choose one of "
                     + (this == PROXY_RESTART ? "" : "the masters: ")
                     + possible.stream()
                         .map(node -> node.name().value())
-                        .collect(Collectors.joining(", "))));
+                        .collect(Collectors.joining(", ", "", "."))));
   }
 }

@@ -1,9 +1,12 @@
 package dev.mainstay.cluster.drill;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
@@ -18,8 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Mutable: one fault on one host, from the timer that heals it whatever becomes of us, over the
- * moment that it struck, to the moment that it is gone.
+ * Mutable: injects one fault into one host and reverts it. A timer on the host reverts the fault
+ * even if the control machine fails.
  */
 final class FaultInjection {
   private static final Duration SHORT = Duration.ofMinutes(1);
@@ -103,17 +106,20 @@ final class FaultInjection {
             hosts.login(target),
             new RemoteCommand(Scripts.script("drill/heal"), List.of(), Stdin.EMPTY, SHORT),
             new Word("healed", healed),
-            "healing");
+            "reverting the fault");
         // a timer that came first says nothing to us
         tellOnce(healed);
         return;
       } catch (Failure lost) {
         if (stopwatch.now().compareTo(due) > 0) {
           throw new Failure.Failed(
-              "%s: what was broken (%s) could not be healed from here: %s"
+              DrillError.FAULT_NOT_REVERTED,
+              "%s: the fault %s could not be reverted from this machine: %s"
                   .formatted(target.name(), drill.fault().word(), lost.getMessage()),
-              "the host's own timer (there: systemctl list-timers mainstay-drill-heal.timer) tries"
-                  + " until it is healed; mainstay status shows when it is well");
+              Message.of(
+                  "A timer on the host keeps trying to revert it (see `systemctl list-timers"
+                      + " mainstay-drill-heal.timer`). Run %s to see when the node is healthy.",
+                  mainstay("status")));
         }
         Thread.sleep(pause);
       }
@@ -125,7 +131,7 @@ final class FaultInjection {
     return drill.lasts().plus(MARGIN);
   }
 
-  /** A line of a script, and the moment at which it came. */
+  /** An expected line of script output, and the time at which it arrived. */
   private record Word(String line, AtomicReference<Optional<Duration>> moment) {}
 
   private void run(Host host, RemoteCommand command, Word word, String doing)

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a fault came to on one node, from a second before it until all was well again, or until
- * nobody looked any more.
+ * The impact of a fault on one node, from one second before the fault until the cluster was healthy
+ * or the measurement stopped.
  *
- * @param sent requests, on kept and on new connections
- * @param failed of these
- * @param slowest the longest that a request was waited for, failed ones too
- * @param slowestNew the same of those with a connection of their own
- * @param silence the longest time without an answer on kept connections
- * @param watchSilence the longest time without an event of the watch
- * @param watchesEnded how often a watch that had begun broke or was ended
- * @param down from the fault until the local proxy held the master down or draining; empty where it
- *     never did, or does not lead to it
- * @param back from the healing until it held it up again; empty where it never did, or where it was
- *     not healed
+ * @param sent the number of requests, on persistent and new connections
+ * @param failed the number of failed requests
+ * @param slowest the longest request, including failed ones
+ * @param slowestNew the longest request on a new connection
+ * @param silence the longest time without a response on persistent connections
+ * @param watchSilence the longest time without a watch event
+ * @param watchesEnded how often an established watch was closed
+ * @param down the time until the local proxy marked the master as down or draining; empty if it
+ *     never did or does not forward to that master
+ * @param back the time from reverting the fault until the proxy marked the master as up; empty if
+ *     it never did or the fault was not reverted
  */
 public record NodeFigures(
     int sent,
@@ -34,11 +34,11 @@ public record NodeFigures(
   private static final Duration BEFORE = Duration.ofSeconds(1);
 
   /**
-   * When what happened, since the drill began.
+   * The times of a turn's events, since the start of the drill.
    *
-   * @param target the short name of the master that was struck
-   * @param healed when the fault was gone; empty where that was not seen
-   * @param end when all was well, or where it did not come to that, when it was given up
+   * @param target the short name of the master that received the fault
+   * @param healed when the fault was reverted; empty if that was not observed
+   * @param end when the cluster was healthy again, or when the drill stopped waiting
    */
   public record Moments(String target, Duration struck, Optional<Duration> healed, Duration end) {}
 

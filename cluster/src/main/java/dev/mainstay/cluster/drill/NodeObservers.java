@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.drill;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.access.AccessError;
 import dev.mainstay.cluster.access.OpenEndpoint;
 import dev.mainstay.cluster.drill.DrillReport.NodeReport;
 import dev.mainstay.cluster.drill.NodeFigures.Moments;
@@ -8,6 +11,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.io.IOException;
@@ -17,13 +21,16 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/** Mutable: a client and a reader of the proxy's log on each node, and what they have to see. */
+/**
+ * Mutable: an API client and a proxy log reader for each observed node, and the beacon that they
+ * watch.
+ */
 final class NodeObservers implements AutoCloseable {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "mainstay-drill";
   private static final Duration SETTLING = Duration.ofSeconds(30);
 
-  /** What stands on one node. */
+  /** The observers of one node. */
   private record Client(NodeSpec node, Watcher watcher, ProxyLog log) {
     void close() {
       watcher.close();
@@ -54,9 +61,10 @@ final class NodeObservers implements AutoCloseable {
       for (Client client : observers.clients) {
         if (!client.watcher.awaitFirst(SETTLING)) {
           throw new Failure.Failed(
-              client.node.name()
-                  + ": no answer through its local proxy, before anything was broken",
-              "mainstay status shows how it is");
+              DrillError.DRILL_SETUP_FAILED,
+              client.node.name() + ": the API does not respond through the local proxy",
+              Message.of(
+                  "No fault was injected. Run %s to check the cluster.", mainstay("status")));
         }
       }
       begun = true;
@@ -75,8 +83,11 @@ final class NodeObservers implements AutoCloseable {
           master, new Route.ThroughSsh(hosts, OpenEndpoint.API_PORT), tls, NAMESPACE, NAME);
     } catch (IOException refused) {
       throw new Failure.Failed(
-          master.name() + ": its API does not take the drill's ConfigMap: " + refused.getMessage(),
-          "nothing was broken; mainstay status shows how it is");
+          DrillError.DRILL_SETUP_FAILED,
+          master.name()
+              + ": the API server rejected the drill's ConfigMap: "
+              + refused.getMessage(),
+          Message.of("No fault was injected. Run %s to check the cluster.", mainstay("status")));
     }
   }
 
@@ -96,7 +107,10 @@ final class NodeObservers implements AutoCloseable {
           log);
     } catch (IOException noPort) {
       log.close();
-      throw new Failure.Failed("this machine has no port to give: " + noPort.getMessage(), "");
+      throw new Failure.Failed(
+          AccessError.LOCAL_PORT_UNAVAILABLE,
+          "cannot open a local port on this machine: " + noPort.getMessage(),
+          "");
     }
   }
 

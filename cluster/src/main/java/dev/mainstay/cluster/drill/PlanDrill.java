@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.drill;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static java.util.stream.Collectors.joining;
 
 import dev.mainstay.cluster.etcd.Peers;
@@ -12,6 +13,7 @@ import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus.Look;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
@@ -23,18 +25,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Says whom a drill strikes, or why it must not: a pure function of what was observed.
+ * Chooses the targets of a drill, or refuses it. A pure function of the observed state.
  *
- * <p>A drill begins with a cluster that {@code status} calls healthy, and while it lasts a majority
- * of etcd's members is healthy and a master's API ready.
+ * <p>A drill starts only if {@code status} reports the cluster as healthy. During the drill, a
+ * majority of the etcd members must stay healthy and one API server must stay ready.
  */
 final class PlanDrill {
   private static final int WATCHED_WORKERS = 10;
 
   /**
-   * What the user wants.
+   * The options of a drill.
    *
-   * @param target whom to strike; empty: whom the fault itself names, or every master in turn
+   * @param target the target node; empty for the target that the fault implies, or for every master
+   *     in turn
    */
   record Wish(Fault fault, Optional<NodeName> target, Duration lasts) {}
 
@@ -43,8 +46,9 @@ final class PlanDrill {
   /**
    * One target's turn.
    *
-   * @param through the master that is asked how the cluster is: another one, where there is one
-   * @param watched the nodes on which it is watched what the fault comes to
+   * @param through the master that is queried about the cluster, which is not the target if there
+   *     is another
+   * @param watched the nodes from which the impact is measured
    */
   record Turn(NodeSpec target, NodeSpec through, List<NodeSpec> watched) {
     Turn {
@@ -99,11 +103,12 @@ final class PlanDrill {
     }
     if (look.status().state() != ClusterStatus.State.HEALTHY) {
       throw new Failure.Refused(
-          "a drill begins with a healthy cluster, and this one is not:\n"
+          DrillError.DRILL_CLUSTER_UNHEALTHY,
+          "a drill needs a healthy cluster, but this one has problems:\n"
               + look.status().problems().stream()
                   .map(problem -> problem.where() + ": " + problem.what())
                   .collect(Collectors.joining("\n")),
-          "nothing was broken. mainstay status shows it, and what to do");
+          Message.of("No fault was injected. Run %s for details and advice.", mainstay("status")));
     }
   }
 
@@ -119,11 +124,13 @@ final class PlanDrill {
     NodeSpec target = wish.fault().target(spec, wish.target().get());
     if (wish.fault() == Fault.MASTER_BLACK_HOLE && isJumpHost(spec, facts, target)) {
       throw new Failure.Usage(
+          DrillError.DRILL_TARGET_INVALID,
           wish.fault().word()
               + ": "
               + target.name()
-              + " is the jump host of others, which would go with it",
-          "name another master, or drill master-down " + target.name());
+              + " is the jump host of other nodes, which would become unreachable too",
+          Message.of(
+              "Choose another master, or run %s.", mainstay("drill master-down " + target.name())));
     }
     return List.of(target);
   }
@@ -146,8 +153,11 @@ final class PlanDrill {
         .flatMap(member ->
             spec.masters().stream().filter(master -> spec.fullName(master).equals(member.name())))
         .findFirst()
-        .orElseThrow(
-            () -> new Failure.Refused("etcd has no leader now", "nothing was broken; try again"));
+        .orElseThrow(() ->
+            new Failure.Refused(
+                DrillError.DRILL_CLUSTER_UNHEALTHY,
+                "etcd currently has no leader",
+                "No fault was injected. Run the same command again."));
   }
 
   /**
@@ -161,9 +171,12 @@ final class PlanDrill {
     refusal(spec, facts, api, fault, target)
         .ifPresent(why -> {
           throw new Failure.Refused(
-              fault.word() + " on " + target.name() + " is refused: " + why,
-              "nothing was broken. mainstay status shows the cluster; one that can lose a master"
-                  + " has three that reach each other");
+              DrillError.DRILL_QUORUM_AT_RISK,
+              fault.word() + " on " + target.name() + " is not safe: " + why,
+              Message.of(
+                  "No fault was injected. To survive the loss of a master, a cluster needs three"
+                      + " masters that can reach each other. Run %s to check them.",
+                  mainstay("status")));
         });
   }
 
@@ -176,13 +189,13 @@ final class PlanDrill {
       rest.remove(target.name().value());
       if (rest.size() < Quorum.of(members)) {
         return Optional.of(
-            "of etcd's %d members %d would be healthy without it, and %d are needed"
-                .formatted(members, rest.size(), Quorum.of(members)));
+            "only %s of %s etcd members would stay healthy, but a quorum needs %s"
+                .formatted(rest.size(), members, Quorum.of(members)));
       }
       Peers peers = Peers.of(facts);
       if (peers.canLose(rest, Quorum.of(members)) < 0) {
         return Optional.of(
-            "without it none of etcd's members would reach a majority, as these do not reach each"
+            "the remaining etcd members could not form a quorum, because these cannot reach each"
                 + " other: "
                 + peers.severed(rest).stream().map(Object::toString).collect(joining("; ")));
       }
@@ -192,7 +205,7 @@ final class PlanDrill {
             .filter(master -> !master.equals(target))
             .anyMatch(master -> facts.host(master.name()).map(HostFacts::ready).orElse(false));
     return fault.takesApi() && !another
-        ? Optional.of("no other master's API is ready")
+        ? Optional.of("no other API server is ready")
         : Optional.empty();
   }
 }

@@ -6,9 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a local proxy said of a master.
+ * A change of a master's state in the log of a local proxy.
  *
- * @param at when, since the drill began
+ * @param at the time since the start of the drill
  * @param master its short name
  */
 public record ProxyChange(Duration at, String master, State state) {
@@ -17,7 +17,7 @@ public record ProxyChange(Duration at, String master, State state) {
   private static final Pattern LINE =
       Pattern.compile("Server masters/([a-z0-9-]+) is (UP|DOWN|stopping)\\b");
 
-  /** How a proxy holds a master. */
+  /** The state of a master in a proxy. */
   public enum State {
     UP,
     DOWN,

@@ -1,6 +1,9 @@
 package dev.mainstay.cluster.drill;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.LineOutput;
 import dev.mainstay.ssh.RemoteCommand;
@@ -11,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Mutable: follows what one node's local proxy says of the masters, as it says it. */
+/** Mutable: follows the log of one node's local proxy and records the state changes of masters. */
 final class ProxyLog implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofHours(2);
   private static final Duration BEGINNING = Duration.ofMinutes(1);
@@ -60,11 +63,12 @@ final class ProxyLog implements AutoCloseable {
     if (!log.began.await(beginning.toMillis(), TimeUnit.MILLISECONDS)) {
       log.closed.countDown();
       throw new Failure.Failed(
+          DrillError.DRILL_SETUP_FAILED,
           host.label()
-              + ": the log of its local proxy was asked for, and nothing came for "
+              + ": the log of the local proxy could not be read within "
               + beginning.toSeconds()
               + " s",
-          "nothing was broken yet; mainstay status shows how it is");
+          Message.of("No fault was injected. Run %s to check the cluster.", mainstay("status")));
     }
     return log;
   }

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
@@ -20,24 +21,24 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * Breaks something on purpose and measures what it comes to on every node.
+ * Injects a fault and measures its impact on every node.
  *
  * <pre>
- * for each target:
- * 1. the cluster is healthy, and can afford it: looked at anew                      {@link PlanDrill}
- * 2. a client on every node, through its own local proxy                            {@link NodeObservers}
- * 3. the fault comes and goes, and the cluster is waited for                        {@link DrillTurn}
- * 4. the figures                                              {@link dev.mainstay.cluster.drill.NodeFigures}
+ * For each target:
+ * 1. Check again that the cluster is healthy and can tolerate the fault: {@link PlanDrill}
+ * 2. Start a client for every node, through its local proxy:             {@link NodeObservers}
+ * 3. Inject and revert the fault, and wait for the cluster to recover:   {@link DrillTurn}
+ * 4. Calculate the figures:                                              {@link NodeFigures}
  * </pre>
  *
- * <p>Whatever happens in between, the fault is healed: by 3, or by the timer on the host itself
- * when the control machine is gone or cannot reach it.
+ * <p>The fault is always reverted: by step 3, or by the timer on the host if the control machine
+ * fails or cannot reach it.
  */
 public final class RunDrill {
   // a host that takes longer to answer counts as one that does not, and the drill is refused
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** Told how it goes; by one thread at a time. */
+  /** Receives progress reports, from one thread at a time. */
   public interface Listener {
     /** Something happened, in a sentence. */
     void happened(Duration at, String what);
@@ -47,10 +48,10 @@ public final class RunDrill {
   }
 
   /**
-   * How it looks from one node.
+   * The current measurements from one node.
    *
-   * @param silence since the last answer on a kept connection
-   * @param target what its proxy said last of the target
+   * @param silence the time since the last response on a persistent connection
+   * @param target the last state change of the target in the node's proxy
    */
   public record View(
       NodeName node, int sent, int failed, Duration silence, Optional<ProxyChange> target) {}
@@ -109,7 +110,10 @@ public final class RunDrill {
                 .orElseGet(() ->
                     List.of(
                         new Failure.Failed(
-                            "interrupted before " + agreed.name() + " was struck", ""))));
+                            GeneralError.INTERRUPTED,
+                            "the drill was interrupted before the fault was injected into "
+                                + agreed.name(),
+                            ""))));
         if (!broken.isEmpty()) {
           break;
         }

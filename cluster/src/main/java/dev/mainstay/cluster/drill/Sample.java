@@ -3,14 +3,14 @@ package dev.mainstay.cluster.drill;
 import java.time.Duration;
 
 /**
- * One thing that a client on a node saw.
+ * One request or watch event that a client on a node observed.
  *
- * @param at when it ended, since the drill began
- * @param took how long it was waited for; of an event, since the event before it
- * @param failure why it failed; empty for what went well
+ * @param at when it finished, since the start of the drill
+ * @param took its duration; for an event, the time since the previous event
+ * @param failure why it failed; empty if it succeeded
  */
 public record Sample(Kind kind, Duration at, Duration took, String failure) {
-  /** What a client does. */
+  /** The kind of a sample. */
   public enum Kind {
     /** A request on a connection that is kept. */
     KEPT,

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Time since the drill began.
+ * Measures the time since the start of a drill.
  *
- * @param nanoTime a clock that only goes forward
- * @param start what it showed at the beginning
+ * @param nanoTime a monotonic clock
+ * @param start its value at the start
  */
 record Stopwatch(LongSupplier nanoTime, long start) {
   static Stopwatch start(LongSupplier nanoTime) {

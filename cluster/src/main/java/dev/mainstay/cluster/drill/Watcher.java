@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * Mutable: a client of one node's local proxy, as pods and kubelet there are. It makes a request on
- * a kept connection every 100 ms, one with a connection of its own every 250 ms, and has a watch of
- * an object that somebody changes all the time.
+ * Mutable: a client of one node's local proxy that behaves like the pods and the kubelet there. It
+ * sends a request on a persistent connection every 100 ms and one on a new connection every 250 ms,
+ * and it watches an object that changes continuously.
  *
- * <p>It sits on the control machine and goes through the login to the node's own 127.0.0.1, so that
- * hosts need no program for it; its times include the way there.
+ * <p>It runs on the control machine and connects through SSH to the node's 127.0.0.1, so hosts need
+ * no extra program. Its timings include the SSH round trip.
  */
 final class Watcher implements AutoCloseable {
   private static final Duration KEPT_PERIOD = Duration.ofMillis(100);

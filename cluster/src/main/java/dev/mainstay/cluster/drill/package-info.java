@@ -1,6 +1,6 @@
 /**
- * Breaks something on purpose, measures what clients on each node notice, and heals it. It does not
- * know plans of changes.
+ * Injects a fault, measures what clients on each node observe, and reverts the fault. It does not
+ * know about plans of changes.
  */
 @NullMarked
 package dev.mainstay.cluster.drill;

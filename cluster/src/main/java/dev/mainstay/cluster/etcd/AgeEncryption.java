@@ -19,7 +19,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encryption as the program {@code age} does it, for X25519 recipients; streams in both ways. */
+/** Streaming encryption and decryption in the format of {@code age}, for X25519 recipients. */
 final class AgeEncryption {
   private static final byte[] MAGIC = "age-encryption.org/v1\n".getBytes(StandardCharsets.US_ASCII);
   private static final String IDENTITY = "AGE-SECRET-KEY-1";
@@ -63,10 +63,12 @@ final class AgeEncryption {
       return X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(recipient);
     } catch (GeneralSecurityException | RuntimeException wrong) {
       throw new Failure.Usage(
+          EtcdError.AGE_RECIPIENT_INVALID,
           recipient.startsWith(IDENTITY)
-              ? "--recipient got the private key"
-              : "\"" + recipient + "\" is not a recipient of age",
-          "age-keygen prints one: age1 and 58 letters and digits");
+              ? "`--recipient` was given a private key instead of a public key"
+              : "\"" + recipient + "\" is not a valid age recipient",
+          "Pass the public key that `age-keygen` prints: `age1` followed by 58 letters and"
+              + " digits.");
     }
   }
 
@@ -88,8 +90,10 @@ final class AgeEncryption {
               .newDecryptingChannel(Channels.newChannel(in), readers));
     } catch (GeneralSecurityException wrong) {
       throw new Failure.Failed(
+          EtcdError.BACKUP_DECRYPTION_FAILED,
           "the backup cannot be decrypted with this identity: " + wrong.getMessage(),
-          "pass the file that age-keygen made for one of its recipients: --identity FILE");
+          "Pass `--identity FILE` with the `age-keygen` key file of one of the backup's"
+              + " recipients.");
     }
   }
 
@@ -101,7 +105,9 @@ final class AgeEncryption {
   static List<Secret> identities(Path file) {
     if (file.toString().startsWith(IDENTITY)) {
       throw new Failure.Usage(
-          "--identity got the private key itself", "pass the name of the file that has it");
+          EtcdError.AGE_IDENTITY_INVALID,
+          "`--identity` was given a private key instead of a file name",
+          "Pass the path of the file that contains the key.");
     }
     try {
       List<Secret> identities =
@@ -112,15 +118,17 @@ final class AgeEncryption {
               .toList();
       if (identities.isEmpty()) {
         throw new Failure.Usage(
-            file + " has no identity of age",
-            "pass the file that age-keygen made for a recipient of the backup: it has a line that"
-                + " begins with "
-                + IDENTITY);
+            EtcdError.AGE_IDENTITY_INVALID,
+            file + " contains no age identity",
+            "Pass the `age-keygen` key file of one of the backup's recipients. It has a line that starts with %s."
+                .formatted(IDENTITY));
       }
       return identities;
     } catch (IOException unreadable) {
       throw new Failure.Usage(
-          "the identity " + file + " cannot be read: " + unreadable, "is the path right?");
+          EtcdError.AGE_IDENTITY_INVALID,
+          "the identity file " + file + " cannot be read: " + unreadable,
+          "Check the path and the permissions of the file.");
     }
   }
 }

@@ -1,11 +1,17 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.lock.LockError;
 import dev.mainstay.cluster.plan.CommonSteps;
+import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
@@ -32,15 +38,16 @@ import java.util.OptionalInt;
  * Takes a backup of etcd.
  *
  * <pre>
- * 1. a healthy follower is chosen, where there is one: the leader has work enough
- * 2. there: a snapshot, restored into a scratch folder and compared with the living members
- * 3. from there to here as a stream, encrypted on the way where that is asked for
- * 4. what arrived is compared with what was verified; the record is written, then the file gets its
- *    name; only now older ones go
+ * 1. Choose a healthy follower if there is one, to spare the leader.
+ * 2. On that master, take a snapshot, restore it into a temporary directory and compare it with
+ *    the running members.
+ * 3. Stream it to the control machine, and encrypt it on the way if requested.
+ * 4. Compare the received data with the verified snapshot, give the file its final name and write
+ *    its record. Only then delete older backups.
  * </pre>
  *
- * <p>It keeps: whatever has its name and its record was verified and arrived whole; a snapshot that
- * was not is nothing but a {@code .part}.
+ * <p>A file that has its final name and a record was verified and arrived complete. Any other
+ * snapshot exists only as a {@code .part} file.
  */
 public final class BackupEtcd {
   private static final Duration DEADLINE = Duration.ofHours(2);
@@ -58,12 +65,12 @@ public final class BackupEtcd {
   }
 
   /**
-   * What is asked for.
+   * The options of a backup.
    *
-   * @param folder where it goes, by a name that says whose it is and of when
-   * @param file where it goes instead, where that is named
-   * @param recipients of age; none: it is not encrypted
-   * @param keep how many backups of the cluster stay in {@code folder}
+   * @param folder the target directory; the file is named after the cluster and the time
+   * @param file an explicit target file, which overrides {@code folder}
+   * @param recipients the age recipients; empty for an unencrypted backup
+   * @param keep how many backups of the cluster to keep in {@code folder}
    */
   public record Request(
       Path folder, Optional<Path> file, List<String> recipients, OptionalInt keep) {
@@ -73,12 +80,13 @@ public final class BackupEtcd {
   }
 
   /**
-   * A backup that was made.
+   * A completed backup.
    *
-   * @param removed older ones that were beyond those to keep
-   * @param failed what did not go well, as with masters that were asked before
+   * @param removed the older backups that were deleted
+   * @param failed errors that did not prevent the backup, such as those of masters that were tried
+   *     first
    */
-  public record Made(Path file, BackupRecord record, List<Path> removed, List<String> failed) {
+  public record Made(Path file, BackupRecord record, List<Path> removed, List<Message> failed) {
     public Made {
       removed = List.copyOf(removed);
       failed = List.copyOf(failed);
@@ -104,39 +112,50 @@ public final class BackupEtcd {
     AgeEncryption.check(request.recipients());
     Path file = request.file().orElse(request.folder().resolve(name(spec.name(), request)));
     if (Files.exists(file)) {
-      throw new Failure.Usage(file + " is there already", "name another file with --out");
+      throw new Failure.Usage(
+          EtcdError.BACKUP_FILE_EXISTS,
+          file + " already exists",
+          "Choose another file name with `--out`.");
     }
     EtcdView view = new ObserveEtcd(hosts).all(spec);
     List<NodeSpec> sources = view.sources();
     if (sources.isEmpty()) {
       throw noSource(view);
     }
-    List<String> failed = new ArrayList<>();
+    List<Message> failed = new ArrayList<>();
     for (NodeSpec source : sources) {
       try {
         BackupRecord record = take(source, file, request.recipients(), failed);
         return new Made(file, record, retain(request, record), failed);
       } catch (Failure.Unreachable | Failure.Failed failure) {
-        failed.add(failure.text());
+        failed.add(failure.report());
       } catch (IOException broken) {
         throw new Failure.Failed(
-            "the backup cannot be written: " + broken, "is there room? is the folder yours?");
+            GeneralError.LOCAL_IO,
+            "the backup cannot be written: " + broken,
+            "Check the free space and the permissions of the target directory.");
       }
     }
     throw new Failure.Failed(
-        "no master gave a snapshot that could be verified; there is no backup\n"
-            + String.join("\n", failed),
-        "mainstay etcd members shows the members");
+        EtcdError.BACKUP_FAILED,
+        Message.of(
+            "no backup was made, because no master provided a snapshot that could be verified\n%s",
+            Message.join("\n", failed)),
+        Message.of("Run %s to check the members.", mainstay("etcd members")));
   }
 
   private static Failure noSource(EtcdView view) {
     if (view.facts().isEmpty()) {
-      StringBuilder lines = new StringBuilder("no master can be reached");
-      view.unreachable().values().forEach(lost -> lines.append('\n').append(lost.text()));
-      return new Failure.Unreachable(lines.toString(), "", true);
+      return Logins.unreachable(
+          LockError.NO_MASTER_REACHABLE,
+          List.copyOf(view.unreachable().values()),
+          "No backup was made because no master is reachable.",
+          true);
     }
     return new Failure.Failed(
-        "no etcd answers on any master that can be reached", "mainstay status shows them");
+        EtcdError.NO_ETCD_RESPONDS,
+        "etcd does not respond on any reachable master",
+        Message.of("Run %s to check the masters.", mainstay("status")));
   }
 
   private String name(ClusterName cluster, Request request) {
@@ -148,7 +167,7 @@ public final class BackupEtcd {
   }
 
   private BackupRecord take(
-      NodeSpec source, Path file, List<String> recipients, List<String> failed)
+      NodeSpec source, Path file, List<String> recipients, List<Message> failed)
       throws IOException, InterruptedException {
     BackupFolder.make(file.toAbsolutePath().normalize().resolveSibling(".").normalize());
     Path part = BackupFolder.part(file);
@@ -164,7 +183,7 @@ public final class BackupEtcd {
       // those of an earlier file of this name
       Files.deleteIfExists(BackupFile.keysOf(file));
       if (!recipients.isEmpty()) {
-        keepKeys(source, file, recipients).ifPresent(failed::add);
+        keepKeys(source, file, recipients).map(Message::from).ifPresent(failed::add);
       }
       Path json = BackupFile.recordOf(file);
       Path jsonPart = BackupFolder.part(json);
@@ -196,7 +215,8 @@ public final class BackupEtcd {
             .run(RemoteCommand.of(Scripts.script("etcd/authorities")).within(READING));
     if (!keys.isSuccess()) {
       return Optional.of(
-          "the backup has no keys of the cluster, and brings it back as long as a master is left: "
+          "the cluster's CA keys are not included, so this backup can be restored only while at"
+              + " least one master survives: "
               + keys.tail(1));
     }
     Path beside = BackupFile.keysOf(file);
@@ -231,20 +251,22 @@ public final class BackupEtcd {
     }
     sink.rethrow();
     if (!output.isSuccess()) {
-      throw RemoteScripts.failure(source, "taking a snapshot of etcd", output);
+      throw RemoteScripts.failure(source, "taking an etcd snapshot", output);
     }
     BackupRecord record =
         BackupRecord.parse(sink.header())
             .orElseThrow(() ->
                 new Failure.Failed(
-                    source.name() + ": its snapshot does not say what it is: " + sink.header(),
-                    "run the same command again"));
+                    EtcdError.SNAPSHOT_TRANSFER_FAILED,
+                    source.name() + ": the snapshot has an invalid header: " + sink.header(),
+                    "Run the same command again."));
     if (sink.bytes() != record.size() || !sink.sha256().equals(record.sha256())) {
       throw new Failure.Failed(
-          "%s: its snapshot did not arrive whole: %d bytes with sha256 %s, expected %d with %s"
+          EtcdError.SNAPSHOT_TRANSFER_FAILED,
+          "%s: the snapshot is incomplete or corrupt: received %d bytes with SHA-256 %s, but expected %d bytes with %s"
               .formatted(
                   source.name(), sink.bytes(), sink.sha256(), record.size(), record.sha256()),
-          "run the same command again");
+          "Run the same command again.");
     }
     return record;
   }
@@ -275,8 +297,8 @@ public final class BackupEtcd {
   }
 
   /**
-   * Mutable: takes what {@code etcd/snapshot.sh} prints: a line that says what follows, and then
-   * the snapshot's bytes.
+   * Mutable: receives the output of {@code etcd/snapshot.sh}, which is a header line followed by
+   * the bytes of the snapshot.
    */
   private static final class SnapshotSink extends OutputStream {
     private static final int LONGEST = 16 * 1024;

@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.etcd;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
 import dev.mainstay.ssh.Secret;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,11 +17,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A snapshot of etcd in a file on this machine, encrypted or not. It is read as a stream: it may be
- * larger than the memory.
+ * An etcd snapshot file on the control machine, which may be encrypted. It is read as a stream
+ * because it may not fit in memory.
  *
- * @param record what lies beside it; empty where that is missing or torn
- * @param identities of age; needed where it is encrypted
+ * @param record the record next to it; empty if that is missing or truncated
+ * @param identities the age identities, required if it is encrypted
  */
 record BackupFile(
     Path path, Optional<BackupRecord> record, boolean encrypted, List<Secret> identities) {
@@ -31,7 +33,7 @@ record BackupFile(
   }
 
   /**
-   * What a look at every byte found.
+   * The result of reading the whole file.
    *
    * @param size bytes of the snapshot, decrypted
    * @param sha256 of the snapshot, decrypted
@@ -58,16 +60,19 @@ record BackupFile(
     String name = String.valueOf(path.getFileName());
     if (name.endsWith(".json") || name.endsWith(".pki")) {
       throw new Failure.Usage(
-          path + " lies beside a backup and is none",
-          "name " + name.substring(0, name.lastIndexOf('.')) + ", which was made with it");
+          EtcdError.NOT_A_BACKUP_FILE,
+          path + " accompanies a backup but is not the backup itself",
+          "Pass %s instead.".formatted(name.substring(0, name.lastIndexOf('.'))));
     }
     try {
       Path beside = recordOf(path);
       boolean encrypted = AgeEncryption.isEncrypted(path);
       if (encrypted && identity.isEmpty()) {
         throw new Failure.Usage(
+            EtcdError.BACKUP_IDENTITY_REQUIRED,
             path + " is encrypted",
-            "pass the file that age-keygen made for one of its recipients: --identity FILE");
+            "Pass `--identity FILE` with the `age-keygen` key file of one of the backup's"
+                + " recipients.");
       }
       return new BackupFile(
           path,
@@ -75,11 +80,18 @@ record BackupFile(
           encrypted,
           encrypted ? identity.map(AgeEncryption::identities).orElse(List.of()) : List.of());
     } catch (NoSuchFileException missing) {
-      throw new Failure.Usage(path + " does not exist", "is the path right?");
+      throw new Failure.Usage(
+          EtcdError.NOT_A_BACKUP_FILE, path + " does not exist", "Check the path.");
     } catch (IOException unreadable) {
       throw Files.isDirectory(path)
-          ? new Failure.Usage(path + " is a folder, not a backup", "name a file in it")
-          : new Failure.Failed(path + " cannot be read: " + unreadable, "check its mode");
+          ? new Failure.Usage(
+              EtcdError.NOT_A_BACKUP_FILE,
+              path + " is a directory, not a backup file",
+              "Pass one of the backup files in it.")
+          : new Failure.Failed(
+              GeneralError.LOCAL_IO,
+              path + " cannot be read: " + unreadable,
+              "Check the permissions of the file.");
     }
   }
 
@@ -112,17 +124,17 @@ record BackupFile(
     } catch (IOException broken) {
       throw broken(
           encrypted
-              ? "it cannot be decrypted to its end: " + broken.getMessage()
-              : "it cannot be read to its end: " + broken.getMessage());
+              ? "decryption failed before the end of the file: " + broken.getMessage()
+              : "reading failed before the end of the file: " + broken.getMessage());
     }
     Checked checked = new Checked(size, HexFormat.of().formatHex(whole.digest()));
     if (!Arrays.equals(tail, body.digest())) {
-      throw broken("it is torn or damaged: the checksum that etcd puts at its end does not fit");
+      throw broken("it is truncated or damaged, because the checksum at its end does not match");
     }
     record.ifPresent(said -> {
       if (!said.sha256().equals(checked.sha256()) || said.size() != checked.size()) {
         throw broken(
-            "it is not the snapshot that was verified: its sha256 is %s, recorded is %s"
+            "its SHA-256 is %s, but its record specifies %s"
                 .formatted(checked.sha256(), said.sha256()));
       }
     });
@@ -139,13 +151,17 @@ record BackupFile(
       return check();
     } catch (Failure.Failed broken) {
       throw new Failure.Refused(
-          String.valueOf(broken.getMessage()), "nothing was changed: " + broken.advice());
+          broken.code(),
+          String.valueOf(broken.getMessage()),
+          Message.of("Nothing was changed. %s", broken.remedy()));
     }
   }
 
   private Failure broken(String what) {
     return new Failure.Failed(
-        path + " is no backup: " + what, "take another one; do not rely on this");
+        EtcdError.BACKUP_DAMAGED,
+        path + " is not a usable backup: " + what,
+        "Do not rely on this file. Use another backup, or take a new one.");
   }
 
   static MessageDigest sha256() {

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A folder of backups on this machine. */
+/** A directory of backups on the control machine. */
 final class BackupFolder {
   private static final String JSON = ".json";
   private static final String PART = ".part";
@@ -31,7 +31,7 @@ final class BackupFolder {
 
   private BackupFolder() {}
 
-  /** A backup and what is known of it. */
+  /** A backup file and its record. */
   record Backup(Path file, BackupRecord record) {}
 
   /** Makes {@code folder} where it is missing; a new one is for its owner alone. */

@@ -14,20 +14,21 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a verified snapshot of etcd is, as the file beside it says ({@code NAME.json}). Only a
- * snapshot that was verified gets one.
+ * Describes a verified etcd snapshot. It is stored next to the snapshot as {@code NAME.json}, and
+ * only verified snapshots have one.
  *
  * @param clusterId Mainstay's id of the cluster, which a restore does not change
- * @param etcdCluster etcd's own, hexadecimal, which a restore changes
+ * @param etcdCluster etcd's cluster ID in hexadecimal, which a restore changes
  * @param from the short name of the master that it was taken from
- * @param role what that was: {@code follower}, {@code leader}, or {@code alone} without a quorum
- * @param etcd its version
+ * @param role the role of that master: {@code follower}, {@code leader}, or {@code alone} without a
+ *     quorum
+ * @param etcd the etcd version
  * @param compacted the revision before which history was compacted away; -1 for none
  * @param hash of all key-values at {@code revision}, as {@code etcdctl endpoint hashkv} has it
  * @param keys how many keys there are at {@code revision}
- * @param members how many living members had that hash at that revision
+ * @param members how many running members had that hash at that revision
  * @param size bytes of the snapshot before encryption, as is {@code sha256}
- * @param encrypted for whom, where it is encrypted
+ * @param encrypted the encryption details, if it is encrypted
  */
 public record BackupRecord(
     String cluster,
@@ -50,7 +51,7 @@ public record BackupRecord(
   private static final int FORMAT = 1;
 
   /**
-   * The file as it lies there.
+   * The recipients and the digest of an encrypted backup.
    *
    * @param sha256 of the encrypted file
    */

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A backup of etcd with the keys of the cluster's authorities beside it ({@code FILE.pki}): all
- * that is needed to make the cluster anew where none of its masters is left.
+ * An etcd backup together with the cluster's CA keys ({@code FILE.pki}). This is enough to rebuild
+ * a cluster that has lost all its masters.
  */
 public final class ClusterBackup {
   /** What the ids of restores begin with by which a cluster was made anew. */
@@ -50,18 +50,21 @@ public final class ClusterBackup {
     Path keys = BackupFile.keysOf(path);
     if (!Files.isRegularFile(keys)) {
       throw new Failure.Refused(
-          "no master is left, and the keys of the cluster are not beside the backup: "
+          EtcdError.BACKUP_KEYS_MISSING,
+          "no master is left, so the restore needs the cluster's CA keys, but "
               + keys
               + " is missing",
-          "nothing was changed. Copy it from where the backup was made; one that is not encrypted"
-              + " has none: take one that is (it ends in .age)");
+          "Nothing was changed. Copy that file from the place where the backup was made. Only"
+              + " encrypted backups (`.age`) include the keys.");
     }
     BackupRecord record =
         file.record()
             .orElseThrow(() ->
                 new Failure.Refused(
-                    "the backup has no record, and no master is left to verify it",
-                    "nothing was changed. Lay its record beside it: " + BackupFile.recordOf(path)));
+                    EtcdError.BACKUP_RECORD_MISSING,
+                    "the backup has no record file, and no master is left to verify it",
+                    "Nothing was changed. Copy the record to %s."
+                        .formatted(BackupFile.recordOf(path))));
     BackupFile.Checked checked = file.verified();
     List<String> files = read(keys, file.identities(), record);
     return new ClusterBackup(
@@ -81,14 +84,16 @@ public final class ClusterBackup {
       lines = new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList();
     } catch (IOException | Failure broken) {
       throw new Failure.Refused(
+          EtcdError.BACKUP_KEYS_INVALID,
           keys + " cannot be read: " + broken.getMessage(),
-          "the backup cannot bring the cluster back where no master is left. Is it the file that"
-              + " was made with the backup?");
+          "Without this file, the backup cannot rebuild a cluster that has lost all its masters."
+              + " Check that it is the file that was created with the backup.");
     }
     if (!lines.contains("cluster " + record.clusterId())) {
       throw new Failure.Refused(
-          keys + " has the keys of another cluster than the backup",
-          "lay the file beside the backup that was made with it");
+          EtcdError.BACKUP_KEYS_INVALID,
+          keys + " contains the keys of a different cluster than the backup",
+          "Use the `.pki` file that was created with this backup.");
     }
     return lines;
   }

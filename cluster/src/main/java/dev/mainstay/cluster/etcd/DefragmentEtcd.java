@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Apply;
@@ -12,6 +14,7 @@ import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
@@ -22,8 +25,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes room in etcd's database: old revisions are forgotten, members give unused space back one at
- * a time, the leader last, and a database that was full takes changes again.
+ * Frees space in the etcd database. It compacts old revisions, defragments one member at a time
+ * with the leader last, and clears the NOSPACE alarm if the database was full.
  */
 public final class DefragmentEtcd {
   private static final String PHASE = "etcd/defragment";
@@ -37,9 +40,9 @@ public final class DefragmentEtcd {
   }
 
   /**
-   * What it would do.
+   * A planned defragmentation.
    *
-   * @param unreachable the masters that cannot be reached and stay as they are, and why
+   * @param unreachable the masters that are skipped because they are unreachable, with the reason
    */
   public record Defragmentation(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable) {
     public Defragmentation {
@@ -66,16 +69,19 @@ public final class DefragmentEtcd {
             .toList();
     if (members.isEmpty() || (view.voters() > 2 && members.size() - 1 < view.quorum())) {
       throw new Failure.Refused(
-          "%d of %d members of etcd are healthy, and one at a time answers nobody meanwhile"
+          EtcdError.DEFRAG_QUORUM_AT_RISK,
+          "only %d of %d etcd members are healthy, which is too few to take one offline for defragmentation"
               .formatted(members.size(), view.voters()),
-          "nothing was changed. Repair the others first: mainstay etcd members names them");
+          Message.of(
+              "Nothing was changed. Run %s to find the unhealthy members, and repair them first.",
+              mainstay("etcd members")));
     }
     List<Step<Action>> steps = new ArrayList<>();
     steps.add(
         step(
             "etcd/compact",
             members.getFirst(),
-            "forget old revisions",
+            "compact old revisions",
             Disruption.NONE,
             Set.of(),
             new EtcdAction.Compact(members.getFirst())));
@@ -84,7 +90,7 @@ public final class DefragmentEtcd {
           step(
               PHASE + "/" + member.name(),
               member,
-              "give unused space back; its member answers nobody meanwhile",
+              "defragment the etcd member; it is unavailable during this step",
               view.voters() > 2 ? Disruption.NODE : Disruption.CONTROL_PLANE,
               Set.of(steps.getLast().id()),
               new EtcdAction.Defragment(member)));
@@ -95,12 +101,13 @@ public final class DefragmentEtcd {
           step(
               "etcd/disarm",
               members.getFirst(),
-              "take changes again: its database was full",
+              "clear the NOSPACE alarm so that etcd accepts writes again",
               Disruption.NONE,
               Set.of(steps.getLast().id()),
               new EtcdAction.Disarm(members.getFirst())));
     }
-    return new Plan<>(List.of(new Phase<>(PHASE, "members one at a time, the leader last", steps)));
+    return new Plan<>(
+        List.of(new Phase<>(PHASE, "defragment one member at a time, the leader last", steps)));
   }
 
   private static Step<Action> step(

@@ -4,25 +4,25 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 
-/** What a step of a restore or a recovery of etcd does. */
+/** The actions that restore, recover and defragment etcd. */
 sealed interface EtcdAction extends Action.OfEtcd {
-  /** Keeps a verified snapshot of what is there, on the master itself. */
+  /** Saves a verified snapshot of the current data on the master. */
   record Keep(NodeSpec node, String id) implements EtcdAction {}
 
   /**
-   * Restores the snapshot beside the data of a member, which goes on serving.
+   * Restores the snapshot next to the data of a member, which keeps running.
    *
-   * @param name the member's
-   * @param cluster all members, as etcd wants them: {@code NAME=URL,NAME=URL}
-   * @param bump by how much the revision grows
+   * @param name the name of the member
+   * @param cluster all members in etcd's format: {@code NAME=URL,NAME=URL}
+   * @param bump how much to increase the revision
    */
   record Prepare(NodeSpec node, String id, String name, String cluster, long bump)
       implements EtcdAction {}
 
-  /** Stops kubelet and the control plane of a master. */
+  /** Stops the kubelet and the control plane of a master. */
   record Stop(NodeSpec node, String id) implements EtcdAction {}
 
-  /** Gives a stopped master its restored data. */
+  /** Replaces the data of a stopped master with the restored data. */
   record Swap(NodeSpec node, String id) implements EtcdAction {}
 
   /** Starts a master on its restored data. */
@@ -32,13 +32,13 @@ sealed interface EtcdAction extends Action.OfEtcd {
     }
   }
 
-  /** Puts the old data of a master where it is kept. */
+  /** Moves the old data of a master to the backup directory. */
   record Finish(NodeSpec node, String id) implements EtcdAction {}
 
   /**
-   * Makes a cluster of one member out of what a survivor has.
+   * Creates a single-member cluster from the data of a surviving master.
    *
-   * @param unreached masters that may be alive all the same; where one is, nothing is changed
+   * @param unreached unreachable masters that may still be running; if one is, nothing is changed
    */
   record Rebuild(NodeSpec node, String id, String name, long bump, List<NodeSpec> unreached)
       implements EtcdAction {
@@ -48,9 +48,9 @@ sealed interface EtcdAction extends Action.OfEtcd {
   }
 
   /**
-   * Takes away Nodes by their full names.
+   * Deletes Nodes by their full names.
    *
-   * @param on the master to ask
+   * @param on the master that sends the request
    */
   record ForgetNodes(NodeSpec on, List<String> names) implements EtcdAction {
     public ForgetNodes {
@@ -58,25 +58,25 @@ sealed interface EtcdAction extends Action.OfEtcd {
     }
   }
 
-  /** Takes a master out, its old data put aside, so that it can join anew. */
+  /** Moves the old data of a master away and resets the master, so that it can rejoin. */
   record SetAside(NodeSpec node, String id) implements EtcdAction {}
 
-  /** Gives a master back what it had before a restore or recovery that broke off. */
+  /** Puts back the data that a master had before an interrupted restore or recovery. */
   record Undo(NodeSpec node, String id, List<String> before) implements EtcdAction {
     public Undo {
       before = List.copyOf(before);
     }
   }
 
-  /** Lets all members forget old revisions. */
+  /** Compacts old revisions on all members. */
   record Compact(NodeSpec node) implements EtcdAction {}
 
-  /** Lets one member give unused space of its database back. */
+  /** Defragments one member. */
   record Defragment(NodeSpec node) implements EtcdAction {}
 
-  /** Lets etcd take changes again after its database was full. */
+  /** Clears the NOSPACE alarm. */
   record Disarm(NodeSpec node) implements EtcdAction {}
 
-  /** Waits until the API answers through the local proxy of a worker. */
+  /** Waits until the API responds through the local proxy of a worker. */
   record Answer(NodeSpec node) implements EtcdAction {}
 }

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What makes a master back up its etcd by itself. Each does it for itself, the leader too: no two
- * have to talk, and whichever disk survives has a copy.
+ * The script and systemd units for scheduled etcd backups. Every master backs up independently,
+ * including the leader, so no coordination is needed and any surviving disk has a copy.
  */
 public final class EtcdBackupFiles {
   public static final String SCRIPT = "/etc/mainstay/etcd-backup.sh";

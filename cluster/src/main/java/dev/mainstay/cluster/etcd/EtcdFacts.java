@@ -19,17 +19,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * What one master's etcd was like when it was looked at, as itself says: it answers also without a
- * quorum.
+ * The state of one master's etcd member, as the member reports it. This works without a quorum.
  *
- * @param clusterId Mainstay's id of the cluster that the host belongs to; empty where to none
- * @param hasData whether the data of a member lies on the host, whoever runs
- * @param healthy whether it took part in a quorum just then
- * @param status empty where it does not answer
- * @param members those that it knows of, itself among them; empty where it does not answer
- * @param peers whom its member does not reach; empty where it says nothing of that
+ * @param clusterId Mainstay's ID of the cluster that the host belongs to; empty if it belongs to
+ *     none
+ * @param hasData whether the host has etcd data, whether or not etcd is running
+ * @param healthy whether the member was part of a quorum
+ * @param status empty if it does not respond
+ * @param members the members that it knows, including itself; empty if it does not respond
+ * @param peers the peers that it cannot reach; empty if it reports none
  * @param fileRevision the revision of the database on disk, where no etcd runs
- * @param restore how far the last restore or recovery came here
+ * @param restore the progress of the last restore or recovery on this host
  * @param disk the file system of its data directory
  * @param crash the error that it exited with, if it does not respond
  */
@@ -80,14 +80,14 @@ public record EtcdFacts(
   }
 
   /**
-   * A member's own condition.
+   * The status of a member.
    *
-   * @param memberId hexadecimal, as etcdctl wants it
-   * @param clusterId of etcd, hexadecimal; another one after each restore
-   * @param dbSize bytes of its database file, of which {@code dbInUse} hold something
+   * @param memberId hexadecimal, as etcdctl expects it
+   * @param clusterId etcd's cluster ID in hexadecimal, which changes with each restore
+   * @param dbSize the size of its database file in bytes, of which {@code dbInUse} are in use
    * @param leader the leader's member id; empty without one
-   * @param applied the index in the raft log up to which it has applied what it knows
-   * @param full whether some member's database has reached its quota: etcd takes no changes then
+   * @param applied the last applied index of the Raft log
+   * @param full whether any member's database has reached its quota, so that etcd rejects writes
    */
   public record Status(
       String memberId,
@@ -108,7 +108,7 @@ public record EtcdFacts(
   }
 
   /**
-   * A member as the members list it.
+   * An entry of the member list.
    *
    * @param id hexadecimal
    * @param name the full name; empty while it was never started
@@ -128,7 +128,7 @@ public record EtcdFacts(
     /** What a host has in place of the sha256 while it is in a recovery. */
     private static final String RECOVER = "recover";
 
-    /** How far it is; in this order. */
+    /** The stages, in order. */
     public enum Step {
       PREPARED,
       STOPPED,
@@ -185,7 +185,7 @@ public record EtcdFacts(
           }
         });
     if (!all.containsKey("end")) {
-      throw new IllegalArgumentException("the look broke off");
+      throw new IllegalArgumentException("the output of the inspection script is truncated");
     }
     Optional<Status> status = status(tree(all, "status"));
     String stage = all.getOrDefault("stage", "");

@@ -1,20 +1,23 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.DiskUsage;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * The members of etcd, as data.
+ * The members of etcd and the state of its quorum.
  *
  * @param voters how many members have a vote
  * @param healthy how many of these take part in a quorum
- * @param quorum how many have to
- * @param canLose how many more may be lost, whichever they are, before nothing can be written;
- *     without a quorum how many have to come back to those that answer, negative
+ * @param quorum how many voters a quorum needs
+ * @param canLose how many more voters, whichever they are, can fail before writes stop. Without a
+ *     quorum it is negative: the number that must come back
  */
 public record EtcdMembers(
     ClusterName cluster,
@@ -28,9 +31,10 @@ public record EtcdMembers(
   /** That etcd's quota is reached. */
   public static final Problem FULL =
       Problem.error(
+          EtcdError.ETCD_DATABASE_FULL,
           "etcd",
-          "its database is full, and the cluster takes no changes",
-          "mainstay etcd defrag makes room");
+          "the database has reached its quota, so the cluster rejects all writes",
+          Message.of("Run %s to free space.", mainstay("etcd defrag")));
 
   public EtcdMembers {
     rows = List.copyOf(rows);
@@ -51,7 +55,7 @@ public record EtcdMembers(
     return !problems.stream().allMatch(DiskUsage::isEarlyWarning);
   }
 
-  /** What a member may do. */
+  /** The role of a member. */
   public enum Role {
     LEADER,
     VOTER,
@@ -66,11 +70,12 @@ public record EtcdMembers(
   }
 
   /**
-   * One member. Numbers are 0 and texts empty where it did not answer.
+   * One member. Numbers are 0 and strings are empty if it did not respond.
    *
-   * @param id hexadecimal, as etcdctl wants it
-   * @param node its master's short name; its own name, or none, where the file has no such master
-   * @param dbSize bytes of its database file, of which {@code dbInUse} hold something
+   * @param id hexadecimal, as etcdctl expects it
+   * @param node the short name of its master; the member's own name, if any, when it is not in the
+   *     file
+   * @param dbSize the size of its database file in bytes, of which {@code dbInUse} are in use
    * @param lag how many entries of the raft log it is behind the leader; -1 where that is not known
    */
   public record Row(

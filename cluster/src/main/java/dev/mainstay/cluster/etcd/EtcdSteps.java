@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.CommonSteps;
@@ -12,6 +14,7 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
@@ -24,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Carries out the steps of restores and recoveries. Each script looks how far its host is, so that
- * a step may be run again after a crash at any point.
+ * Runs the steps of restores and recoveries. Each script checks the stage that its host has
+ * reached, so a step can run again after a crash at any point.
  */
 final class EtcdSteps implements StepRunner<Action> {
   private static final Duration SENDING = Duration.ofHours(2);
@@ -36,9 +39,9 @@ final class EtcdSteps implements StepRunner<Action> {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /**
-   * The snapshot of a restore.
+   * The snapshot to restore.
    *
-   * @param cluster Mainstay's id of the cluster that it must be of
+   * @param cluster Mainstay's ID of the cluster that the snapshot must belong to
    */
   record Snapshot(Stdin bytes, BackupFile.Checked checked, String cluster) {
     static final Snapshot NONE = new Snapshot(Stdin.EMPTY, new BackupFile.Checked(0, ""), "");
@@ -116,29 +119,29 @@ final class EtcdSteps implements StepRunner<Action> {
       case EtcdAction.Stop(NodeSpec node, String id) ->
           did(node, "stopping the control plane", "etcd/stop", List.of(id), STOPPING);
       case EtcdAction.Swap(NodeSpec node, String id) ->
-          did(node, "putting restored data in place", "etcd/swap", List.of(id), STOPPING);
+          did(node, "switching to the restored data", "etcd/swap", List.of(id), STOPPING);
       case EtcdAction.Start(NodeSpec node, String id, List<String> before) ->
           did(
               node,
-              "starting on restored data",
+              "starting the control plane on the restored data",
               "etcd/start",
               Stream.concat(Stream.of(id), before.stream()).toList(),
               STARTING);
       case EtcdAction.Finish(NodeSpec node, String id) ->
-          did(node, "keeping the old data", "etcd/finish", List.of(id), SENDING);
+          did(node, "archiving the old etcd data", "etcd/finish", List.of(id), SENDING);
       case EtcdAction.Rebuild rebuild -> rebuild(rebuild);
       case EtcdAction.ForgetNodes(NodeSpec on, List<String> names) ->
-          did(on, "removing Nodes", "plan/delete-nodes", names, STOPPING);
+          did(on, "deleting Node objects", "plan/delete-nodes", names, STOPPING);
       case EtcdAction.SetAside(NodeSpec node, String id) -> {
-        did(node, "putting its old data aside", "etcd/set-aside", List.of(id), SENDING);
-        yield did(node, "undoing kubeadm", "plan/kubeadm-reset", List.of("aside"), CLEANING);
+        did(node, "moving the old etcd data away", "etcd/set-aside", List.of(id), SENDING);
+        yield did(node, "running kubeadm reset", "plan/kubeadm-reset", List.of("aside"), CLEANING);
       }
       case EtcdAction.Compact(NodeSpec node) ->
-          did(node, "forgetting old revisions", "etcd/compact", List.of(), STOPPING);
+          did(node, "compacting etcd", "etcd/compact", List.of(), STOPPING);
       case EtcdAction.Defragment(NodeSpec node) ->
-          did(node, "defragmenting its etcd", "etcd/defragment", List.of(), SENDING);
+          did(node, "defragmenting etcd", "etcd/defragment", List.of(), SENDING);
       case EtcdAction.Disarm(NodeSpec node) ->
-          did(node, "taking changes again", "etcd/disarm", List.of(), STOPPING);
+          did(node, "clearing the NOSPACE alarm", "etcd/disarm", List.of(), STOPPING);
       case EtcdAction.Answer(NodeSpec node) -> awaitAnswer(node);
       case EtcdAction.Undo(NodeSpec node, String id, List<String> before) ->
           did(
@@ -153,11 +156,11 @@ final class EtcdSteps implements StepRunner<Action> {
   /** Beside the old data itself, which is kept in any case: what is broken must not stay so. */
   private boolean keep(NodeSpec node, String id) throws InterruptedException {
     try {
-      return did(node, "keeping a snapshot", "plan/keep-snapshot", List.of(id), SENDING);
+      return did(node, "saving a snapshot", "plan/keep-snapshot", List.of(id), SENDING);
     } catch (Failure.Failed unverified) {
       warned.accept(
-          "warning: of what was there before there is no verified snapshot, only the data itself"
-              + " that each master keeps: "
+          "warning: no verified snapshot of the previous data could be taken, so the only copy is"
+              + " the old data directory on each master: "
               + unverified.getMessage());
       return false;
     }
@@ -175,7 +178,11 @@ final class EtcdSteps implements StepRunner<Action> {
         new ArrayList<>(List.of(rebuild.id(), rebuild.name(), String.valueOf(rebuild.bump())));
     arguments.addAll(namesAndAddresses(spec, rebuild.unreached()));
     return did(
-        rebuild.node(), "rebuilding etcd from what it has", "etcd/rebuild", arguments, SENDING);
+        rebuild.node(),
+        "rebuilding etcd from this master's data",
+        "etcd/rebuild",
+        arguments,
+        SENDING);
   }
 
   /** Each one's full name and its address, as scripts want them. */
@@ -196,7 +203,7 @@ final class EtcdSteps implements StepRunner<Action> {
     if (!unreached.isEmpty()) {
       remote.run(
           survivor,
-          "asking which other masters live",
+          "checking whether other masters are running",
           "etcd/others",
           namesAndAddresses(spec, unreached),
           Stdin.EMPTY,
@@ -208,7 +215,7 @@ final class EtcdSteps implements StepRunner<Action> {
       throws InterruptedException {
     remote.run(
         prepare.node(),
-        "restoring the snapshot beside its data",
+        "restoring the snapshot into a new data directory",
         "etcd/prepare",
         List.of(
             prepare.id(),
@@ -229,6 +236,8 @@ final class EtcdSteps implements StepRunner<Action> {
       return false;
     }
     throw new Failure.Failed(
-        node.name() + ": " + output.tail(1), "mainstay status shows what is amiss");
+        EtcdError.WORKER_API_UNREACHABLE,
+        node.name() + ": " + output.tail(1),
+        Message.of("Run %s to find the cause.", mainstay("status")));
   }
 }

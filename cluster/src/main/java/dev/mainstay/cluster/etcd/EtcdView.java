@@ -1,7 +1,10 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -13,10 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * etcd as all masters that could be reached see it: pure.
+ * The state of etcd as all reachable masters report it. Pure.
  *
- * @param facts of the masters that answered
- * @param unreachable those that did not, and why
+ * @param facts the state of each master that responded
+ * @param unreachable the masters that did not respond, with the reason
  */
 public record EtcdView(
     ClusterSpec spec, Map<NodeName, EtcdFacts> facts, Map<NodeName, Failure> unreachable) {
@@ -113,10 +116,13 @@ public record EtcdView(
     for (EtcdFacts.Member member : members) {
       if (!ours.contains(member.name())) {
         throw new Failure.Refused(
+            EtcdError.UNKNOWN_ETCD_MEMBER,
             (member.name().isEmpty() ? "member " + member.id() : member.name())
-                + " is a member of etcd and no master of the file",
-            "nothing was changed. Put it back into the file; where etcd has a quorum, mainstay"
-                + " apply --remove NAME takes it out");
+                + " is an etcd member but is not a master in the cluster file",
+            Message.of(
+                "Nothing was changed. Add it back to the cluster file. If etcd has a quorum, you"
+                    + " can instead remove it with %s.",
+                mainstay("apply --remove NAME")));
       }
     }
   }
@@ -128,8 +134,9 @@ public record EtcdView(
     ids.remove("");
     if (ids.size() > 1) {
       throw new Failure.Refused(
+          EtcdError.MASTERS_OF_DIFFERENT_CLUSTERS,
           "the masters belong to different clusters: " + String.join(", ", ids),
-          "nothing was changed; are the addresses right?");
+          "Nothing was changed. Check the addresses in the cluster file.");
     }
     return ids.stream().findFirst().orElse("");
   }

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
@@ -23,8 +24,8 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 
 /**
- * Lists the verified backups of a cluster: those in a folder on this machine, and those that each
- * master made itself. Needs no etcd and changes nothing.
+ * Lists the verified backups of a cluster, both in a directory on the control machine and on the
+ * masters. Changes nothing and works without etcd.
  */
 public final class ListBackups {
   private static final int WINDOW = 64;
@@ -39,11 +40,11 @@ public final class ListBackups {
   /**
    * One backup.
    *
-   * @param host the master that it lies on; empty for this machine
+   * @param host the master that stores it; empty for the control machine
    */
   public record Backup(Optional<NodeName> host, String file, BackupRecord record) {}
 
-  /** The newest first, and why some masters did not say what they have. */
+  /** The backups, newest first, and the failures of the masters that could not be queried. */
   public record Listed(List<Backup> backups, List<Failure> unreachable) {
     public Listed {
       backups = List.copyOf(backups);
@@ -87,11 +88,14 @@ public final class ListBackups {
           .map(one -> new Backup(Optional.empty(), one.file().toString(), one.record()))
           .toList();
     } catch (IOException unreadable) {
-      throw new Failure.Failed(folder + " cannot be read: " + unreadable, "check its mode");
+      throw new Failure.Failed(
+          GeneralError.LOCAL_IO,
+          folder + " cannot be read: " + unreadable,
+          "Check the permissions of the directory.");
     }
   }
 
-  /** A master's answer. */
+  /** The response of one master. */
   record Said(Optional<String> clusterId, List<Backup> backups, Optional<Failure> failure) {}
 
   private Said on(NodeSpec master) {
@@ -101,7 +105,7 @@ public final class ListBackups {
               .login(master)
               .run(RemoteCommand.of(Scripts.script("etcd/backups")).within(DEADLINE));
       if (!output.isSuccess()) {
-        throw RemoteScripts.failure(master, "looking for backups of etcd", output);
+        throw RemoteScripts.failure(master, "listing etcd backups", output);
       }
       return parse(master.name(), output.stdout());
     } catch (Failure lost) {

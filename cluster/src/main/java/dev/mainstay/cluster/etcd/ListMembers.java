@@ -1,11 +1,15 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.EtcdMembers.Role;
 import dev.mainstay.cluster.etcd.EtcdMembers.Row;
 import dev.mainstay.cluster.hosts.DiskUsage;
 import dev.mainstay.cluster.hosts.EtcdCrash;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -17,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Lists the members of etcd as they themselves say; needs no quorum and changes nothing. */
+/** Lists the etcd members as they report themselves. Changes nothing and works without a quorum. */
 public final class ListMembers {
   private final Hosts hosts;
 
@@ -90,11 +94,14 @@ public final class ListMembers {
                 -1));
         problems.add(
             Problem.error(
+                EtcdError.UNKNOWN_ETCD_MEMBER,
                 member.name().isEmpty() ? "member " + member.id() : member.name(),
-                "is a member of etcd and no master of the file: it was not asked, and does not"
-                    + " count as healthy here",
-                "if its line was taken out of the file: mainstay apply --remove NAME. A join that"
-                    + " broke off leaves one behind, too: mainstay apply"));
+                "is an etcd member but is not a master in the cluster file, so it was not queried"
+                    + " and does not count as healthy",
+                Message.of(
+                    "If you deleted it from the cluster file, run %s. If an interrupted join left"
+                        + " it behind, run %s.",
+                    mainstay("apply --remove NAME"), mainstay("apply"))));
       }
     }
     Set<String> healthy =
@@ -177,20 +184,26 @@ public final class ListMembers {
     } else if (view.of(master).isPresent() && !view.of(master).get().healthy()) {
       problems.add(
           Problem.error(
+              EtcdError.MEMBER_WITHOUT_QUORUM,
               where,
-              "its etcd takes no part in a quorum",
+              "the etcd member is not part of a quorum",
               view.healthy().isEmpty()
-                  ? "bring masters back; if so many are gone for good that there can be no quorum:"
-                      + " mainstay etcd recover"
-                  : "mainstay status shows what is wrong with this master"));
+                  ? Message.of(
+                      "Bring the other masters back. If too many are permanently lost to form a"
+                          + " quorum, run %s.",
+                      mainstay("etcd recover"))
+                  : Message.of(
+                      "Run %s to see what is wrong with this master.", mainstay("status"))));
     }
     String url = "https://" + view.spec().fullName(master) + ":2380";
     if (member.isPresent() && !member.get().peerUrls().equals(List.of(url))) {
       problems.add(
           Problem.warning(
+              EtcdError.MEMBER_REGISTERED_BY_ADDRESS,
               where,
-              "its member is known by address: " + member.get().peerUrls(),
-              "run mainstay apply"));
+              "the etcd member is registered by address instead of by name: "
+                  + member.get().peerUrls(),
+              Message.of("Run %s to register it by name.", mainstay("apply"))));
     }
   }
 
@@ -208,9 +221,11 @@ public final class ListMembers {
       return crash.get().problem(master.name(), !view.healthy().isEmpty(), othersHaveData);
     }
     return Problem.error(
+        EtcdError.ETCD_NOT_RESPONDING,
         master.name().value(),
-        "its etcd does not answer",
-        "on this master: crictl ps -a --name etcd, then crictl logs ID");
+        "etcd does not respond",
+        "On this master, find the container with `crictl ps -a --name etcd` and read its log with"
+            + " `crictl logs ID`.");
   }
 
   private static Optional<Problem> restoreThatBrokeOff(EtcdView view, NodeSpec master) {
@@ -221,8 +236,9 @@ public final class ListMembers {
                 && restore.isUnfinished())
         .map(restore ->
             Problem.error(
+                EtcdError.RESTORE_UNFINISHED,
                 master.name().value(),
-                restore.id() + " did not come to its end here",
+                restore.id() + " has not finished on this master",
                 PlanRestore.GO_ON));
   }
 
@@ -246,11 +262,14 @@ public final class ListMembers {
       }
       problems.add(
           Problem.error(
+              ObservationError.ETCD_SPLIT_BRAIN,
               "etcd",
-              "the masters are in " + ids.size() + " different etcd clusters: " + who,
-              "some were away during a recovery or restore and came back with old data: their"
-                  + " revision is the lower one. Power these off, or make them anew at once, as"
-                  + " long as they are on: mainstay apply --replace NAME (docs/etcd.md)"));
+              "the masters are in " + ids.size() + " different etcd clusters (split brain): " + who,
+              Message.of(
+                  "The masters with the lower revision missed a recovery or restore and came back"
+                      + " with old data. Power them off immediately, or recreate each of them with"
+                      + " %s while it is running.",
+                  mainstay("apply --replace NAME"))));
     }
   }
 }

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Whether a cluster has a master left, or has to be made anew: see {@link ClusterBackup}. */
+/**
+ * Determines whether a cluster still has a master or must be rebuilt from a {@link ClusterBackup}.
+ */
 public final class MastersLeft {
   private final Hosts hosts;
 
@@ -33,7 +35,7 @@ public final class MastersLeft {
     }
   }
 
-  /** What is left of a cluster's masters. */
+  /** What remains of a cluster's masters. */
   public enum Left {
     /** Some, or none that is known to be gone. */
     SOME,
@@ -75,10 +77,11 @@ public final class MastersLeft {
       for (RecoverEtcd.Worker worker : RecoverEtcd.workers(spec, hosts)) {
         if (worker.answers()) {
           throw new Failure.Refused(
-              "no master of the file is one yet, and %s still finds a ready API"
+              EtcdError.MASTERS_RUNNING_ELSEWHERE,
+              "none of the hosts in the cluster file is a master yet, but %s can still reach a ready API server"
                   .formatted(worker.node().name()),
-              "nothing was changed. Masters live at other addresses than the file has: write those"
-                  + " into it");
+              "Nothing was changed. The masters are running at other addresses. Put those addresses"
+                  + " in the cluster file.");
         }
       }
     }
@@ -92,12 +95,14 @@ public final class MastersLeft {
             .map(one -> " --replace " + one.getKey())
             .collect(Collectors.joining());
     return new Failure.Refused(
-        "no master is left that can be reached:\n"
+        EtcdError.NO_MASTER_LEFT,
+        "none of the cluster's masters is reachable:\n"
             + lost.values().stream().map(Failure::getMessage).collect(Collectors.joining("\n")),
-        "nothing was changed. Bring one back. If all are gone for good, the cluster is made anew"
-            + " from the backup: "
+        "Nothing was changed. Bring a master back. If all masters are permanently lost, Mainstay"
+            + " can rebuild the cluster from the backup. "
             + (others.isEmpty()
-                ? "take the lines of masters without a new machine out of the file"
-                : "if those are its new masters, add" + others + " to the command"));
+                ? "To do that, delete the masters that have no new machine from the cluster file."
+                : "If these machines are the new masters, add `%s` to the command."
+                    .formatted(others.strip())));
   }
 }

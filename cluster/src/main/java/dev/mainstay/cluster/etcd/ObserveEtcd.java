@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
@@ -17,7 +18,9 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Looks at the etcd of every master side by side. Changes nothing; needs no quorum and no API. */
+/**
+ * Inspects etcd on all masters in parallel. Changes nothing and needs neither a quorum nor the API.
+ */
 final class ObserveEtcd {
   private static final int WINDOW = 64;
   // it may wait for a step of an earlier run to end
@@ -54,14 +57,15 @@ final class ObserveEtcd {
             .login(master)
             .run(new RemoteCommand(Scripts.script("etcd/look"), List.of(), Stdin.EMPTY, DEADLINE));
     if (!output.isSuccess()) {
-      throw RemoteScripts.failure(master, "looking at etcd", output);
+      throw RemoteScripts.failure(master, "inspecting etcd", output);
     }
     try {
       return EtcdFacts.parse(master.name(), output.stdout());
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
-          master.name() + ": etcd cannot be looked at: " + torn.getMessage(),
-          "run the same command again");
+          ObservationError.HOST_INSPECTION_FAILED,
+          master.name() + ": cannot inspect etcd: " + torn.getMessage(),
+          "Run the same command again.");
     }
   }
 }

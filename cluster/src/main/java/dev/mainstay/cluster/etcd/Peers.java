@@ -18,12 +18,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Which of etcd's members reach each other, as they themselves say: pure. A follower is healthy as
- * long as the leader reaches it; whether the followers could go on among themselves only they
- * themselves can tell.
+ * Which etcd members can reach each other, as they report it. Pure. A follower counts as healthy as
+ * long as the leader reaches it, so only the followers' own reports show whether they could form a
+ * quorum without the leader.
  *
- * @param misses the short names of the masters that miss somebody, and those of them that each says
- *     that it does not reach
+ * @param misses for each master, by short name, the masters that it cannot reach
  */
 public record Peers(Map<String, Set<String>> misses) {
   public Peers {
@@ -66,7 +65,7 @@ public record Peers(Map<String, Set<String>> misses) {
         .collect(Collectors.toSet());
   }
 
-  /** Two masters whose members do not reach each other, in order. */
+  /** Two masters whose members cannot reach each other, sorted by name. */
   public record Pair(String one, String other) {
     @Override
     public String toString() {
@@ -145,19 +144,18 @@ public record Peers(Map<String, Set<String>> misses) {
         !costs
             ? ""
             : canLose < 0
-                ? "; until then nobody leads a majority"
-                : "; until then the loss of another can take the majority";
+                ? " Until then, etcd cannot form a quorum."
+                : " Until then, losing another member can break the quorum.";
     return severed(living).stream()
         .map(pair -> {
           Problem problem =
               Problem.error(
+                  EtcdError.ETCD_PEERS_DISCONNECTED,
                   pair.one(),
-                  "its etcd and that of " + pair.other() + " do not reach each other",
-                  "let "
-                      + pair
-                      + " reach each other by name at TCP port 2380, both ways (etcd's log there"
-                      + " says what fails)"
-                      + until);
+                  "the etcd members on this master and on %s cannot reach each other"
+                      .formatted(pair.other()),
+                  "Allow %s to reach each other by name on TCP port 2380, in both directions. The etcd log on either master shows the error.%s"
+                      .formatted(pair, until));
           return costs ? problem : problem.asWarning();
         })
         .toList();

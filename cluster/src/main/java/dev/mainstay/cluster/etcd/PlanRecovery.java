@@ -20,16 +20,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Plans how a cluster whose etcd lost its quorum for good continues with one survivor; pure.
+ * Plans how a cluster continues with one surviving master after etcd has permanently lost its
+ * quorum. Pure.
  *
  * <pre>
- * 1. {@link RecoveryGuard} refuses while a quorum is alive or could be; masters that cannot be
- *    reached from here are probed by the survivor itself before it changes anything
- * 2. the survivor with the newest data is chosen: members apply only what a quorum agreed on, so
- *    that the longer log contains the shorter one
- * 3. it is rebuilt as a cluster of one member; its old data is kept
- * 4. other survivors are stopped and their data is set aside; apply joins them again
- * 5. the Nodes of all other masters are deleted, by name
+ * 1. {@link RecoveryGuard} refuses while a quorum exists or could exist. Before it changes
+ *    anything, the survivor probes the masters that the control machine cannot reach.
+ * 2. Choose the survivor with the newest data. Members apply only what a quorum has committed,
+ *    so the longer log contains the shorter one.
+ * 3. Rebuild it as a single-member cluster, and keep its old data.
+ * 4. Stop the other survivors and move their data away. The next apply rejoins them.
+ * 5. Delete the Nodes of all other masters by name.
  * </pre>
  */
 final class PlanRecovery {
@@ -70,15 +71,16 @@ final class PlanRecovery {
    * A planned recovery.
    *
    * @param survivor the master that is rebuilt
-   * @param revision up to which its data reaches; 0 where that is not known
-   * @param others survivors that join anew
-   * @param givenUp masters that are gone for good
-   * @param fromFile whether its etcd does not answer, so that its files may have to do
+   * @param revision the revision of its data; 0 if that is unknown
+   * @param others the other survivors, which will rejoin
+   * @param givenUp the masters that are permanently lost
+   * @param fromFile whether its etcd does not respond, so that its database file may have to be
+   *     used
    * @param goesOn whether it continues an interrupted recovery
-   * @param startsOnly whether an earlier run rebuilt it and it only has to be started: the next run
-   *     sees who is in its cluster
-   * @param unreached masters that cannot be reached and were not given up by name: the survivor
-   *     probes them, and refuses if one is alive
+   * @param startsOnly whether an earlier run rebuilt it, so that this run only starts it and the
+   *     next run finds its members
+   * @param unreached the unreachable masters that were not named as lost. The survivor probes them
+   *     and refuses if one is running
    */
   record Planned(
       NodeSpec survivor,
@@ -167,13 +169,13 @@ final class PlanRecovery {
             List.of(
                 new Phase<>(
                     REBUILD,
-                    "the survivor",
+                    "start the surviving master",
                     List.of(
                         step(
                             REBUILD + "/" + begun.name(),
                             begun.name().value(),
-                            "start it on the data that it was rebuilt from; run the same command"
-                                + " again for the rest",
+                            "start etcd on the rebuilt data; run the same command again afterwards"
+                                + " to finish the recovery",
                             Disruption.NONE,
                             Set.of(),
                             new EtcdAction.Rebuild(
@@ -218,26 +220,28 @@ final class PlanRecovery {
           step(
               SET_ASIDE + "/" + other.name(),
               other.name().value(),
-              "stop it, keep its old data aside and undo kubeadm, so that it can join anew",
+              "stop the master, archive its old etcd data and run kubeadm reset so that it can"
+                  + " rejoin",
               Disruption.NODE,
               asideFirst ? Set.of() : Set.of(rebuilding),
               new EtcdAction.SetAside(other, id)));
     }
     if (asideFirst) {
-      phases.add(new Phase<>(SET_ASIDE, "other survivors", aside));
+      phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
     }
     Step<Action> rebuild =
         step(
             rebuilding,
             survivor.name().value(),
-            "make a cluster of one member out of its data, of which a copy is kept",
+            "create a single-member etcd cluster from this master's data, and keep a copy of that"
+                + " data",
             Disruption.CONTROL_PLANE,
             asideFirst ? aside.stream().map(Step::id).collect(Collectors.toSet()) : Set.of(),
             new EtcdAction.Rebuild(
                 survivor, id, spec.fullName(survivor), PlanRestore.BUMP, unreached()));
-    phases.add(new Phase<>(REBUILD, "the survivor", List.of(rebuild)));
+    phases.add(new Phase<>(REBUILD, "rebuild etcd on the surviving master", List.of(rebuild)));
     if (!asideFirst) {
-      phases.add(new Phase<>(SET_ASIDE, "other survivors", aside));
+      phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
     }
     List<String> names =
         spec.masters().stream()
@@ -253,12 +257,12 @@ final class PlanRecovery {
       phases.add(
           new Phase<>(
               FORGET,
-              "Nodes of the other masters",
+              "delete the Nodes of the other masters",
               List.of(
                   step(
                       FORGET,
                       "",
-                      "take away the Nodes of " + String.join(", ", names),
+                      "delete the Node objects of " + String.join(", ", names),
                       Disruption.NONE,
                       stopped,
                       new EtcdAction.ForgetNodes(survivor, names)))));
@@ -266,12 +270,12 @@ final class PlanRecovery {
     phases.add(
         new Phase<>(
             PlanRestore.FINISH,
-            "the survivor, done",
+            "finish the recovery",
             List.of(
                 step(
                     PlanRestore.FINISH + "/" + survivor.name(),
                     survivor.name().value(),
-                    "note that the recovery is at its end; what it had before stays under"
+                    "mark the recovery as finished; the old data is kept in"
                         + " /var/lib/mainstay/backup/etcd-"
                         + id,
                     Disruption.NONE,
@@ -280,13 +284,13 @@ final class PlanRecovery {
     phases.add(
         new Phase<>(
             ANSWER,
-            "workers' way to the API",
+            "check API access from the workers",
             workers.stream()
                 .map(worker ->
                     step(
                         ANSWER + "/" + worker.name(),
                         worker.name().value(),
-                        "wait until the API answers through its local proxy",
+                        "wait until the API responds through the local proxy",
                         Disruption.NONE,
                         Set.of(rebuild.id()),
                         new EtcdAction.Answer(worker)))

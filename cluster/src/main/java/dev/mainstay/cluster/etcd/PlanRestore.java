@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
@@ -11,6 +13,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,30 +25,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How the whole of etcd goes back to a snapshot: a pure function of what was seen.
+ * Plans the restore of all etcd members from a snapshot. A pure function of the observed state.
  *
  * <pre>
- * 1. while the cluster serves: a verified snapshot of what is there now, where etcd answers;
- *    then on every master the snapshot, restored beside the member's data
- * 2. every master is stopped                  when all are prepared
- * 3. every master gets its restored data      when all are stopped
- * 4. every master starts                      when all have it
- * 5. nodes that the snapshot does not know register themselves
- * 6. the old data goes to where it is kept, and the restore is at its end
- * 7. verify the cluster, for which mainstay apply will do as well
+ * 1. While the cluster is running, save a verified snapshot of the current data if etcd responds.
+ *    Then restore the snapshot into a new data directory on every master.
+ * 2. Stop every master.                        when all are prepared
+ * 3. Switch every master to the restored data. when all are stopped
+ * 4. Start every master.                       when all have switched
+ * 5. Register the nodes that are missing from the snapshot.
+ * 6. Archive the old data, which finishes the restore.
+ * 7. Verify the cluster, which apply can also do.
  * </pre>
  *
- * <p>It keeps: no master runs on restored data while another one may run on its old: each row waits
- * for all of the row before. Each host remembers how far it is, so that a later run with the same
- * snapshot goes on, as the same restore. Before row 4 begins everything can be undone; once it has
- * begun, masters that are lost then are left out, if the others are a quorum.
+ * <p>Each stage waits for the previous one on all masters, so no master runs on restored data while
+ * another could run on old data. Each host records its stage, so a later run with the same snapshot
+ * resumes the same restore. Everything can be undone until stage 4 starts. After that, masters that
+ * are lost are skipped, provided that the others form a quorum.
  */
 public final class PlanRestore {
   /** What to do where one broke off. */
-  public static final String GO_ON =
-      "if that command still runs, wait. Otherwise run the same mainstay etcd command again. To go"
-          + " back to the old data, as long as no master was started on the new: mainstay etcd"
-          + " undo. If the other masters went on without this one: mainstay apply --replace NAME";
+  public static final Message GO_ON =
+      Message.of(
+          "If that command is still running, wait for it. Otherwise run the same command again to"
+              + " resume it. If no master has started on the new data, %s returns to the old data."
+              + " If the other masters continued without this one, run %s.",
+          mainstay("etcd undo"), mainstay("apply --replace NAME"));
 
   static final String KEEP = "etcd/keep";
   static final String PREPARE = "etcd/prepare";
@@ -85,10 +90,10 @@ public final class PlanRestore {
   /**
    * A planned restore.
    *
-   * @param goesOn whether an earlier run began it
-   * @param endsOnly whether all masters serve on its data already, so that nothing is taken back
-   *     any more
-   * @param without masters that cannot be reached, without which a restore goes on that has started
+   * @param goesOn whether it resumes an earlier run
+   * @param endsOnly whether all masters already run on the restored data, so that no more data is
+   *     replaced
+   * @param without the unreachable masters that are skipped because the restore has already started
    *     others
    */
   record Planned(
@@ -115,45 +120,46 @@ public final class PlanRestore {
     List<Phase<Action>> phases = new ArrayList<>();
     if (begun.isEmpty()) {
       List<Step<Action>> keep = keep(id);
-      phases.add(new Phase<>(KEEP, "what is there now, kept", keep));
+      phases.add(new Phase<>(KEEP, "back up the current data", keep));
       keep.forEach(step -> prepared.add(step.id()));
       List<Step<Action>> prepare =
           each(
               masters,
               PREPARE,
-              "send the snapshot and restore it beside the data of the member, which goes on",
+              "upload the snapshot and restore it into a new data directory while etcd keeps"
+                  + " running",
               Disruption.NONE,
               ids(keep),
               master ->
                   new EtcdAction.Prepare(
                       master, id, spec.fullName(master), cluster(masters), bump()));
-      phases.add(new Phase<>(PREPARE, "the snapshot on every master", prepare));
+      phases.add(new Phase<>(PREPARE, "prepare the snapshot on every master", prepare));
       prepare.forEach(step -> prepared.add(step.id()));
     }
     List<Step<Action>> stop =
         each(
             before(part, id, Restoring.Step.SWAPPED),
             STOP,
-            "stop kubelet and the control plane; workloads go on",
+            "stop the kubelet and the control plane; workloads keep running",
             Disruption.CONTROL_PLANE,
             prepared,
             master -> new EtcdAction.Stop(master, id));
-    phases.add(new Phase<>(STOP, "every master stopped", stop));
+    phases.add(new Phase<>(STOP, "stop every master", stop));
     List<Step<Action>> swap =
         each(
             before(part, id, Restoring.Step.SWAPPED),
             SWAP,
-            "put the data of the member aside and the restored data into its place",
+            "replace the member's data with the restored data, and keep the old data",
             Disruption.CONTROL_PLANE,
             ids(stop),
             master -> new EtcdAction.Swap(master, id));
-    phases.add(new Phase<>(SWAP, "restored data in its place", swap));
+    phases.add(new Phase<>(SWAP, "switch to the restored data", swap));
     List<NodeSpec> starting = before(part, id, Restoring.Step.DONE);
     List<Step<Action>> start =
         each(
             starting,
             START,
-            "start it on its restored data and wait until its etcd and API answer",
+            "start the control plane on the restored data and wait until etcd and the API respond",
             Disruption.CONTROL_PLANE,
             ids(swap),
             master ->
@@ -163,27 +169,27 @@ public final class PlanRestore {
                     starting.subList(0, starting.indexOf(master)).stream()
                         .map(spec::fullName)
                         .toList()));
-    phases.add(new Phase<>(START, "every master started", start));
+    phases.add(new Phase<>(START, "start every master", start));
     List<Step<Action>> register =
         each(
             Stream.concat(masters.stream(), workers.stream()).toList(),
             REGISTER,
-            "where the snapshot does not know it, or had it with other addresses for pods: restart"
-                + " its kubelet, and its pods",
+            "restart the kubelet and the pods if the node is missing from the snapshot or had a"
+                + " different pod CIDR",
             Disruption.NODE,
             ids(start),
             Action.RegisterNode::new);
-    phases.add(new Phase<>(REGISTER, "nodes that joined after the snapshot", register));
+    phases.add(new Phase<>(REGISTER, "register nodes that joined after the snapshot", register));
     List<Step<Action>> finish =
         each(
             before(part, id, Restoring.Step.DONE),
             FINISH,
-            "keep the data from before under /var/lib/mainstay/backup/etcd-" + id,
+            "move the old data to /var/lib/mainstay/backup/etcd-" + id,
             Disruption.NONE,
             // a node that does not register is waited for by the same restore, run again
             ids(register),
             master -> new EtcdAction.Finish(master, id));
-    phases.add(new Phase<>(FINISH, "the old data, kept", finish));
+    phases.add(new Phase<>(FINISH, "archive the old data", finish));
     phases.add(
         new Phase<>(
             VerifyCluster.ID,
@@ -215,29 +221,43 @@ public final class PlanRestore {
       } else if (facts.get().stage() == Stage.PROVISIONED) {
         masters.add(master);
       } else if (memberNames.contains(name) || facts.get().stage() == Stage.JOINED) {
-        lacking.add(master.name() + " is not finished: run mainstay apply first");
+        lacking.add(master.name() + " is not fully provisioned");
       }
     }
     if (masters.isEmpty() && view.unreachable().isEmpty() && !lacking.isEmpty()) {
       throw new Failure.Refused(
-          String.join("\n", lacking), "nothing was changed: the cluster is not finished yet");
+          EtcdError.CLUSTER_NOT_PROVISIONED,
+          String.join("\n", lacking),
+          Message.of(
+              "Nothing was changed. Run %s to finish creating the cluster first.",
+              mainstay("apply")));
     }
     if (!lacking.isEmpty()) {
       throw new Failure.Refused(
-          "a restore needs every member, or one would come back with its old data:\n"
+          EtcdError.RESTORE_NEEDS_ALL_MEMBERS,
+          "every etcd member must take part in a restore, or it would come back with its old"
+              + " data:\n"
               + String.join("\n", lacking),
-          "nothing was changed. Bring it back; one that is gone for good is removed first (take its"
-              + " line out of the file, mainstay apply --remove NAME); if so many are gone that"
-              + " there is no quorum: mainstay etcd recover, then restore. Where a restore broke"
-              + " off: mainstay etcd undo gives the masters back what they had; once it started"
-              + " one, it goes on without masters that cannot be reached, as soon as the others are"
-              + " a quorum");
+          Message.of(
+              "Nothing was changed. Bring each unreachable master back, and finish any"
+                  + " unprovisioned one with %s. If a master is permanently lost, delete it from"
+                  + " the cluster file and run %s first. If etcd has no quorum without the lost"
+                  + " masters, run %s and then restore.\n"
+                  + "If a restore was interrupted, %s returns to the old data. Once it has started"
+                  + " a master, it resumes without the unreachable masters as soon as the others"
+                  + " form a quorum.",
+              mainstay("apply"),
+              mainstay("apply --remove NAME"),
+              mainstay("etcd recover"),
+              mainstay("etcd undo")));
     }
     view.refuseStrangers(view.members());
     if (masters.isEmpty()) {
       throw new Failure.Refused(
-          "no master has a member of etcd",
-          "nothing was changed. Make the cluster: mainstay apply");
+          EtcdError.CLUSTER_NOT_PROVISIONED,
+          "no master has an etcd member",
+          Message.of(
+              "Nothing was changed. Run %s to create the cluster first.", mainstay("apply")));
     }
     return masters;
   }
@@ -294,25 +314,27 @@ public final class PlanRestore {
               ids.add(one.id());
             } else if (!serves(master, one)) {
               throw new Failure.Refused(
+                  EtcdError.RESTORE_CONFLICT,
                   one.isRecovery()
-                      ? master.name() + ": a recovery, " + one.id() + ", is not at its end"
-                      : master.name()
-                          + ": the restore of another snapshot, "
-                          + one.id()
-                          + ", is not at its end; its sha256 is "
-                          + one.snapshot().orElse(""),
-                  (one.isRecovery()
-                          ? "go on with that one first: mainstay etcd recover"
-                          : "go on with that one first: mainstay etcd restore with its file")
-                      + "; or give it up: mainstay etcd undo");
+                      ? "%s: the recovery %s has not finished".formatted(master.name(), one.id())
+                      : "%s: the restore %s of a different snapshot (SHA-256 %s) has not finished"
+                          .formatted(master.name(), one.id(), one.snapshot().orElse("")),
+                  Message.of(
+                      "Finish it first with %s, or cancel it with %s.",
+                      mainstay(one.isRecovery() ? "etcd recover" : "etcd restore FILE"),
+                      mainstay("etcd undo")));
             }
           });
     }
     if (ids.size() > 1) {
       throw new Failure.Refused(
-          "the masters are in the middle of different restores: " + String.join(", ", ids),
-          "nothing was changed. mainstay etcd undo gives them back what they had, as far as none"
-              + " was started; docs/etcd.md says how to look at each host");
+          EtcdError.RESTORE_CONFLICT,
+          "the masters are partway through different restores: " + String.join(", ", ids),
+          Message.of(
+              "Nothing was changed. If no master has started on restored data, %s returns to the"
+                  + " old data. Otherwise check /var/lib/mainstay/etcd-restore/state on each"
+                  + " master.",
+              mainstay("etcd undo")));
     }
     ids.forEach(id -> refuseHalf(masters, id));
     return ids.stream().findFirst();
@@ -358,12 +380,17 @@ public final class PlanRestore {
                         .map(step -> step.compareTo(Restoring.Step.STARTED) >= 0)
                         .orElse(false));
         throw new Failure.Refused(
-            master.name() + " does not take part in restore " + id + ", which " + names + " is in",
+            EtcdError.RESTORE_CONFLICT,
+            "%s is not part of the restore %s that is in progress on %s"
+                .formatted(master.name(), id, names),
             started && othersWentOn
-                ? "nothing was changed. The others went on without it: mainstay apply --replace "
-                    + names
-                : "nothing was changed. mainstay etcd undo gives back what was there; then restore"
-                    + " anew");
+                ? Message.of(
+                    "Nothing was changed. The other masters have continued without the restore. Run"
+                        + " %s.",
+                    mainstay("apply --replace " + names))
+                : Message.of(
+                    "Nothing was changed. Run %s to return to the old data, then restore again.",
+                    mainstay("etcd undo")));
       }
     }
   }
@@ -390,7 +417,7 @@ public final class PlanRestore {
             step(
                 KEEP,
                 master,
-                "keep a verified snapshot of what is there now",
+                "save a verified snapshot of the current data",
                 Disruption.NONE,
                 Set.of(),
                 new EtcdAction.Keep(master, id)))

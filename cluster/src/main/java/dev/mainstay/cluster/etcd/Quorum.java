@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Whether etcd goes on without some of its members: the arithmetic that protects quorum, a pure
- * function of what was seen. A change of members needs a majority of the voters before it, and what
- * is left needs a majority of its own after it.
+ * Calculates whether etcd keeps its quorum without some of its members. A pure function of the
+ * observed state. A membership change needs a majority of the current voters, and the remaining
+ * voters need a majority of their own afterwards.
  *
  * @param voters the members that vote, healthy or not
  */
@@ -46,17 +46,17 @@ public record Quorum(List<Member> voters) {
     List<Member> up = healthy(voters);
     if (up.size() < of(voters.size())) {
       return Optional.of(
-          "etcd has no quorum: %d of %d members are healthy%s, %d are needed for any change"
+          "etcd has no quorum: %d of %d members are healthy%s, but any change needs %d"
               .formatted(up.size(), voters.size(), named(up), of(voters.size())));
     }
     List<Member> rest = without(Set.of(leaving.id())).voters();
     List<Member> left = healthy(rest);
     if (left.isEmpty()) {
-      return Optional.of(leaving.name() + " holds the only healthy copy of etcd's data");
+      return Optional.of(leaving.name() + " has the only healthy copy of the etcd data");
     }
     if (left.size() < of(rest.size())) {
       return Optional.of(
-          "without %s etcd would have %d members, of which %d are healthy%s; %d are needed"
+          "without %s, etcd would have %d members with %d healthy%s, but a quorum needs %d"
               .formatted(leaving.name(), rest.size(), left.size(), named(left), of(rest.size())));
     }
     return Optional.empty();

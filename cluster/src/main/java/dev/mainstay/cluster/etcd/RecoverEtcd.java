@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
@@ -12,6 +14,7 @@ import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
@@ -25,7 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
 
-/** Goes on with what survived, after so many masters are gone that etcd can have no quorum. */
+/** Recovers etcd from a surviving master after too many masters are lost to form a quorum. */
 public final class RecoverEtcd {
   private static final int WINDOW = 64;
 
@@ -38,17 +41,17 @@ public final class RecoverEtcd {
   }
 
   /**
-   * What a recovery would do.
+   * A planned recovery.
    *
    * @param startsOnly whether this run only starts the survivor, and the next one does the rest
-   * @param explained what was found, what becomes of it and what may be lost, a paragraph each
+   * @param explained paragraphs that explain what was found, what will happen and what may be lost
    * @param unreachable the masters that are given up, and why they cannot be reached
    */
   public record Recovery(
       ClusterSpec spec,
       Plan<Action> plan,
       boolean startsOnly,
-      List<String> explained,
+      List<Message> explained,
       List<Failure> unreachable) {
     public Recovery {
       explained = List.copyOf(explained);
@@ -56,7 +59,7 @@ public final class RecoverEtcd {
     }
   }
 
-  /** One worker: whether it was reached, and whether a ready API answers there. */
+  /** Whether a worker is reachable, and whether it can reach a ready API server. */
   record Worker(NodeSpec node, boolean reached, boolean answers) {}
 
   /**
@@ -103,57 +106,55 @@ public final class RecoverEtcd {
     }
   }
 
-  static List<String> explain(EtcdView view, PlanRecovery.Planned planned) {
-    List<String> text = new ArrayList<>();
+  static List<Message> explain(EtcdView view, PlanRecovery.Planned planned) {
+    List<CharSequence> text = new ArrayList<>();
     NodeSpec survivor = planned.survivor();
     if (planned.startsOnly()) {
       return List.of(
-          survivor.name()
-              + " was rebuilt already and its etcd does not answer: it is started, and nobody else"
-              + " is touched. Run the same command again afterwards: then it can be seen who is in"
-              + " its cluster. If it never starts, --lost "
-              + survivor.name()
-              + " stops it for good and goes on with another survivor, if there is one.");
+          Message.of(
+              "%s has already been rebuilt, but its etcd does not respond. This run only starts it"
+                  + " and changes no other master. Run the same command again afterwards to finish"
+                  + " the recovery. If it never starts, `--lost %s` stops it permanently and"
+                  + " continues with another surviving master, if there is one.",
+              survivor.name(), survivor.name()));
     }
     String gone = names(planned.givenUp());
     boolean isRebuilt = PlanRecovery.isRebuilt(view, survivor);
     text.addAll(isRebuilt ? whatIsLeft(survivor, gone) : whatIsGoneOnWith(view, planned, gone));
     if (!planned.others().isEmpty()) {
       text.add(
-          names(planned.others())
-              + ": stopped, the data put aside on the host, made empty for mainstay apply to join"
-              + " anew.");
+          Message.of(
+              "%s will be stopped and reset, and the old etcd data will be kept on the host. Run %s"
+                  + " afterwards to rejoin them.",
+              names(planned.others()), mainstay("apply")));
     }
     planned.others().stream()
         .filter(master -> PlanRecovery.isRebuilt(view, master))
         .forEach(master ->
             text.add(
-                "%s was rebuilt by an earlier recovery and is given up, with all that was written there since. It is stopped before anything else; where that fails, switch it off for good and run the same command again: it must never serve beside %s."
+                "%s was rebuilt by an earlier recovery and will be given up, with everything that was written to it since. It is stopped first. If that fails, power it off permanently and run the same command again. It must never run at the same time as %s."
                     .formatted(master.name(), survivor.name())));
     if (!planned.givenUp().isEmpty()) {
       text.add(
-          "Never switch "
-              + gone
-              + " on again with their old disks: together they would be the old cluster once more,"
-              + " and workers would talk to both.");
+          "Never start %s again with the old disks. Together they would form the old cluster again, and workers would connect to both clusters."
+              .formatted(gone));
     }
     if (!isRebuilt) {
       text.add(
-          "The data of "
-              + survivor.name()
-              + " as it is now is kept there under /var/lib/mainstay/backup.");
+          "A copy of the current data of %s is kept in /var/lib/mainstay/backup on that master."
+              .formatted(survivor.name()));
     }
-    return text;
+    return text.stream().map(Message::from).toList();
   }
 
   private static List<String> whatIsLeft(NodeSpec survivor, String gone) {
     return List.of(
-        "The run that broke off made a cluster of one member out of the data of "
+        "The interrupted run has already created a single-member cluster from the data of "
             + survivor.name()
-            + " already, which is not touched any more: only what is left is done."
+            + ". That data stays as it is, and only the remaining steps will run."
             + (gone.isEmpty()
                 ? ""
-                : " The Nodes of " + gone + " go, with the pods that ran there."));
+                : " The Node objects of " + gone + " will be deleted, together with their pods."));
   }
 
   private static List<String> whatIsGoneOnWith(
@@ -161,7 +162,7 @@ public final class RecoverEtcd {
     List<String> text = new ArrayList<>();
     NodeSpec survivor = planned.survivor();
     text.add(
-        "etcd has %d members and needs %d of them; a quorum cannot come back by itself."
+        "etcd has %d members and needs %d for a quorum. The quorum cannot come back without a recovery."
             .formatted(view.voters(), view.quorum()));
     for (NodeSpec master : view.reachable()) {
       text.add(
@@ -170,30 +171,22 @@ public final class RecoverEtcd {
                   master.name(),
                   view.of(master).map(one -> one.revision()).orElseThrow().isPresent()
                       ? String.valueOf(view.of(master).get().revision().getAsLong())
-                      : "that is not known",
+                      : "(unknown)",
                   view.status(master)
-                      .map(one -> ", entry %d of the raft log".formatted(one.applied()))
-                      .orElse(", and its etcd does not answer"),
+                      .map(one -> "and Raft log entry %d".formatted(one.applied()))
+                      .orElse(", and its etcd does not respond"),
                   master.equals(survivor)
-                      ? ": the furthest, and what the cluster goes on with"
+                      ? ". This is the newest data, and the cluster will continue with it"
                       : ""));
     }
     text.add(
         planned.givenUp().isEmpty()
-            ? "Nothing is given up."
-            : "Given up for good: "
-                + gone
-                + ". What may be lost: whatever "
-                + gone
-                + " had acknowledged and "
-                + survivor.name()
-                + " had not yet received when the last of them died. As a rule that is less than a"
-                + " second; it is more if "
-                + survivor.name()
-                + " was cut off before.");
+            ? "No master is given up."
+            : "These masters are given up permanently: %s. Writes that they acknowledged but %s had not yet received will be lost. That is usually less than one second of writes, or more if %s was disconnected earlier."
+                .formatted(gone, survivor.name(), survivor.name()));
     if (planned.fromFile()) {
       text.add(
-          "The etcd of %s does not answer. It is started once more; if that fails its database file has to do, and the last 100 ms before it died may be missing from it."
+          "etcd on %s does not respond, so Mainstay will try to start it once more. If that fails, the recovery uses its database file, which may be missing the last 100 ms of writes."
               .formatted(survivor.name()));
     }
     return text;

@@ -1,7 +1,10 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
@@ -10,9 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * When a recovery of etcd is refused: while a quorum is alive or could be, and where data that is
- * newer than that of the survivors could be lost. All methods throw {@link Failure.Refused} then
- * and change nothing.
+ * Refuses an etcd recovery while a quorum exists or could exist, or when data newer than that of
+ * the survivors could be lost. Its methods throw {@link Failure.Refused} in those cases and change
+ * nothing.
  */
 final class RecoveryGuard {
   private final EtcdView view;
@@ -40,13 +43,14 @@ final class RecoveryGuard {
         .findFirst()
         .ifPresent(one -> {
           throw new Failure.Refused(
+              EtcdError.SURVIVOR_DATA_UNKNOWN,
               one.getKey()
-                  + " answers but cannot be observed, and may have the newest data: "
+                  + " may have the newest data, but it cannot be inspected even though it responds:"
+                  + " "
                   + one.getValue().getMessage(),
-              "nothing was changed. "
-                  + one.getValue().advice()
-                  + ". If its data is gone for good: --lost "
-                  + one.getKey());
+              Message.of(
+                  "Nothing was changed. %s If its data is permanently lost, pass `--lost %s`.",
+                  one.getValue().remedy(), one.getKey()));
         });
   }
 
@@ -61,11 +65,10 @@ final class RecoveryGuard {
         .findFirst()
         .ifPresent(master -> {
           throw new Failure.Refused(
-              master.name() + ": etcd serves there since an earlier recovery",
-              "nothing was changed. Continue that recovery, without --lost "
-                  + master.name()
-                  + "; to give it up with all data written there since, switch it off for good"
-                  + " first");
+              EtcdError.RECOVERED_MASTER_RUNNING,
+              master.name() + "has been running etcd since an earlier recovery",
+              "Nothing was changed. Resume that recovery without `--lost %s`. To give up this master and everything written to it since, power it off permanently first."
+                  .formatted(master.name()));
         });
   }
 
@@ -82,23 +85,29 @@ final class RecoveryGuard {
     List<NodeSpec> healthy = view.healthy();
     if (!healthy.isEmpty()) {
       throw new Failure.Refused(
-          "etcd has a quorum: %s take part in it; of %d members %d have to"
+          EtcdError.RECOVERY_NOT_NEEDED,
+          "etcd has a quorum (healthy: %s; members: %d; required: %d)"
               .formatted(names(healthy), view.voters(), view.quorum()),
-          "no recovery is needed, and nothing was changed. A master that is gone for good is"
-              + " replaced by mainstay apply --replace NAME");
+          Message.of(
+              "No recovery is needed, and nothing was changed. To replace a master that is"
+                  + " permanently lost, run %s.",
+              mainstay("apply --replace NAME")));
     }
     if (!answering.isEmpty()) {
       throw new Failure.Refused(
-          "%s still finds a ready API, so that a quorum is alive that cannot be seen from here%s"
+          EtcdError.QUORUM_EXISTS_ELSEWHERE,
+          "%s can still reach a ready API server, so etcd has a quorum on masters that this machine cannot reach%s"
               .formatted(names(answering), unreachable()),
-          "nothing was changed. Find out why masters cannot be reached from this machine");
+          "Nothing was changed. Find out why the masters are unreachable from this machine.");
     }
     if (survivors.size() >= view.quorum()) {
       throw new Failure.Refused(
-          "of %d members %d make a quorum, and %d can be reached and have their data: %s"
-              .formatted(view.voters(), view.quorum(), survivors.size(), names(survivors)),
-          "nothing was changed: their etcd can come back. On each: systemctl status kubelet; crictl"
-              + " ps -a --name etcd. If the data of one is gone for good: --lost NAME");
+          EtcdError.QUORUM_CAN_RETURN,
+          "%s of %s members are reachable and still have their data (%s), and a quorum needs only %s"
+              .formatted(survivors.size(), view.voters(), names(survivors), view.quorum()),
+          "Nothing was changed, because etcd can regain its quorum. Check `systemctl status"
+              + " kubelet` and `crictl ps -a --name etcd` on each of these masters. If the data of"
+              + " one is permanently lost, pass `--lost NAME`.");
     }
   }
 
@@ -117,25 +126,26 @@ final class RecoveryGuard {
             .toList();
     if (!alive.isEmpty()) {
       throw new Failure.Refused(
-          "%s came back and %s a quorum without %s, whose recovery is not at its end"
+          EtcdError.QUORUM_RETURNED,
+          "%s came back and %s a quorum without %s, whose recovery has not finished"
               .formatted(names(alive), alive.size() == 1 ? "has" : "have", begun.name()),
           started
-              ? "nothing was changed. There are two clusters now: switch "
-                  + names(alive)
-                  + " off at once, or wipe "
-                  + begun.name()
-                  + " and give up what was written there since"
-              : "nothing was changed. mainstay etcd undo gives "
-                  + begun.name()
-                  + " back what it had, so that it takes part again");
+              ? "Nothing was changed. There are now two clusters. Either power off %s immediately, or wipe %s and lose what was written to it since the recovery."
+                  .formatted(names(alive), begun.name())
+              : Message.of(
+                  "Nothing was changed. Run %s to put the old data back on %s so that it rejoins"
+                      + " the quorum.",
+                  mainstay("etcd undo"), begun.name()));
     }
     if (!started && !answering.isEmpty()) {
       throw new Failure.Refused(
-          "%s still finds a ready API, so that a quorum is alive that cannot be seen from here%s"
+          EtcdError.QUORUM_EXISTS_ELSEWHERE,
+          "%s can still reach a ready API server, so etcd has a quorum on masters that this machine cannot reach%s"
               .formatted(names(answering), unreachable()),
-          "nothing was changed. mainstay etcd undo gives "
-              + begun.name()
-              + " back what it had, so that it takes part again");
+          Message.of(
+              "Nothing was changed. Run %s to put the old data back on %s so that it rejoins the"
+                  + " quorum.",
+              mainstay("etcd undo"), begun.name()));
     }
   }
 
@@ -147,11 +157,11 @@ final class RecoveryGuard {
             .toList();
     if (survivors.size() > 1 && !unknown.isEmpty()) {
       throw new Failure.Refused(
-          "how far the data reaches is not known of %s: its etcd does not answer, and its database"
-                  .formatted(names(unknown))
-              + " cannot be read",
-          "nothing was changed. It may be starting: run the same command again in a minute. If its"
-              + " data is gone for good: --lost NAME");
+          EtcdError.SURVIVOR_DATA_UNKNOWN,
+          "the revision of the data on %s is unknown: etcd does not respond, and its database cannot be read"
+              .formatted(names(unknown)),
+          "Nothing was changed. etcd may be starting, so run the same command again in a minute. If"
+              + " the data is permanently lost, pass `--lost NAME`.");
     }
   }
 
@@ -159,32 +169,38 @@ final class RecoveryGuard {
   void refuseNone(List<NodeSpec> survivors) {
     if (survivors.isEmpty()) {
       throw new Failure.Refused(
-          "no master that can be reached has data of etcd" + unreachable(),
-          "bring one of them back, or its disk. Where the masters are there and only their data is"
-              + " gone: mainstay etcd restore, with a backup and its .json. If all are gone for"
-              + " good: write new machines into the file, then mainstay etcd restore with an"
-              + " encrypted backup, which has the keys of the cluster");
+          EtcdError.NO_SURVIVING_DATA,
+          "no reachable master has any etcd data" + unreachable(),
+          Message.of(
+              "Bring back a master or its disk. If only the data is lost, run %s with a backup and"
+                  + " its .json record. If all masters are permanently lost, put new machines in"
+                  + " the cluster file and restore an encrypted backup, which includes the"
+                  + " cluster's CA keys.",
+              mainstay("etcd restore FILE")));
     }
   }
 
   /** An interrupted restore has to be continued or undone first. */
   static Failure.Refused unfinishedRestore(NodeSpec master, Restoring restore) {
     return new Failure.Refused(
-        master.name() + ": a restore, " + restore.id() + ", is not at its end",
-        "go on with that one first: mainstay etcd restore with its file; or give it up:"
-            + " mainstay etcd undo, with --lost NAME for each master that is gone for good."
-            + " Where both refuse, as another master was started on it and too few are left:"
-            + " --lost "
-            + master.name());
+        EtcdError.RESTORE_CONFLICT,
+        "%s: the restore %s has not finished".formatted(master.name(), restore.id()),
+        Message.of(
+            "Finish it first with %s, or cancel it with %s, passing `--lost NAME` for each master"
+                + " that is permanently lost. If both are refused because another master has"
+                + " started on the restored data and too few are left, pass `--lost %s` to this"
+                + " command.",
+            mainstay("etcd restore FILE"), mainstay("etcd undo"), master.name()));
   }
 
   /** Only one master can become the new cluster. */
   static void refuseSeveral(List<NodeSpec> begun) {
     if (begun.size() > 1) {
       throw new Failure.Refused(
-          "recoveries of several masters are not at their end: " + names(begun),
-          "nothing was changed. Go on with the one that is to carry the cluster on: --lost NAME for"
-              + " the others, which are stopped for good first");
+          EtcdError.RESTORE_CONFLICT,
+          "several masters have an unfinished recovery: " + names(begun),
+          "Nothing was changed. Choose the master to keep, and pass `--lost NAME` for each of the"
+              + " others. They are stopped permanently first.");
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.engine.Apply;
@@ -10,6 +12,7 @@ import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
@@ -24,7 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Takes the whole of etcd back to a snapshot; names, certificates and workers stay as they are. */
+/** Restores all etcd members from a snapshot. Names, certificates and workers are not changed. */
 public final class RestoreEtcd {
   private static final int WINDOW = 64;
 
@@ -37,15 +40,16 @@ public final class RestoreEtcd {
   }
 
   /**
-   * What a restore would do.
+   * A planned restore.
    *
-   * @param at when the snapshot was taken; empty where nobody knows
-   * @param revision the snapshot's; 0 where it is not known, of one that an earlier run began with
-   * @param now the revision that etcd has now; 0 where nobody knows
-   * @param goesOn whether an earlier run began it
-   * @param endsOnly whether all masters serve on its data already, so that nothing is taken back
-   *     any more
-   * @param without masters that cannot be reached, without which it goes on
+   * @param at when the snapshot was taken; empty if that is unknown
+   * @param revision the revision of the snapshot; 0 if it is unknown because the restore is being
+   *     resumed
+   * @param now the current revision of etcd; 0 if that is unknown
+   * @param goesOn whether it resumes an earlier run
+   * @param endsOnly whether all masters already run on the restored data, so that no more data is
+   *     replaced
+   * @param without the unreachable masters that are skipped
    */
   public record Restore(
       ClusterSpec spec,
@@ -63,7 +67,7 @@ public final class RestoreEtcd {
     }
   }
 
-  /** What carrying it out needs. */
+  /** The data that running the restore needs. */
   public static final class Internals {
     private final EtcdSteps.Snapshot snapshot;
 
@@ -128,30 +132,32 @@ public final class RestoreEtcd {
           .restore(view, file, checked)
           .orElseThrow(() ->
               new Failure.Refused(
-                  file.path() + " has no record, and no master could be reached to verify it",
-                  "nothing was changed"));
+                  EtcdError.BACKUP_RECORD_MISSING,
+                  file.path() + " has no record file, and no master is reachable to verify it",
+                  "Nothing was changed. Copy the record to %s, or bring a master back."
+                      .formatted(BackupFile.recordOf(file.path()))));
     } catch (Failure.Failed broken) {
       boolean served = view.facts().values().stream().anyMatch(one -> one.status().isPresent());
       throw new Failure.Refused(
+          served ? broken.code() : EtcdError.BACKUP_RECORD_MISSING,
           String.valueOf(broken.getMessage()),
           served
-              ? "nothing was changed: " + broken.advice()
-              : "nothing was changed. The backup has no record, and no etcd answers that could"
-                  + " verify"
-                  + " it: lay its record beside it, %s, which lies where the backup was made"
-                      .formatted(BackupFile.recordOf(file.path())));
+              ? Message.of("Nothing was changed. %s", broken.remedy())
+              : "Nothing was changed. The backup has no record file, and no running etcd can verify it. Copy the record to %s from the place where the backup was made."
+                  .formatted(BackupFile.recordOf(file.path())));
     }
   }
 
   private static void refuseOther(Path path, List<String> clusters, String ours) {
     if (!clusters.contains(ours)) {
       throw new Failure.Refused(
+          EtcdError.BACKUP_OF_OTHER_CLUSTER,
           clusters.isEmpty()
-              ? path + " has no record and does not say of which cluster it is"
+              ? path + " has no record file and does not identify its cluster"
               : "%s is a snapshot of another cluster (id %s, not %s)"
                   .formatted(path, String.join(", ", clusters), ours),
-          "nothing was changed. Its Nodes, certificates and tokens would not be those of this"
-              + " cluster");
+          "Nothing was changed. The Nodes, certificates and tokens in the snapshot would not match"
+              + " this cluster. Use a backup of this cluster.");
     }
   }
 
@@ -163,7 +169,7 @@ public final class RestoreEtcd {
    *     did, a line each
    */
   public Map<Step<Action>, StepResult> run(
-      Restore restore, List<RunListener<Action>> listeners, StopSignal stop, Consumer<String> told)
+      Restore restore, List<RunListener<Action>> listeners, StopSignal stop, Consumer<Message> told)
       throws InterruptedException {
     List<String> warnings = new CopyOnWriteArrayList<>();
     EtcdSteps steps =
@@ -172,7 +178,7 @@ public final class RestoreEtcd {
     Map<Step<Action>, StepResult> results =
         new Apply<>(steps.guardedBy(stop), listeners, stop, WINDOW, System::nanoTime)
             .run(restore.plan());
-    warnings.forEach(told);
+    warnings.stream().map(Message::from).forEach(told);
     if (!restore.goesOn() && !hasStarted(results) && hasDisrupted(results)) {
       undo(restore.spec(), stop, told);
     }
@@ -199,7 +205,7 @@ public final class RestoreEtcd {
    * Undoes it where that is safe, as {@link UndoEtcd} sees it anew: who lost the cluster's lock on
    * the way does not know how far somebody else has gone on with it.
    */
-  private void undo(ClusterSpec spec, StopSignal stop, Consumer<String> told)
+  private void undo(ClusterSpec spec, StopSignal stop, Consumer<Message> told)
       throws InterruptedException {
     try {
       Optional<Failure> lost = stop.guardSays();
@@ -208,20 +214,26 @@ public final class RestoreEtcd {
       }
       UndoEtcd undoing = new UndoEtcd(hosts, clock);
       UndoEtcd.Undo undo = undoing.plan(spec, Set.of());
-      List<String> failed = new ArrayList<>();
-      undo.unreachable().forEach(host -> failed.add(host.text()));
+      List<Message> failed = new ArrayList<>();
+      undo.unreachable().forEach(host -> failed.add(host.report()));
       undoing.run(undo, List.of(), new StopSignal()).values().stream()
           .filter(result -> !result.isDone())
-          .forEach(result -> failed.add(result.detail()));
+          .forEach(result -> failed.add(Message.from(result.detail())));
       if (failed.isEmpty()) {
-        told.accept("undone: every master runs on the data that it had");
+        told.accept(Message.of("the restore was undone: every master runs on its previous data"));
         return;
       }
-      told.accept("not undone everywhere; mainstay etcd undo goes on with it:");
+      told.accept(
+          Message.of(
+              "the restore was not undone on every master; run %s to finish:",
+              mainstay("etcd undo")));
       failed.forEach(told);
     } catch (Failure refused) {
-      told.accept("not undone: " + refused.getMessage());
-      told.accept("mainstay etcd undo gives every master what it had, as long as none was started");
+      told.accept(Message.from("the restore was not undone: " + refused.getMessage()));
+      told.accept(
+          Message.of(
+              "if no master has started on the restored data, %s returns to the previous data",
+              mainstay("etcd undo")));
     }
   }
 }

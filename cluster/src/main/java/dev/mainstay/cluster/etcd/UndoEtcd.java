@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -13,8 +15,10 @@ import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -23,8 +27,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives masters back what they had before a restore or a recovery of etcd that broke off, as long
- * as none was started on the new data.
+ * Puts the old data back on the masters after an interrupted etcd restore or recovery. This is
+ * possible only until a master has started on the new data.
  */
 public final class UndoEtcd {
   private static final int WINDOW = 64;
@@ -39,9 +43,9 @@ public final class UndoEtcd {
   }
 
   /**
-   * What an undo would do: empty where nothing broke off.
+   * A planned undo. The plan is empty if nothing was interrupted.
    *
-   * @param unreachable the masters that stay as they are, and why
+   * @param unreachable the masters that are skipped, with the reason
    */
   public record Undo(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable) {
     public Undo {
@@ -76,9 +80,8 @@ public final class UndoEtcd {
                     UNDO + "/" + master.name(),
                     master.name().value(),
                     restore.isRecovery() ? StepReason.QUORUM_LOST : StepReason.RESTORE_ASKED,
-                    "put what its etcd had before "
-                        + restore.id()
-                        + " back into its place, and start it",
+                    "put back the etcd data from before %s and start the control plane"
+                        .formatted(restore.id()),
                     Disruption.CONTROL_PLANE,
                     Set.of(),
                     new EtcdAction.Undo(master, restore.id(), before)));
@@ -86,13 +89,14 @@ public final class UndoEtcd {
           });
     }
     return new Plan<>(
-        steps.isEmpty() ? List.of() : List.of(new Phase<>(UNDO, "masters as they were", steps)));
+        steps.isEmpty()
+            ? List.of()
+            : List.of(new Phase<>(UNDO, "return the masters to their old data", steps)));
   }
 
   private static void refuseStarted(EtcdView view, Restoring restore, Set<NodeName> lost) {
     boolean recovers = restore.isRecovery();
-    String goOn =
-        recovers ? "mainstay etcd recover" : "mainstay etcd restore with the file of that restore";
+    SuggestedCommand goOn = recovers ? mainstay("etcd recover") : mainstay("etcd restore FILE");
     for (NodeSpec other : view.reachable()) {
       view.of(other)
           .flatMap(EtcdFacts::restore)
@@ -102,12 +106,15 @@ public final class UndoEtcd {
             boolean othersWentOn =
                 view.healthy().stream().anyMatch(healthy -> !isIn(view, healthy, restore));
             throw new Failure.Refused(
-                other.name() + " was started on the data of " + restore.id(),
+                EtcdError.UNDO_TOO_LATE,
+                "%s has already started on the data of %s".formatted(other.name(), restore.id()),
                 othersWentOn
-                    ? "nothing was changed. The others went on without it: mainstay apply --replace"
-                        + " "
-                        + other.name()
-                    : "nothing was changed. Go on: " + goOn);
+                    ? Message.of(
+                        "Nothing was changed. The other masters have continued without this one."
+                            + " Run %s.",
+                        mainstay("apply --replace " + other.name()))
+                    : Message.of(
+                        "Nothing was changed. Finish the interrupted operation with %s.", goOn));
           });
     }
     long unasked =
@@ -115,11 +122,13 @@ public final class UndoEtcd {
     // a recovery has one master, and that one was asked
     if (!recovers && unasked >= view.quorum()) {
       throw new Failure.Refused(
-          "%d masters cannot be asked, which could have been started on the data of %s"
+          EtcdError.UNDO_MASTERS_UNREACHABLE,
+          "%d masters are unreachable and may already have started on the data of %s"
               .formatted(unasked, restore.id()),
-          "nothing was changed. Bring them back, or go on: "
-              + goOn
-              + ". Those that are gone for good: --lost NAME");
+          Message.of(
+              "Nothing was changed. Bring them back, or finish the interrupted operation with %s."
+                  + " Pass `--lost NAME` for each master that is permanently lost.",
+              goOn));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -23,7 +24,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** Verifies a backup again: every byte here, and by a restore into a scratch folder on a master. */
+/**
+ * Verifies a backup by reading the whole file and restoring it into a temporary directory on a
+ * master.
+ */
 public final class VerifyBackup {
   private static final Duration DEADLINE = Duration.ofHours(2);
   // what a master says that is not fit to verify anything just now
@@ -37,10 +41,10 @@ public final class VerifyBackup {
   }
 
   /**
-   * What was found.
+   * The result of a verification.
    *
-   * @param proven a sentence each
-   * @param open what could not be proven, and why, a sentence each
+   * @param proven the checks that passed, one sentence each
+   * @param open the checks that could not be made, with the reason, one sentence each
    */
   public record Proof(
       Path file, Optional<BackupRecord> record, List<String> proven, List<String> open) {
@@ -51,10 +55,10 @@ public final class VerifyBackup {
   }
 
   /**
-   * What a scratch restore of a snapshot held.
+   * The content of a snapshot after a test restore.
    *
    * @param on the master that restored it
-   * @param clusters the ids of clusters that it says it is of; empty where it does not say
+   * @param clusters the cluster IDs found in the snapshot; empty if it has none
    */
   record Restored(
       NodeSpec on, long revision, long compacted, long hash, long keys, List<String> clusters) {
@@ -76,22 +80,20 @@ public final class VerifyBackup {
     List<String> open = new ArrayList<>();
     BackupFile.Checked checked = file.check();
     if (file.encrypted()) {
-      proven.add("it can be decrypted with this identity");
+      proven.add("the backup can be decrypted with this identity");
     }
-    proven.add(
-        "all %d bytes are there, and the checksum that etcd put at their end fits"
-            .formatted(checked.size()));
+    proven.add("all %d bytes are present and match the etcd checksum".formatted(checked.size()));
     if (file.record().isPresent()) {
       BackupRecord record = file.record().get();
       proven.add(
-          "its sha256 is the recorded one of the snapshot that was compared with %d living"
+          "the SHA-256 matches the record of the snapshot, which was compared with %d running"
                   .formatted(record.members())
               + (record.members() == 1 ? " member" : " members")
               + " on "
               + record.at());
     } else {
       open.add(
-          "there is no record of it (%s): nobody is known to have compared it with living members"
+          "the record file %s is missing, so it is unknown whether the snapshot was compared with running members"
               .formatted(BackupFile.recordOf(path)));
     }
     Path keys = BackupFile.keysOf(path);
@@ -99,8 +101,8 @@ public final class VerifyBackup {
       try {
         ClusterBackup.read(keys, file.identities(), file.record().get());
         proven.add(
-            "the keys of its cluster are beside it: it brings the cluster back also where no master"
-                + " is left");
+            "the cluster's CA keys are included, so the backup can rebuild the cluster even if all"
+                + " masters are lost");
       } catch (Failure.Refused unusable) {
         open.add(String.valueOf(unusable.getMessage()));
       }
@@ -108,23 +110,24 @@ public final class VerifyBackup {
     EtcdView view = new ObserveEtcd(hosts).all(spec);
     Optional<Restored> restored = restore(view, file, checked);
     if (restored.isEmpty()) {
-      open.add("no master could be reached to restore it into a scratch folder");
+      open.add("no master is reachable for a test restore");
       return new Proof(path, file.record(), proven, open);
     }
     Restored seen = restored.get();
     proven.add(
-        "%s restored it into a scratch folder: revision %d, %d keys, hash %d"
+        "a test restore on %s succeeded: revision %d, %d keys, hash %d"
             .formatted(seen.on().name(), seen.revision(), seen.keys(), seen.hash()));
     file.record().ifPresent(record -> compare(file, record, seen, proven));
     if (seen.clusters().isEmpty()) {
-      open.add("it does not say of which cluster it is");
+      open.add("the snapshot does not identify its cluster");
     } else if (seen.clusters().contains(view.clusterId())) {
-      proven.add("it is of this cluster: its id " + view.clusterId() + " lies in it");
+      proven.add("the snapshot belongs to this cluster (ID %s)".formatted(view.clusterId()));
     } else {
       throw new Failure.Failed(
+          EtcdError.BACKUP_OF_OTHER_CLUSTER,
           "%s is a snapshot of another cluster (id %s, not %s)"
               .formatted(path, String.join(", ", seen.clusters()), view.clusterId()),
-          "pass that cluster's file with -f");
+          "Pass the cluster file of that cluster with `-f`.");
     }
     return new Proof(path, file.record(), proven, open);
   }
@@ -136,8 +139,9 @@ public final class VerifyBackup {
         || record.compacted() != seen.compacted()
         || record.keys() != seen.keys()) {
       throw new Failure.Failed(
-          ("%s is no backup: restored it has revision %d, hash %d and %d keys; recorded are"
-                  + " revision %d, hash %d and %d keys")
+          EtcdError.BACKUP_DAMAGED,
+          ("%s is not a usable backup: a test restore has revision %d, hash %d and %d keys, but its"
+                  + " record specifies revision %d, hash %d and %d keys")
               .formatted(
                   file.path(),
                   seen.revision(),
@@ -146,9 +150,9 @@ public final class VerifyBackup {
                   record.revision(),
                   record.hash(),
                   record.keys()),
-          "take another one; do not rely on this");
+          "Do not rely on this file. Use another backup, or take a new one.");
     }
-    proven.add("revision, hash of all key-values and number of keys are the recorded ones");
+    proven.add("the revision, the hash and the number of keys match the record");
   }
 
   /**
@@ -178,9 +182,10 @@ public final class VerifyBackup {
       if (!output.isSuccess()) {
         Failure failure =
             new Failure.Failed(
-                "%s is not verified: %s says: %s"
-                    .formatted(file.path(), master.name(), output.tail(3)),
-                "if the snapshot is at fault, take another one");
+                EtcdError.TEST_RESTORE_FAILED,
+                "%s could not be verified: the test restore on %s failed: %s"
+                    .formatted(file.path(), master.name(), RemoteScripts.message(output, 3)),
+                "If the snapshot is damaged, use another backup or take a new one.");
         if (output.exit() != NOT_HERE) {
           throw failure;
         }
@@ -191,8 +196,11 @@ public final class VerifyBackup {
         JsonNode said = JSON.readTree(output.stdout());
         if (!said.path("sha256").asString("").equals(checked.sha256())) {
           throw new Failure.Failed(
-              master.name() + ": the snapshot arrived with another sha256",
-              "run the same command again");
+              EtcdError.SNAPSHOT_TRANSFER_FAILED,
+              master.name()
+                  + ": the snapshot was corrupted in transfer, because its SHA-256 differs on the"
+                  + " master",
+              "Run the same command again.");
         }
         String clusters = said.path("clusters").asString("");
         return Optional.of(
@@ -205,7 +213,9 @@ public final class VerifyBackup {
                 clusters.isBlank() ? List.of() : List.of(clusters.split(" ", -1))));
       } catch (JacksonException torn) {
         throw new Failure.Failed(
-            master.name() + " answered with " + output.tail(2), "run the same command again");
+            EtcdError.SNAPSHOT_TRANSFER_FAILED,
+            master.name() + " returned an unexpected response: " + output.tail(2),
+            "Run the same command again.");
       }
     }
     if (cannot.isPresent()) {

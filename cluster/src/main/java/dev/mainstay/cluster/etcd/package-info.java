@@ -1,6 +1,5 @@
 /**
- * etcd: its members and quorum, backups, restore and recovery. It does not know how nodes join or
- * leave.
+ * etcd membership, quorum, backups, restore and recovery. It does not know how nodes join or leave.
  */
 @NullMarked
 package dev.mainstay.cluster.etcd;

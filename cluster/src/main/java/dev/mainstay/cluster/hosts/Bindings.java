@@ -4,24 +4,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What ties a host to names and addresses, as it was when it was looked at.
+ * The observed configuration that ties a host to names and addresses.
  *
- * @param local the host's own addresses, without those of loopback and of a single link
+ * @param local the host's own addresses, except loopback and link-local ones
  * @param second for each of them the address of the other IP family on its interface, or {@link
  *     #NONE}; empty where pods have one family, or the host cannot say
- * @param settled the address at which the node was last finished; empty where it never was
+ * @param settled the address at which the node was last provisioned; empty if it never was
  * @param advertises the address that the apiserver's manifest names; empty without one
- * @param kubeconfigs the server that each kubeconfig under /etc/kubernetes leads to, by its name
- *     without {@code .conf}
+ * @param kubeconfigs the server of each kubeconfig in /etc/kubernetes, by file name without {@code
+ *     .conf}
  * @param manifests the text of the control plane's static pods, by component: {@code etcd}
- * @param amending the containers that an earlier run wanted to restart and may not have
- * @param etcdSeesOtherHosts whether the running etcd has another file as its /etc/hosts than the
- *     host has
- * @param cloudInit whether cloud-init is there, which may write /etc/hosts anew at each boot
- * @param backends where the running local proxy leads to, {@code ADDRESS:PORT} by server name, the
- *     last resort left out; empty where it cannot be asked
- * @param fingerprints the sha256 of every certificate and key, by file; of a kubeconfig only what
- *     it embeds counts
+ * @param amending the containers that an interrupted run may still have to restart
+ * @param etcdSeesOtherHosts whether the running etcd sees a different /etc/hosts than the host
+ * @param cloudInit whether cloud-init is installed, which may rewrite /etc/hosts at each boot
+ * @param backends the backends of the running local proxy as {@code ADDRESS:PORT} by server name,
+ *     except the fallback; empty if the proxy cannot be queried
+ * @param fingerprints the SHA-256 of every certificate and key by file; for a kubeconfig, of the
+ *     embedded credentials
  */
 public record Bindings(
     Set<String> local,

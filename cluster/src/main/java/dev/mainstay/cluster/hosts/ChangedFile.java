@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A file that somebody else changed since Mainstay wrote it.
+ * A file that was edited after Mainstay wrote it.
  *
- * @param removed lines that are gone
- * @param added lines that are new; both are empty where it is not known what the file said
+ * @param removed the deleted lines
+ * @param added the new lines; both lists are empty if the original content is unknown
  */
 public record ChangedFile(String path, List<String> removed, List<String> added) {
   private static final int SHOWN = 3;
@@ -61,7 +61,7 @@ public record ChangedFile(String path, List<String> removed, List<String> added)
   /** {@code FILE was changed by hand: removed "--v=2", added "--v=4"}. */
   @Override
   public String toString() {
-    String what = path + " was changed by hand";
+    String what = path + " was edited manually";
     List<String> changes =
         Stream.concat(
                 removed.stream().map(line -> "removed \"" + line + "\""),

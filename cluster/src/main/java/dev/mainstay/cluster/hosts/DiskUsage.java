@@ -59,28 +59,41 @@ public record DiskUsage(
 
   /** Whether {@code problem} is a warning about a disk that is not full yet. */
   public static boolean isEarlyWarning(Problem problem) {
-    return !problem.isError() && problem.what().startsWith("the file system of ");
+    return problem.code() == HostError.DISK_NEARLY_FULL;
   }
 
   private Optional<Problem> problem(String where) {
     String subject = "the file system of " + directory;
     String consequence =
-        directory.equals(ETCD) ? "etcd exits when it cannot write" : "pods fail or are evicted";
+        directory.equals(ETCD)
+            ? "Otherwise etcd exits when it cannot write."
+            : "Otherwise pods fail or are evicted.";
     String space = "%d of %d MiB are free".formatted(freeBytes / MIB, bytes / MIB);
-    String freeSpace = "free up space there (df -h %s): %s".formatted(directory, consequence);
+    String freeSpace =
+        "Free disk space on the host (see `df -h %s`). %s".formatted(directory, consequence);
     String files = "%d of %d inodes are free".formatted(freeInodes, inodes);
-    String deleteFiles = "delete files there (df -i %s): %s".formatted(directory, consequence);
+    String deleteFiles =
+        "Delete files on the host (see `df -i %s`). %s".formatted(directory, consequence);
     if (freeBytes < FULL_BYTES && freeBytes < bytes / 50) {
-      return Optional.of(Problem.error(where, subject + " is full: " + space, freeSpace));
+      return Optional.of(
+          Problem.error(HostError.DISK_FULL, where, subject + " is full: " + space, freeSpace));
     }
     if (inodes > 0 && freeInodes < FULL_INODES) {
-      return Optional.of(Problem.error(where, subject + " is full: " + files, deleteFiles));
+      return Optional.of(
+          Problem.error(HostError.DISK_FULL, where, subject + " is full: " + files, deleteFiles));
     }
     if (freeBytes < bytes / 20 || (freeBytes < bytes / 5 && freeBytes < PLENTY_BYTES)) {
-      return Optional.of(Problem.warning(where, subject + " is nearly full: " + space, freeSpace));
+      return Optional.of(
+          Problem.warning(
+              HostError.DISK_NEARLY_FULL, where, subject + " is nearly full: " + space, freeSpace));
     }
     return freeInodes < inodes / 10
-        ? Optional.of(Problem.warning(where, subject + " is nearly full: " + files, deleteFiles))
+        ? Optional.of(
+            Problem.warning(
+                HostError.DISK_NEARLY_FULL,
+                where,
+                subject + " is nearly full: " + files,
+                deleteFiles))
         : Optional.empty();
   }
 }

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.hosts;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.nio.charset.StandardCharsets;
@@ -8,9 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Why etcd exits on a master.
+ * The reason why etcd exits on a master.
  *
- * @param error etcd's own words, on one line
+ * @param error the error message from etcd, on one line
  */
 public record EtcdCrash(String error) {
   private static final int LONGEST = 300;
@@ -50,22 +53,28 @@ public record EtcdCrash(String error) {
    * @param othersHaveData whether another master may still have usable data
    */
   public Problem problem(NodeName master, boolean othersHaveQuorum, boolean othersHaveData) {
-    String restore = "restore a backup: mainstay etcd backups, then mainstay etcd restore FILE";
-    String recovery =
+    Message restore =
+        Message.of(
+            "list the backups with %s and restore one with %s",
+            mainstay("etcd backups"), mainstay("etcd restore FILE"));
+    Message recovery =
         othersHaveQuorum
-            ? "The other members are healthy, so recreate this master from them: mainstay apply"
-                + " --replace "
-                + master
+            ? Message.of(
+                "The other members are healthy, so recreate this master from them with %s.",
+                mainstay("apply --replace " + master))
             : othersHaveData
-                ? "Bring the other masters back, then run mainstay apply --replace %s. If they cannot form a quorum, run mainstay etcd recover, or %s"
-                    .formatted(master, restore)
-                : "No other member has the data, so " + restore;
+                ? Message.of(
+                    "Bring the other masters back, then run %s. If they cannot form a quorum, run"
+                        + " %s, or %s.",
+                    mainstay("apply --replace " + master), mainstay("etcd recover"), restore)
+                : Message.of("No other member has the data, so %s.", restore);
     return Problem.error(
+        isDataCorrupt() ? HostError.ETCD_DATA_CORRUPT : HostError.ETCD_CRASHING,
         master.value(),
         "etcd exits with: " + error,
         isDataCorrupt()
-            ? "its data in /var/lib/etcd is corrupt. " + recovery
-            : "fix the cause; the kubelet restarts etcd by itself. The full log is in"
-                + " /var/log/pods/kube-system_etcd-* on this master");
+            ? Message.of("The data in /var/lib/etcd is corrupt. %s", recovery)
+            : "Fix the cause, and the kubelet restarts etcd automatically. The full log is in"
+                + " /var/log/pods/kube-system_etcd-* on this master.");
   }
 }

@@ -1,8 +1,11 @@
 package dev.mainstay.cluster.hosts;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.nio.charset.StandardCharsets;
@@ -18,31 +21,32 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What one host was like when it was looked at.
+ * The observed state of one host.
  *
  * @param cgroup the version of the cgroup hierarchy, 1 or 2
- * @param nameservers how many nameservers it knows that pods can reach
- * @param clockAhead how far the host's clock is at least ahead of ours; negative where it is behind
+ * @param nameservers the number of its nameservers that pods can reach
+ * @param clockAhead the minimum by which the host's clock is ahead of the control machine's;
+ *     negative if it is behind
  * @param listeners what listens on a TCP port, by port
- * @param hostsFile the whole of /etc/hosts, a character a byte
- * @param lacks programs that Mainstay's scripts run and the host does not have
+ * @param hostsFile the content of /etc/hosts, with one character for each byte
+ * @param lacks the programs that Mainstay's scripts need and that are missing on the host
  * @param cpus how many processors it has
  * @param files the sha256 of managed files that are there, by path
  * @param modes their modes in octal digits, by path, as far as they are known
- * @param units {@code ACTIVE ENABLED} by unit, in systemd's words
- * @param unsettled whether files were written that nothing was done about yet
+ * @param units {@code ACTIVE ENABLED} by unit, as systemd reports them
+ * @param unsettled whether files were written whose changes have not taken effect yet
  * @param artifacts the sha256 of the artifacts that are installed and unchanged
- * @param traces paths of a cluster, ours or another's
- * @param foreignNode where it runs as a node of another's cluster: how many nodes that has and
- *     which version, as far as it says so
- * @param bindings what ties it to names and addresses
- * @param etcdDataLost whether etcd is to run here, and what its member had is gone
- * @param peers whom its member of etcd does not reach; empty where it says nothing of that
+ * @param traces the existing paths that belong to this or another cluster
+ * @param foreignNode the size and version of the other cluster that the host is a node of, if there
+ *     is one
+ * @param bindings the configuration that ties it to names and addresses
+ * @param etcdDataLost whether etcd should run here but its data is missing
+ * @param peers the peers that its etcd member cannot reach; empty if it reports none
  * @param ready whether the host's own apiserver is ready to serve
- * @param upgradesTo the version that an upgrade which did not end was to give it
- * @param wantsReboot whether its packages want the host rebooted
- * @param roundTrips how far it is from the other masters
- * @param settings what its owner has set
+ * @param upgradesTo the target version of an unfinished upgrade
+ * @param wantsReboot whether package updates require a reboot
+ * @param roundTrips the latency to the other masters
+ * @param settings the settings that the host's administrator controls
  * @param runtime what runs on it, and its disks
  */
 public record HostFacts(
@@ -120,12 +124,14 @@ public record HostFacts(
   }
 
   /** What to do then. */
-  public static String madeAnew(NodeName master) {
-    return "if only its disk is not mounted: mount it and restart kubelet there. If the data is"
-        + " lost and the other masters have a quorum: mainstay apply --replace "
-        + master
-        + ". If they have none: mainstay etcd recover. If no master has data: mainstay etcd restore"
-        + " FILE, with the backup's .json beside it";
+  public static Message madeAnew(NodeName master) {
+    return Message.of(
+        "If the etcd disk is only unmounted, mount it and restart the kubelet. If the data is lost"
+            + " and the other masters have a quorum, run %s. If they have no quorum, run %s. If no"
+            + " master has data, run %s with the backup's .json file in the same directory.",
+        mainstay("apply --replace " + master),
+        mainstay("etcd recover"),
+        mainstay("etcd restore FILE"));
   }
 
   /** Whether a drill has broken something here and not healed it yet. */
@@ -136,9 +142,11 @@ public record HostFacts(
   /** What whoever comes while a drill's fault is there is refused with. */
   public Failure inDrill() {
     return new Failure.Locked(
-        node + " is in a drill whose fault is not healed yet",
-        "it heals itself by a timer within minutes (there: systemctl list-timers"
-            + " mainstay-drill-heal.timer); then run the same command again");
+        HostError.DRILL_IN_PROGRESS,
+        node + " still has a fault that a drill injected",
+        "A timer reverts the fault within minutes (see `systemctl list-timers"
+            + " mainstay-drill-heal.timer` on the host). Wait for that, then run the same command"
+            + " again.");
   }
 
   /** These facts of a host whose node has to be made anew. */
@@ -195,10 +203,11 @@ public record HostFacts(
             .filter(file -> !file.onlySets(spec.settings().flagsOf(file.component())))
             .map(file ->
                 Problem.warning(
+                    HostError.FILE_EDITED_MANUALLY,
                     node.value(),
                     file.toString(),
-                    "to keep it, write it into the cluster file: apply sets the flags that stand"
-                        + " there, and an upgrade makes this file anew"))
+                    "To keep the change, add it to the cluster file. Mainstay applies the flags in"
+                        + " the cluster file, and an upgrade overwrites the edited file."))
             .toList();
   }
 
@@ -265,7 +274,7 @@ public record HostFacts(
       }
     }
     if (!all.containsKey("end")) {
-      throw new IllegalArgumentException("the observation broke off");
+      throw new IllegalArgumentException("the output of the inspection script is truncated");
     }
     Map<Integer, String> listeners = new TreeMap<>();
     for (String listener : list(all, "listens")) {

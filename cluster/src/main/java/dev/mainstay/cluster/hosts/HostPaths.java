@@ -2,7 +2,7 @@ package dev.mainstay.cluster.hosts;
 
 import java.util.List;
 
-/** Where the files lie that Mainstay keeps on hosts, whatever writes them. */
+/** The paths of the files that Mainstay manages on hosts. */
 public final class HostPaths {
   /** The folder of containerd's mirrors, one folder a registry. */
   public static final String REGISTRIES = "/etc/containerd/certs.d";

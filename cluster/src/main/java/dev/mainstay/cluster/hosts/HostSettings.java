@@ -8,19 +8,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a host's owner has set, as far as a node depends on it.
+ * The settings of a host that its administrator controls and that a node depends on.
  *
  * @param resolvConf the file with the nameservers that pods can reach, where there is a choice
- * @param loopbackNameserver the first nameserver there that is the host's own: pods cannot reach it
- * @param hostsReadable whether every process may read /etc/hosts, also one that is not root's
+ * @param loopbackNameserver the first loopback nameserver in that file, which pods cannot reach
+ * @param hostsReadable whether /etc/hosts is readable by all users
  * @param kernel values of kernel parameters by name, as they are now
  * @param swapAtBoot what turns swap on at the next boot: /etc/fstab, or names of units
  * @param mounts where artifacts, images and data go
- * @param otherNetwork whether a host that is no node yet has a network configured for containers:
- *     its first pods would be on that one
- * @param changed files that kubelet reads and that others changed since Mainstay wrote them
- * @param nameserversGone the file that kubelet takes pods' nameservers from, where it is not there
- * @param hazards what may hurt a node later, by {@code observe.sh}'s word for it, with where it is
+ * @param otherNetwork whether a host that is not a node yet already has a CNI configuration, which
+ *     its first pods would use
+ * @param changed the files that the kubelet reads and that were edited after Mainstay wrote them
+ * @param nameserversGone the kubelet's resolv.conf file, if it does not exist
+ * @param hazards conditions that may harm the node later, by their key in {@code observe.sh}, with
+ *     their location
  */
 public record HostSettings(
     String resolvConf,
@@ -59,9 +60,9 @@ public record HostSettings(
       new HostSettings("/etc/resolv.conf", Optional.empty(), true, Map.of(), List.of(), List.of());
 
   /**
-   * The file system that a folder is on.
+   * The file system that holds a directory.
    *
-   * @param folder one that a node writes to; it may be yet to be made
+   * @param folder a directory that a node writes to; it may not exist yet
    * @param point where the file system is mounted
    */
   public record Mount(

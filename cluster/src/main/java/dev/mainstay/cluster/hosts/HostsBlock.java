@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Our part of /etc/hosts, the same on every node of a cluster and rendered once for all of them.
+ * Mainstay's block in /etc/hosts. It is the same on every node of a cluster and is rendered once.
  *
- * @param cluster the cluster's name, which stands in the markers
+ * @param cluster the name of the cluster, which appears in the markers
  * @param lines without the markers
  * @param names the address of every name that the lines have, in lower case
  * @param addresses each node's address, by its short name

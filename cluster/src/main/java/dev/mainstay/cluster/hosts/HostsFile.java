@@ -12,11 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The text of /etc/hosts with our marked block in it. Lines of others are left as they are, but for
- * names of the cluster to which they give another address than the block: Debian writes {@code
- * 127.0.1.1 NAME}, a provider its own address of the host, and the first line wins. Such a line is
- * put behind a comment sign, and follows without those names where it has others. It comes back
- * with {@link #withoutBlock}.
+ * The content of /etc/hosts, including Mainstay's marked block. Other lines are left unchanged
+ * unless they map a name of the cluster to a different address than the block does. For example,
+ * Debian writes {@code 127.0.1.1 NAME}, and the first matching line wins. Such a line is commented
+ * out and, if it has other names, repeated with only those. {@link #withoutBlock} restores it.
  *
  * @param frame the text, in which one placeholder line may stand for {@code block}
  */

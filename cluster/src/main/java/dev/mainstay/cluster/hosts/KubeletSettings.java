@@ -5,7 +5,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesYaml;
 import java.util.TreeMap;
 
-/** The file by which a node knows which settings its kubelet was given last. */
+/** The file on a node that records the kubelet settings that were applied last. */
 public final class KubeletSettings {
   private KubeletSettings() {}
 

@@ -8,13 +8,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Which node of which cluster a host is: {@code /etc/mainstay/node.json}.
+ * Identifies the node and the cluster that a host belongs to. It is stored in {@code
+ * /etc/mainstay/node.json}.
  *
- * @param clusterId made once at a cluster's first apply
+ * @param clusterId generated once, when the cluster is created
  * @param cluster the cluster's name
  * @param node the node's short name
  * @param role {@code master} or {@code worker}
- * @param machineId of the machine that became the node; empty where that was not written down
+ * @param machineId the ID of the machine that became the node; empty if it was not recorded
  */
 public record NodeIdentity(
     String clusterId, String cluster, String node, String role, String machineId) {

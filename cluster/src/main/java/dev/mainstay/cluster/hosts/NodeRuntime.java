@@ -7,8 +7,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * What runs on a node and what it runs on, as far as that can differ from its configuration. A host
- * that is not a node has {@link #NONE}.
+ * The runtime state of a node that can differ from its configuration. A host that is not a node has
+ * {@link #NONE}.
  *
  * @param missingImages images that manifests of the control plane name and containerd does not have
  * @param etcdCrash the error that etcd exited with, if it does not respond

@@ -9,12 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How far a host is from the masters, itself left out.
+ * The round-trip times from a host to the other masters.
  *
- * @param farthest the round trip to the farthest master that answered; empty where none did
- * @param isWhole whether every one answered
- * @param assumed the round trip that the host's proxy configuration names; empty where it names
- *     none
+ * @param farthest the longest round trip to a master that responded; empty if none did
+ * @param isWhole whether every master responded
+ * @param assumed the round trip that the host's proxy configuration specifies, if any
  */
 public record RoundTrips(Optional<Duration> farthest, boolean isWhole, Optional<Duration> assumed) {
   /** Of a host that was asked for none. */
@@ -33,7 +32,7 @@ public record RoundTrips(Optional<Duration> farthest, boolean isWhole, Optional<
     for (String trip : trips) {
       int space = trip.indexOf(' ');
       if (space < 0) {
-        throw new IllegalArgumentException("no round trip: " + trip);
+        throw new IllegalArgumentException("invalid round trip: " + trip);
       }
       best.merge(trip.substring(0, space), Long.parseLong(trip.substring(space + 1)), Math::min);
     }

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.hosts;
 
 import java.util.Locale;
 
-/** How far a host is on its way to a node, as the host itself remembers it. */
+/** How far the provisioning of a host has progressed, as recorded on the host. */
 public enum Stage {
   /** Nothing of a cluster is there. */
   EMPTY,

@@ -21,9 +21,9 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Where a node's static pods are not what their manifests specify. The kubelet reads every file in
- * the manifest directory whose name does not start with a dot, whatever its extension, and runs
- * only one of several files that define the same pod:
+ * The differences between a node's static pods and their manifests. The kubelet reads every file in
+ * the manifest directory whose name does not start with a dot, whatever its extension. If several
+ * files define the same pod, it runs only one of them:
  * https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/
  *
  * @param duplicates files that define the same pod as another file, sorted by path
@@ -50,10 +50,12 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
     /** The duplicate as a warning about {@code node}. */
     public Problem problem(NodeName node) {
       return Problem.warning(
+          HostError.DUPLICATE_STATIC_POD,
           node.value(),
           "%s defines the same static pod as %s, and the kubelet may run either"
               .formatted(file, original),
-          "move it out of " + DIRECTORY + ": the kubelet reads every file there");
+          "Move the extra file out of %s. The kubelet reads every file in that directory."
+              .formatted(DIRECTORY));
     }
   }
 
@@ -148,7 +150,7 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
     return flags.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s runs with other flags than %s specifies: %s"
+            "%s runs with different flags than %s specifies: %s"
                 .formatted(component, path(component), String.join(" ", flags)));
   }
 

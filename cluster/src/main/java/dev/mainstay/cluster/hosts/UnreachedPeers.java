@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which other members a host's etcd member does not reach, as its own log says; ids are as etcd
- * prints them, hexadecimal.
+ * The peers that a host's etcd member cannot reach, according to its log. IDs are hexadecimal, as
+ * etcd prints them.
  *
  * @param member the id of the host's own member
- * @param unreached the members that it does not reach, dead ones among them
+ * @param unreached the members that it cannot reach, including those that are down
  */
 public record UnreachedPeers(String member, Set<String> unreached) {
   private static final String KEY = "cut-off ";

@@ -1,6 +1,6 @@
 /**
- * What one host is like and its /etc/hosts. It does not know the cluster's API, and nothing of
- * plans.
+ * The observed state of one host, including its /etc/hosts. It does not know about the Kubernetes
+ * API or plans.
  */
 @NullMarked
 package dev.mainstay.cluster.hosts;

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the cluster file says of kube-apiserver, and what that needs of its static pod.
+ * The kube-apiserver settings in the cluster file, and what they require of its static pod.
  *
  * @param flags by their names without dashes
  * @param dropped flags that an earlier file set and this one does not
- * @param volumes folders of the host that the flags lead to
- * @param digest of the files that were brought to the host; empty where there are none. It stands
- *     in the manifest, so that another content starts the apiserver anew
+ * @param volumes the host directories that the flags refer to
+ * @param digest of the files that are copied to the host; empty if there are none. It is part of
+ *     the manifest, so a change of content restarts the API server
  */
 public record ApiServerSettings(
     Map<String, String> flags, Set<String> dropped, List<Volume> volumes, String digest) {
@@ -50,7 +50,7 @@ public record ApiServerSettings(
     volumes = List.copyOf(volumes);
   }
 
-  /** A folder of the host, mounted at the same path. */
+  /** A host directory that is mounted at the same path in the pod. */
   public record Volume(String name, String path, boolean readOnly) {
     /** As kubeadm's extraVolumes have it. */
     Map<String, Object> forKubeadm() {

@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The flags that the cluster file sets of a component whose static pod kubeadm wrote.
+ * The flags that the cluster file sets for a component whose static pod kubeadm wrote.
  *
  * @param flags by their names without dashes
  * @param dropped flags that an earlier file set and this one does not
- * @param defaults what kubeadm sets them to where nobody does
+ * @param defaults kubeadm's default values
  */
 public record ComponentFlags(
     Map<String, String> flags, Set<String> dropped, Map<String, String> defaults) {

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What kubeadm is given (kubeadm.k8s.io/v1beta4): names where it would take addresses, so that
- * certificates, etcd members and kubeconfigs outlive a change of address.
+ * Renders the kubeadm configuration (kubeadm.k8s.io/v1beta4). It uses names instead of addresses,
+ * so that certificates, etcd members and kubeconfigs stay valid when an address changes.
  */
 public final class KubeadmConfig {
   public static final String PATCHES = "/etc/mainstay/patches";
@@ -32,7 +32,7 @@ public final class KubeadmConfig {
   private KubeadmConfig() {}
 
   /**
-   * What the hosts of a cluster have in common that kubeadm must know.
+   * The properties of a cluster's hosts that affect the kubeadm configuration.
    *
    * @param cgroupV1 whether any host has the old cgroup hierarchy
    * @param conntrackWritable whether every host lets kube-proxy size the connection table

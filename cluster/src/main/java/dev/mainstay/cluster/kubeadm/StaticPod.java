@@ -18,9 +18,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Manifests of static pods as kubeadm wrote them, amended so that they fit their node: what
- * kubeadm's patches did once is still there, and the one address in them is the node's. Everything
- * else in them stays.
+ * Edits the static pod manifests that kubeadm wrote so that they match their node. It restores the
+ * effect of kubeadm's patches and sets the node's current address. Everything else is preserved.
  */
 public final class StaticPod {
   private static final String PROBE_HOST = "127.0.0.1";

@@ -1,6 +1,6 @@
 /**
- * kubeadm's own formats, read and written: its configuration documents and static pods. It does not
- * know hosts or plans.
+ * Reads and writes kubeadm's formats: its configuration documents and static pod manifests. It does
+ * not know about hosts or plans.
  */
 @NullMarked
 package dev.mainstay.cluster.kubeadm;

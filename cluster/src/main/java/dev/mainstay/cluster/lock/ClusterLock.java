@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
- * Mutable: the right to change a cluster, held on every master that can be reached, so that two
- * operators with different files still meet. It lives in the connection: a beat every five seconds
- * keeps it, and the death of this process or of the connection gives it up.
+ * Mutable: the lock that allows one run at a time to change a cluster. It is taken on every
+ * reachable master, so two operators exclude each other even if their cluster files differ. The
+ * lock is tied to the SSH connection. A heartbeat every five seconds keeps it, and it is released
+ * when this process exits or the connection closes.
  *
- * <p>A second run is refused by any one master. So masters may go (be reset, be cut off), and it is
- * still held as long as one of them has held it all the time; it is lost with the last, and never
- * comes back. One that this run reboots takes it anew.
+ * <p>Any one master is enough to reject a second run. The lock therefore stays valid as long as one
+ * master has held it without interruption, even if others are reset or become unreachable. Once the
+ * last such master loses it, it is permanently lost. A master that this run reboots takes the lock
+ * again.
  */
 public final class ClusterLock implements Relock, AutoCloseable {
   private static final int TAKEN = 75;
@@ -74,9 +75,10 @@ public final class ClusterLock implements Relock, AutoCloseable {
     }
     if (!held && !unreachable.isEmpty()) {
       lock.close();
-      throw new Failure.Unreachable(
-          unreachable.stream().map(Failure::text).collect(Collectors.joining("\n")),
-          unreachable.size() == 1 ? "" : "nothing was changed: no master can be reached",
+      throw Logins.unreachable(
+          LockError.NO_MASTER_REACHABLE,
+          unreachable,
+          "Nothing was changed because no master is reachable.",
           unreachable.stream().anyMatch(Failure::isRetryable));
     }
     return lock;
@@ -88,12 +90,13 @@ public final class ClusterLock implements Relock, AutoCloseable {
     String said = holder.firstWord();
     if (!said.equals("locked")) {
       throw new Failure.Locked(
+          LockError.CLUSTER_LOCKED,
           "another run is changing the cluster"
               + (said.equals("exit " + TAKEN)
-                  ? "; " + master.name() + " does not know whose"
+                  ? "; " + master.name() + " does not report who started it"
                   : ": " + said),
-          "wait until it is done; its owner can stop it with Ctrl-C. A run whose connection was cut"
-              + " lets go within 30 seconds");
+          "Wait for that run to finish, or ask its owner to stop it with Ctrl-C. A run that has"
+              + " lost its connection releases the lock within 30 seconds.");
     }
   }
 
@@ -108,7 +111,8 @@ public final class ClusterLock implements Relock, AutoCloseable {
       takeOn(master);
     } else if (!holder.isSure()) {
       // its end has not come here yet
-      throw new Failure.Unreachable(master.name() + " does not answer", "", true);
+      throw new Failure.Unreachable(
+          LockError.LOCK_NO_RESPONSE, master.name() + " does not respond", "", true);
     }
   }
 
@@ -137,11 +141,12 @@ public final class ClusterLock implements Relock, AutoCloseable {
       lost =
           Optional.of(
               new Failure.Locked(
-                  "this run has lost the lock of the cluster: no master that held it for us"
-                      + " answers. The network was away, or this machine slept; another run may"
-                      + " have changed the cluster meanwhile",
-                  "run the same command again: it looks at everything anew, and what is done"
-                      + " stays"));
+                  LockError.CLUSTER_LOCK_LOST,
+                  "this run lost the cluster lock because none of the masters that held it"
+                      + " responds",
+                  "The network was down or this machine was asleep, and another run may have"
+                      + " changed the cluster since. Run the same command again. It inspects the"
+                      + " cluster again and keeps the completed work."));
     }
     return lost;
   }

@@ -23,10 +23,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * Mutable: the lock on one master, as far as this end of the connection knows. Only the script that
- * took it answers beats ({@code lock.sh}), and it goes on for 30 s after the last that reached it:
- * so an answer proves that nobody else had the lock from the beginning until 30 s after that beat
- * was sent.
+ * Mutable: the control machine's view of the lock on one master. Only the script that took the lock
+ * ({@code lock.sh}) responds to heartbeats, and it holds the lock for 30 s after the last heartbeat
+ * it received. A response therefore proves that no other run has the lock until 30 s after that
+ * heartbeat was sent.
  */
 final class LockHolder {
   private static final Duration BEAT = Duration.ofSeconds(5);
@@ -47,7 +47,10 @@ final class LockHolder {
   private Optional<Moment> proven = Optional.empty();
   private volatile boolean released;
 
-  /** By two clocks: one stands still while a laptop sleeps, the other one can be set. */
+  /**
+   * A point in time on two clocks, because the monotonic clock stops while a laptop sleeps and the
+   * wall clock can be set.
+   */
   private record Moment(long nanos, Instant wall) {}
 
   /**
@@ -95,11 +98,12 @@ final class LockHolder {
     } catch (TimeoutException silent) {
       release();
       throw new Failure.Unreachable(
+          LockError.LOCK_NO_RESPONSE,
           host.label(),
-          "did not answer the request for the cluster's lock within "
+          "did not respond to the request for the cluster lock within "
               + FIRST_WORD.toSeconds()
               + " s",
-          "look at the host's load and disk, then run the same command again",
+          "Check the load and the disk of the host, then run the same command again.",
           true);
     } catch (ExecutionException lost) {
       if (lost.getCause() instanceof Failure failure) {

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.lock;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 
-/** Keeps the cluster's lock over a reboot of masters, which each end it on their own host. */
+/** Takes the cluster lock again on a master that released it by rebooting. */
 @FunctionalInterface
 public interface Relock {
   /**

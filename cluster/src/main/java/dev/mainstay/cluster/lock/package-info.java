@@ -1,5 +1,6 @@
 /**
- * The right to change a cluster, which one run holds at a time. It does not know what is changed.
+ * The cluster lock, which allows one run at a time to change a cluster. It does not know what a run
+ * changes.
  */
 @NullMarked
 package dev.mainstay.cluster.lock;

@@ -11,21 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts a master's static pods anew with other manifests, because its address changed or they
- * differ from what they should be.
+ * Restarts a master's static pods with new manifests, because its address changed or the manifests
+ * differ from the desired ones.
  *
  * <pre>
- * 1. gate: where there is a quorum, the other masters serve, and it stands without this one if its
- *    etcd has to begin anew
- * 2. on the host, in one script: new flags are tried, kubelet rests, manifests are written, the
- *    containers end, the lease of the old address goes, kubelet starts
- * 3. there as well: its apiserver is ready and lets people in, kubelet reports the new address, and
- *    the pods on the host's network begin anew; one that does not serve with new settings gets its
- *    old ones again
+ * 1. If etcd has a quorum, wait until the other masters are healthy. If etcd must restart, they
+ *    must also form a quorum without this master.
+ * 2. In one script on the host: test the new flags, stop the kubelet, write the manifests, stop
+ *    the containers, delete the lease of the old address and start the kubelet.
+ * 3. In the same script: wait until the API server is ready and authorizes requests, and the
+ *    kubelet reports the new address. Restart the host-network pods. If the master is unhealthy
+ *    with the new settings, roll back to the old ones.
  * </pre>
  *
- * <p>It keeps: no certificate is touched; etcd's data is not touched; never two masters at a time
- * while there is a quorum to lose.
+ * <p>Certificates and etcd data are never changed. While etcd has a quorum, only one master is
+ * reconfigured at a time.
  */
 final class AmendMaster {
   private static final Duration DEADLINE = Duration.ofMinutes(15);
@@ -44,10 +44,10 @@ final class AmendMaster {
     NodeSpec node = amendment.node();
     List<String> serving = List.of();
     if (!amendment.quorumIsLost()) {
-      progress.at("waiting until the other masters serve");
+      progress.at("waiting for the other masters to be healthy");
       serving = others.await(node, amendment.containers().contains("etcd"));
     }
-    progress.at("restarting its static pods");
+    progress.at("restarting the static pods");
     StringBuilder files = new StringBuilder();
     amendment.manifests().forEach(file -> files.append(file.line()));
     List<String> arguments = new ArrayList<>();
@@ -61,7 +61,7 @@ final class AmendMaster {
     arguments.addAll(serving);
     remote.feed(
         node,
-        "restarting its static pods",
+        "restarting the static pods",
         "nodes/amend-master",
         Secret.of(files.toString()),
         arguments,

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsFile;
@@ -10,6 +12,7 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.NodeRemoval.Cause;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -26,11 +29,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Which nodes should leave a cluster, as far as that is known without their machines; pure.
+ * Determines which nodes should be removed from a cluster, without contacting their machines. Pure.
  *
- * <p>The last address of a node is known from the description that the cluster keeps, from its Node
- * and from the hosts blocks of the others. The last two cover what a failed join or an interrupted
- * removal left behind, which the description does not have.
+ * <p>The last address of a node comes from the stored configuration, from its Node object and from
+ * /etc/hosts on the other nodes. The last two also cover the leftovers of a failed join or an
+ * interrupted removal, which the stored configuration does not list.
  */
 public final class ExpectedRemovals {
   private ExpectedRemovals() {}
@@ -107,21 +110,27 @@ public final class ExpectedRemovals {
     if (host.stage() == Stage.JOINED) {
       notes.add(
           Problem.warning(
+              NodeError.REPLACEMENT_SKIPPED,
               now.name().value(),
-              "is not replaced: the machine at " + now.address() + " has joined and is finished",
-              "to take it out instead, take its line out and name it: mainstay apply --remove "
-                  + now.name()));
+              "the node will not be replaced: the machine at %s has already joined, and this run finishes provisioning it"
+                  .formatted(now.address()),
+              Message.of(
+                  "To remove the node instead, delete it from the cluster file and run %s.",
+                  mainstay("apply --remove " + now.name()))));
       return Optional.empty();
     }
     if (isWell) {
       notes.add(
           Problem.warning(
+              NodeError.REPLACEMENT_SKIPPED,
               now.name().value(),
-              "is not replaced: the machine at " + now.address() + " is its own, and well",
-              "for another machine write that one's address into the file; to make it anew, take"
-                  + " its line out, apply --remove "
-                  + now.name()
-                  + ", put it back, apply"));
+              "the node will not be replaced: it is healthy, and %s is still its original machine"
+                  .formatted(now.address()),
+              Message.of(
+                  "To move the node to another machine, put that machine's address in the cluster"
+                      + " file. To recreate it on the same machine, delete it from the cluster file"
+                      + " and run %s. Then add it back and run %s.",
+                  mainstay("apply --remove " + now.name()), mainstay("apply"))));
       return Optional.empty();
     }
     return Optional.of(

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -7,9 +9,11 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.NodeRemoval.Cause;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -27,14 +31,15 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 
 /**
- * Observes the machines of nodes that are to be removed: those that the file no longer has, and
- * those that {@code --replace} names. {@link ExpectedRemovals} knows which these are.
+ * Inspects the machines of the nodes to be removed: those that are no longer in the cluster file,
+ * and those that {@code --replace} names. {@link ExpectedRemovals} determines which nodes these
+ * are.
  */
 public final class FindRemovals {
   private static final int WINDOW = 64;
 
   /**
-   * What was found.
+   * The result of the inspection.
    *
    * @param facts with the removals, and with hosts that are rebuilt marked as unfinished
    * @param notes warnings for the user
@@ -108,11 +113,14 @@ public final class FindRemovals {
         .forEach(unwanted::add);
     if (!unwanted.isEmpty()) {
       throw new Failure.Refused(
-          "no API answers, without which nobody is taken out or replaced: "
+          NodeError.REMOVAL_NEEDS_API,
+          "no API server responds, so these nodes cannot be removed or replaced: "
               + String.join(", ", unwanted),
-          "nothing was changed. Put the file back as it was and bring the masters back (mainstay"
-              + " status, mainstay apply); if a majority of them is gone for good: mainstay etcd"
-              + " recover");
+          Message.of(
+              "Nothing was changed. Revert your change to the cluster file, and bring the masters"
+                  + " back with %s and %s. If a majority of the masters is permanently lost, run"
+                  + " %s.",
+              mainstay("status"), mainstay("apply"), mainstay("etcd recover")));
     }
   }
 
@@ -121,8 +129,9 @@ public final class FindRemovals {
     Optional<ClusterApi> api = observe.askAny(spec, facts.hosts());
     if (api.isEmpty()) {
       throw new Failure.Failed(
-          "no master answers at its API any more",
-          "nothing was changed; run the same command again");
+          PlanError.NO_API_SERVER_READY,
+          "the API servers have stopped responding",
+          "Nothing was changed. Run the same command again.");
     }
     Map<String, NodeMarks> deleted = facts.api().map(ClusterApi::deleted).orElse(Map.of());
     return new ClusterFacts(
@@ -151,13 +160,16 @@ public final class FindRemovals {
                     .orElse(false);
     if (lives) {
       throw new Failure.Unreachable(
+          NodeError.REMOVED_NODE_STILL_RUNNING,
           removal.node().name()
-              + " is to be removed, is still healthy, and cannot be reached: "
+              + " cannot be removed, because it is still running but Mainstay cannot reach it: "
               + removal.silence().map(Failure::getMessage).orElse(""),
-          "nothing was changed. Let Mainstay in, or switch the machine off and wait until "
-              + (removal.node().isMaster()
-                  ? "mainstay etcd members calls it healthy no more"
-                  : "its Node is not Ready"),
+          Message.of(
+              "Nothing was changed. Restore SSH access to the machine, or power it off and wait"
+                  + " until %s.",
+              removal.node().isMaster()
+                  ? Message.of("%s no longer reports it as healthy", mainstay("etcd members"))
+                  : "its Node is NotReady"),
           false);
     }
   }
@@ -169,20 +181,24 @@ public final class FindRemovals {
         .filter(why -> !why.isOtherMachine() && !why.isRetryable())
         .map(why ->
             Problem.warning(
+                NodeError.REMOVED_HOST_NOT_INSPECTED,
                 removal.node().name().value(),
-                "is no node any more, and its machine could not be looked at: " + why.getMessage(),
-                "if it was never reset, reset it before it meets the others: it holds keys of the"
-                    + " cluster"));
+                "is no longer a node, but its machine could not be inspected: " + why.getMessage(),
+                "If the machine was never reset, it still holds keys of the cluster. Wipe it before"
+                    + " it can reach the other nodes."));
   }
 
   private static void refuseSilent(ClusterFacts facts, NodeName name) {
     Failure unreachable = facts.unreachable().get(name);
     if (unreachable != null) {
       throw new Failure.Unreachable(
-          "--replace " + name + " needs its new machine: " + unreachable.getMessage(),
-          "write the new machine's address into the file. Without one, take the line out of the"
-              + " file and run mainstay apply --remove "
-              + name,
+          NodeError.REPLACEMENT_UNREACHABLE,
+          "--replace %s: the new machine is unreachable: %s"
+              .formatted(name, String.valueOf(unreachable.getMessage())),
+          Message.of(
+              "Put the address of the new machine in the cluster file. If there is no new machine,"
+                  + " delete the node from the file and run %s.",
+              mainstay("apply --remove " + name)),
           false);
     }
   }
@@ -203,12 +219,9 @@ public final class FindRemovals {
       return silent(
           expected,
           new Failure.Unreachable(
-              node.name()
-                  + ": its address "
-                  + node.address()
-                  + " is "
-                  + tenant.get().name()
-                  + "'s now",
+              NodeError.ADDRESS_REASSIGNED,
+              "%s: its address %s now belongs to %s"
+                  .formatted(node.name(), node.address(), tenant.get().name()),
               "",
               false));
     }
@@ -240,18 +253,24 @@ public final class FindRemovals {
       return silent(
           expected,
           new Failure.Unreachable(
-              node.name() + " (" + node.address() + "): the machine there is not that node",
+              NodeError.ADDRESS_REASSIGNED,
+              node.name()
+                  + " ("
+                  + node.address()
+                  + "): the machine at this address is no longer this node",
               "",
               false));
     } catch (Failure failure) {
       if (!failure.isRetryable() && !failure.isOtherMachine() && !expected.isForgotten()) {
         throw new Failure.Unreachable(
+            NodeError.REMOVED_HOST_DENIES_ACCESS,
             node.name()
-                + " is to leave, and its machine answers without letting us in: "
+                + " cannot be removed, because its machine responds but Mainstay cannot access it: "
                 + failure.getMessage(),
-            "nothing was changed. "
-                + failure.advice()
-                + ". If the machine is not the node's any more, switch it off or cut it off first",
+            Message.of(
+                "Nothing was changed. %s If the machine is no longer this node, power it off or"
+                    + " disconnect it first.",
+                failure.remedy()),
             false);
       }
       return silent(expected, failure);

@@ -17,9 +17,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Joins masters and workers. What a joining node needs (a token of 30 minutes, and for a master the
- * certificate authorities) comes from any ready master, goes through this process's memory and
- * reaches the host on standard input; it is in no command line, log or journal.
+ * Joins masters and workers. Any ready master provides the credentials: a token that is valid for
+ * 30 minutes and, for a master, the CA keys. They pass through the memory of this process and reach
+ * the host on standard input, so they never appear in a command line, log or journal.
  */
 final class JoinNode {
   private static final Duration SHORT = Duration.ofMinutes(1);
@@ -43,7 +43,7 @@ final class JoinNode {
 
   boolean joinMaster(NodeSpec node, Progress progress) throws InterruptedException {
     controlPlane.awaitSettledMembers(progress);
-    progress.at("kubeadm join");
+    progress.at("running kubeadm join");
     join(node);
     return true;
   }
@@ -52,7 +52,7 @@ final class JoinNode {
     join(node);
     remote.run(
         node,
-        "starting kubelet",
+        "starting the kubelet",
         "nodes/joined-worker",
         List.of(node.address().value()),
         Stdin.EMPTY,
@@ -66,7 +66,7 @@ final class JoinNode {
         Secret.of(
             remote.run(
                 source,
-                "preparing the join of " + node.name(),
+                "creating the join credentials for " + node.name(),
                 "nodes/credentials",
                 List.of(node.role().word()),
                 Stdin.EMPTY,
@@ -99,7 +99,9 @@ final class JoinNode {
     }
     if (token.isEmpty() || ca.isEmpty()) {
       throw new Failure.Failed(
-          node.name() + ": the master gave no token", "run the same command again");
+          NodeError.JOIN_TOKEN_MISSING,
+          node.name() + ": the master did not return a join token",
+          "Run the same command again.");
     }
     lines.append(KubeletSettings.file(spec).line());
     lines.append(

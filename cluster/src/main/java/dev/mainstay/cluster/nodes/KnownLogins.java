@@ -20,9 +20,8 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * How the nodes of a cluster are logged into, kept on the control machine: a node that is to leave
- * is not in the file any more, and still has to be reached once. One JSON object, logins by node
- * name.
+ * Stores the SSH login of each node on the control machine, as one JSON object keyed by node name.
+ * A node that was deleted from the cluster file must be reached once more to be reset.
  */
 public final class KnownLogins {
   private static final ObjectMapper JSON = JsonMapper.builder().build();

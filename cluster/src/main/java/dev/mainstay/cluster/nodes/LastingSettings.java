@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Settings that masters in use cannot take, or not at once, by what their static pods run with.
- * That is known also where the API is silent, or a run broke off before anything was recorded.
+ * Finds settings that are immutable on running masters, or that cannot change in one step. It reads
+ * the static pod manifests, so it also works if the API is unavailable or a run was interrupted
+ * before it stored the configuration.
  */
 public final class LastingSettings {
   private static final String ISSUER = "service-account-issuer";
@@ -45,12 +46,13 @@ public final class LastingSettings {
         && facts.members(spec).size() > 1
         && ENCRYPTS_FIRST.matcher(file).find()) {
       throw new Failure.Refused(
+          NodeError.ENCRYPTION_NEEDS_TWO_STEPS,
           "apiServer."
               + ENCRYPTION
-              + ": masters get it one after the other, and those that have it not yet could not"
-              + " read what the first one encrypts",
-          "nothing was changed. Put \"identity: {}\" before the key and apply, then put the key"
-              + " first and apply again");
+              + ": encryption cannot be enabled in one step, because masters that do not have the"
+              + " key yet could not read what the first master encrypts",
+          "Nothing was changed. List `identity: {}` before the key and apply that. Then move the"
+              + " key to the top and apply again.");
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Makes the first master, and finishes every master once kubeadm is done with it. */
+/** Initializes the first master, and finishes provisioning every master after kubeadm has run. */
 final class MakeMaster {
   private static final Duration KUBEADM = Duration.ofMinutes(20);
   private static final Duration FINISHING = Duration.ofMinutes(15);
@@ -72,14 +72,14 @@ final class MakeMaster {
   boolean finish(NodeSpec node) throws InterruptedException {
     remote.run(
         node,
-        "unbinding the master from its address",
+        "switching the master from its address to its name",
         "nodes/normalise-master",
         List.of(spec.fullName(node), "https://" + spec.endpoint()),
         Stdin.EMPTY,
         FINISHING);
     remote.feed(
         node,
-        "pointing the local proxy to the master itself",
+        "pointing the local proxy to the master's own API server",
         "nodes/serve",
         Secret.of(
             ProxyConfig.render(spec, node, ProxyConfig.Mode.SELF, ProxyTimeouts.NEAR).content()),

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a step does by which a node joins, changes, moves or leaves. */
+/** The actions that join, reconfigure, move and remove nodes. */
 public sealed interface NodeAction extends Action.OfNodes {
-  /** Takes away what an unfinished init or join left, in the cluster and on the host. */
+  /** Removes the leftovers of an unfinished init or join, in the cluster and on the host. */
   record CleanUp(NodeSpec node) implements NodeAction {}
 
   /**
-   * Makes the cluster's first master.
+   * Initializes the first master.
    *
-   * @param rebuild from what; empty for a new cluster
+   * @param rebuild the backup to rebuild from; empty for a new cluster
    */
   record Initialise(NodeSpec node, Optional<Rebuild> rebuild) implements NodeAction {}
 
@@ -27,15 +27,15 @@ public sealed interface NodeAction extends Action.OfNodes {
 
   record JoinWorker(NodeSpec node) implements NodeAction {}
 
-  /** Unbinds a master from its address and lets its proxy lead to itself. */
+  /** Switches a master from its address to its name, and points its proxy to its own API server. */
   record FinishMaster(NodeSpec node) implements NodeAction {}
 
   /**
-   * Gives a master's static pods new manifests and starts them anew.
+   * Restarts a master's static pods with new manifests.
    *
-   * @param containers those that have to begin anew
+   * @param containers the containers to restart
    * @param from the address that the master had before, if it moved
-   * @param quorumIsLost whether there is nobody to wait for
+   * @param quorumIsLost whether etcd has no quorum, so that the other masters are not waited for
    */
   record AmendMaster(
       NodeSpec node,
@@ -45,19 +45,19 @@ public sealed interface NodeAction extends Action.OfNodes {
       boolean quorumIsLost)
       implements NodeAction {}
 
-  /** Makes a worker take its host's new address. */
+  /** Moves a worker to its host's new address. */
   record MoveWorker(NodeSpec node) implements NodeAction {}
 
   /** Points a worker's kubelet to the cluster's endpoint. */
   record PointKubelet(NodeSpec node) implements NodeAction {}
 
-  /** Closes on every node what is left of connections to addresses that nodes no longer have. */
+  /** Closes, on every node, the connections to addresses that nodes no longer have. */
   record CloseStaleConnections(Set<String> addresses) implements NodeAction {}
 
   /**
-   * Lets a node's pods go elsewhere.
+   * Evicts the pods of a node.
    *
-   * @param patience how long they may take
+   * @param patience the drain timeout
    */
   record Drain(NodeSpec node, Duration patience) implements NodeAction {
     @Override
@@ -67,10 +67,10 @@ public sealed interface NodeAction extends Action.OfNodes {
   }
 
   /**
-   * Takes a master out of service, so that it can leave and no request is lost.
+   * Takes a master out of service gracefully, so that no request fails when it is removed.
    *
-   * @param memberIds those of its etcd members, decimal
-   * @param timeouts with which its proxy leads to the others from then on
+   * @param memberIds the decimal IDs of its etcd members
+   * @param timeouts the timeouts with which its proxy forwards to the other masters afterwards
    */
   record RetireMaster(NodeSpec node, Set<String> memberIds, ProxyTimeouts timeouts)
       implements NodeAction {
@@ -80,7 +80,7 @@ public sealed interface NodeAction extends Action.OfNodes {
   }
 
   /**
-   * Removes what etcd knows of a node.
+   * Removes the etcd members of a node.
    *
    * @param memberIds decimal
    */
@@ -90,7 +90,7 @@ public sealed interface NodeAction extends Action.OfNodes {
     }
   }
 
-  /** Deletes the Node of a machine that is no longer one. */
+  /** Deletes the Node object of a removed machine. */
   record DeleteNode(NodeSpec node) implements NodeAction {
     @Override
     public boolean endsNode() {
@@ -99,19 +99,20 @@ public sealed interface NodeAction extends Action.OfNodes {
   }
 
   /**
-   * Keeps a node that was to leave.
+   * Returns a node to service after its removal was canceled.
    *
-   * @param retired whether it is a master whose static pods were stopped for that
+   * @param retired whether it is a master whose static pods were already stopped
    */
   record ReturnNode(NodeSpec node, boolean retired) implements NodeAction {}
 
   /**
-   * Gives a host back as it was before Mainstay, if it is still what it was seen to be.
+   * Restores a host to its state before Mainstay, unless it has changed since it was inspected.
    *
    * @param hostsText the text of /etc/hosts without our block
    * @param hostsBefore the sha256 of the text of /etc/hosts that was seen, which must still be
    *     there
-   * @param clusterId of the cluster that it was seen to belong to; empty where it did not say
+   * @param clusterId the ID of the cluster that the host belonged to when inspected; empty if
+   *     unknown
    */
   record Reset(NodeSpec node, String hostsText, String hostsBefore, String clusterId)
       implements NodeAction {

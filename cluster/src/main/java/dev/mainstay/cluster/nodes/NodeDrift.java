@@ -21,17 +21,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What has to change on a node of the cluster, beyond its files and units, so that it fits its
- * names and its address: a pure look at facts.
+ * The changes that a node needs, apart from its files and units, to match its name, address and
+ * settings. A pure function of the observed facts.
  *
- * @param move the address that the node had when it was last finished, if it has another one now
- * @param manifests static pods as they should be, where they are not, after the files that they
+ * @param move the change of address since the node was last provisioned, if any
+ * @param manifests the desired static pod manifests that differ, preceded by the files that they
  *     read
- * @param containers of static pods that have to begin anew
- * @param kubeconfigs those that lead elsewhere, by their names without {@code .conf}
- * @param differs a phrase for each thing that differs beside the address
- * @param canWait whether nothing of it hurts before more happens, so that no restart of etcd is
- *     risked for it while a master is missing
+ * @param containers the static pod containers to restart
+ * @param kubeconfigs the kubeconfigs that point to the wrong server, by name without {@code .conf}
+ * @param differs one phrase for each difference other than the address
+ * @param canWait whether the differences are harmless for now, and so not worth an etcd restart
+ *     while a master is missing
  * @param isInManifests whether only static pods' manifests differ
  */
 public record NodeDrift(
@@ -46,7 +46,7 @@ public record NodeDrift(
   public record Move(String from, String to) {
     @Override
     public String toString() {
-      return "it is at " + to + " and was at " + from;
+      return "the address changed from %s to %s".formatted(from, to);
     }
   }
 
@@ -54,7 +54,7 @@ public record NodeDrift(
   private static final Set<String> OWN = Set.of("kubelet", "controller-manager", "scheduler");
 
   private static final String FOUNDS =
-      "etcd's manifest would have it begin an empty cluster if its data were lost";
+      "the etcd manifest would start an empty cluster if the data were lost";
 
   /** What differs on {@code host}, which is a node already: joined or finished. */
   public static NodeDrift of(
@@ -108,8 +108,9 @@ public record NodeDrift(
                   !flags.isEmpty()
                       ? otherSettings("kube-apiserver", flags)
                       : hasOtherFiles
-                          ? "a file that a flag of kube-apiserver names has changed"
-                          : "kube-apiserver's manifest has another address or other probes");
+                          ? "a file that kube-apiserver reads has changed"
+                          : "the kube-apiserver manifest has an outdated address or outdated"
+                              + " probes");
             }
           });
       for (Controller controller : Controller.values()) {
@@ -131,7 +132,7 @@ public record NodeDrift(
         List<String> flags = StaticPod.changedFlags(etcd, text);
         differs.add(
             flags.isEmpty()
-                ? "etcd's manifest lacks the host's /etc/hosts or its name"
+                ? "the etcd manifest is missing the /etc/hosts mount or the node name"
                 : otherSettings("etcd", flags));
       });
       Optional<String> joining = StaticPod.etcdThatFoundsNothing(named.orElse(etcd));
@@ -144,7 +145,9 @@ public record NodeDrift(
           });
       if (bindings.etcdSeesOtherHosts()) {
         containers.add("etcd");
-        differs.add("etcd sees an old /etc/hosts, which was replaced and not rewritten in place");
+        differs.add(
+            "etcd sees an outdated /etc/hosts, because the file was replaced instead of edited in"
+                + " place");
       }
       for (StaticPodState.Stale stale : host.staleComponents()) {
         containers.add(stale.component());
@@ -156,7 +159,7 @@ public record NodeDrift(
         containers.add("kube-apiserver");
       }
       if (!bindings.amending().isEmpty()) {
-        differs.add("an earlier run did not end");
+        differs.add("an earlier run was interrupted");
       }
     }
     return new NodeDrift(
@@ -170,7 +173,9 @@ public record NodeDrift(
   }
 
   private static String otherSettings(String component, List<String> flags) {
-    return component + " runs with other settings than the file has: " + String.join(", ", flags);
+    return component
+        + " has settings that differ from the cluster file: "
+        + String.join(", ", flags);
   }
 
   /**
@@ -259,6 +264,6 @@ public record NodeDrift(
   }
 
   List<String> phrasesOfKubeconfigs() {
-    return kubeconfigs.stream().map(name -> name + ".conf leads elsewhere").toList();
+    return kubeconfigs.stream().map(name -> name + ".conf points to the wrong server").toList();
   }
 }

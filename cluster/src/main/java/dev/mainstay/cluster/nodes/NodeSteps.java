@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 
-/** Lets nodes join, change, move and leave. */
+/** Runs the steps that join, reconfigure, move and remove nodes. */
 public final class NodeSteps {
   private static final Duration CLEANING = Duration.ofMinutes(13);
   private static final Duration MOVING = Duration.ofMinutes(15);
@@ -86,7 +86,7 @@ public final class NodeSteps {
     controlPlane.forget(node);
     remote.run(
         node,
-        "undoing kubeadm",
+        "running kubeadm reset",
         "plan/kubeadm-reset",
         List.of(facts.stageSeen(node.name()).word()),
         Stdin.EMPTY,
@@ -97,7 +97,7 @@ public final class NodeSteps {
   private boolean moveWorker(NodeSpec node) throws InterruptedException {
     remote.run(
         node,
-        "taking the new address",
+        "switching to the new address",
         "nodes/move-worker",
         List.of(spec.fullName(node), node.address().value()),
         Stdin.EMPTY,
@@ -108,7 +108,7 @@ public final class NodeSteps {
   private boolean pointKubelet(NodeSpec node) throws InterruptedException {
     remote.run(
         node,
-        "pointing kubelet to the endpoint",
+        "pointing the kubelet to the cluster endpoint",
         "nodes/point-kubelet",
         List.of("https://" + spec.endpoint()),
         Stdin.EMPTY,

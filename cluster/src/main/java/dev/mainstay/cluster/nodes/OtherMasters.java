@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.Quorum;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -7,13 +9,17 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 
-/** The gate before a master is disturbed: the others serve, and are a quorum without it. */
+/**
+ * The safety check before a master is disrupted: the other masters must be healthy and must form a
+ * quorum without it.
+ */
 public final class OtherMasters {
   private static final Duration GATE = Duration.ofMinutes(2);
   private static final Duration GATE_PAUSE = Duration.ofMillis(250);
@@ -46,9 +52,12 @@ public final class OtherMasters {
     // of two members neither can restart and leave a quorum
     if (etcdRestarts && members > 2 && others.size() < quorum) {
       throw new Failure.Refused(
-          "%s: etcd has to restart here, and only %d of the other %d members can be reached; %d are needed meanwhile"
+          NodeError.RESTART_QUORUM_AT_RISK,
+          "%s: etcd must restart on this master, but only %d of the other %d members can be reached, and a quorum needs %d"
               .formatted(node.name(), others.size(), members - 1, quorum),
-          "bring the other masters back first; mainstay status names them");
+          Message.of(
+              "Run %s to find the unreachable masters, and bring them back first.",
+              mainstay("status")));
     }
     return FanOut.map(
         others,
@@ -69,11 +78,14 @@ public final class OtherMasters {
       return;
     }
     throw new Failure.Failed(
+        NodeError.OTHER_MASTER_UNHEALTHY,
         node.name()
-            + ": its turn does not come, because "
+            + "cannot be restarted while "
             + other.name()
-            + " does not serve: "
+            + " is unhealthy: "
             + output.tail(2),
-        "mainstay status shows it; repair " + other.name() + ", then run the same command again");
+        Message.of(
+            "Run %s for details. Repair %s, then run the same command again.",
+            mainstay("status"), other.name()));
   }
 }

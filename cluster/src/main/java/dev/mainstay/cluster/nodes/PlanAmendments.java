@@ -21,13 +21,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Plans what nodes need whose address is another one than it was, or whose static pods and
- * kubeconfigs differ from what they should be. A pure function of what was observed.
+ * Plans the reconfiguration of nodes whose address changed, or whose static pods or kubeconfigs
+ * differ from the desired ones. A pure function of the observed state.
  *
- * <p>While a quorum of etcd stands, masters are amended one after the other, each behind a gate,
- * and no worker's proxy learns of a moved master before that master is done: nobody talks to it
- * meanwhile. Where so many masters moved that there is no quorum, all are amended at the same time,
- * because there is nothing left to lose: the hosts blocks bring the quorum back.
+ * <p>While etcd has a quorum, masters are reconfigured one at a time, each after a health check of
+ * the others. Workers' proxies get the new address of a master only after it is reconfigured, so it
+ * receives no requests until then. If so many masters moved that the quorum is lost, all are
+ * reconfigured in parallel, and the updated /etc/hosts files restore the quorum.
  */
 public final class PlanAmendments {
   public static final String MASTERS = "masters/amend";
@@ -136,7 +136,7 @@ public final class PlanAmendments {
               MASTERS + "/" + master.name(),
               master.name().value(),
               amendment.isMoved() ? StepReason.ADDRESS_CHANGED : StepReason.STATIC_POD_DIFFERS,
-              String.join("; ", amendment.why()) + ": restart " + restarts(amendment),
+              "restart %s (%s)".formatted(restarts(amendment), String.join("; ", amendment.why())),
               lost || (members.size() <= 2 && !amendment.leavesApiUp())
                   ? Disruption.CONTROL_PLANE
                   : Disruption.NODE,
@@ -151,9 +151,9 @@ public final class PlanAmendments {
 
   private static String restarts(NodeDrift amendment) {
     List<String> restarts = new ArrayList<>(amendment.containers());
-    restarts.add("kubelet");
+    restarts.add("the kubelet");
     if (amendment.isMoved()) {
-      restarts.add("the DaemonSet pods on the host's network");
+      restarts.add("the host-network DaemonSet pods");
     }
     return String.join(", ", restarts);
   }
@@ -174,7 +174,7 @@ public final class PlanAmendments {
       }
       List<String> parts = new ArrayList<>(amendment.phrasesOfKubeconfigs());
       if (memberIsKnownByAddress(master)) {
-        parts.add("its etcd member is known by an address");
+        parts.add("the etcd member is registered by address instead of by name");
       }
       if (parts.isEmpty()) {
         continue;
@@ -184,7 +184,8 @@ public final class PlanAmendments {
               "masters/kubeconfigs/" + master.name(),
               master.name().value(),
               StepReason.KUBECONFIG_DIFFERS,
-              String.join("; ", parts) + ": point them back, restart what reads them",
+              "correct the server addresses and restart the affected components (%s)"
+                  .formatted(String.join("; ", parts)),
               Disruption.NODE,
               previous,
               new NodeAction.FinishMaster(master));
@@ -225,7 +226,7 @@ public final class PlanAmendments {
                 "workers/kubeconfig/" + worker.name(),
                 worker.name().value(),
                 StepReason.KUBECONFIG_DIFFERS,
-                "kubelet.conf leads elsewhere: point it to the cluster's endpoint, restart kubelet",
+                "point kubelet.conf back to the cluster endpoint and restart the kubelet",
                 Disruption.NODE,
                 after,
                 new NodeAction.PointKubelet(worker));
@@ -238,7 +239,8 @@ public final class PlanAmendments {
                 WORKERS + "/" + worker.name(),
                 worker.name().value(),
                 StepReason.ADDRESS_CHANGED,
-                String.join("; ", amendment.get().why()) + ": restart " + restarts(amendment.get()),
+                "restart %s (%s)"
+                    .formatted(restarts(amendment.get()), String.join("; ", amendment.get().why())),
                 Disruption.NODE,
                 after,
                 new NodeAction.MoveWorker(worker)));

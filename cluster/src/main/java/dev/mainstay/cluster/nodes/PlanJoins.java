@@ -19,11 +19,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Plans how the first master makes the cluster, and how other masters and workers join it.
+ * Plans how the first master creates the cluster and how the other nodes join it.
  *
- * <p>A host whose init or join did not end is cleaned before anything else happens to it, and never
- * initialised where a finished master exists; a member is never added while another one is being
- * added.
+ * <p>A host with an unfinished init or join is cleaned up first. No host is initialized if a
+ * provisioned master exists, and etcd members are added one at a time.
  */
 public final class PlanJoins {
   public static final String INIT = "masters/init";
@@ -83,10 +82,10 @@ public final class PlanJoins {
                       PlanDraft.id(INIT, founder),
                       founder.name().value(),
                       StepReason.CLUSTER_MISSING,
-                      "kubeadm init"
+                      "create the cluster with kubeadm init"
                           + rebuild
                               .map(from ->
-                                  " with the keys and the data of the backup of "
+                                  ", using the keys and data of the backup from "
                                       + from.backup().at())
                               .orElse(""),
                       Disruption.NONE,
@@ -107,7 +106,8 @@ public final class PlanJoins {
             finishId(phase, master),
             master.name().value(),
             StepReason.MASTER_NOT_FINISHED,
-            "name its etcd member, point its kubeconfigs and its proxy to itself",
+            "register the etcd member by name, and point the kubeconfigs and the local proxy to"
+                + " this master",
             Disruption.NONE,
             after,
             new NodeAction.FinishMaster(master)));
@@ -140,7 +140,7 @@ public final class PlanJoins {
                         PlanDraft.id(MASTERS, master),
                         master.name().value(),
                         StepReason.NODE_MISSING,
-                        "kubeadm join as a master, through the masters that are there",
+                        "join the control plane with kubeadm join",
                         Disruption.NONE,
                         after,
                         new NodeAction.JoinMaster(master))));
@@ -172,7 +172,7 @@ public final class PlanJoins {
                 "masters/snapshot/" + founder.name(),
                 founder.name().value(),
                 StepReason.ONLY_COPY,
-                "keep a verified snapshot of etcd under /var/lib/mainstay/backup",
+                "save a verified etcd snapshot in /var/lib/mainstay/backup",
                 Disruption.NONE,
                 after,
                 new Action.SnapshotEtcd(founder, "before-growth"))));
@@ -200,7 +200,7 @@ public final class PlanJoins {
             PlanDraft.id(CLEAN_UP, node),
             node.name().value(),
             StepReason.JOIN_UNFINISHED,
-            "take its etcd member and Node away if they exist, then kubeadm reset",
+            "remove any leftover etcd member and Node object, then run kubeadm reset",
             Disruption.NODE,
             after,
             new NodeAction.CleanUp(node)));
@@ -228,7 +228,7 @@ public final class PlanJoins {
               PlanDraft.id(WORKERS, worker),
               worker.name().value(),
               StepReason.NODE_MISSING,
-              "kubeadm join",
+              "join the cluster with kubeadm join",
               Disruption.NONE,
               after,
               new NodeAction.JoinWorker(worker)));
@@ -259,7 +259,7 @@ public final class PlanJoins {
                 PlanDraft.id(REGISTER, node),
                 node.name().value(),
                 StepReason.NODE_FORGOTTEN,
-                "restart its kubelet, which registers its Node again; its pods are made anew",
+                "restart the kubelet so that it registers the node again; its pods are recreated",
                 Disruption.NODE,
                 prepared.apply(node),
                 new Action.RegisterNode(node)));

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
@@ -18,6 +19,7 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -33,21 +35,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Plans how machines leave a cluster: a pure function of what was observed.
+ * Plans the removal of nodes. A pure function of the observed state.
  *
  * <pre>
- * 1. drain: pods go elsewhere, as their PodDisruptionBudgets allow           (side by side)
- * 2. the local proxies of the workers forget a master that leaves           (before it stops)
- * 3. retire: it gives the leadership of etcd away, its apiserver ends well  (masters, one at a time)
- * 4. its etcd member is removed, behind the arithmetic of quorum            (masters, one at a time)
- * 5. the other masters' hosts blocks forget it; joins may begin
- * 6. its host is reset, then its Node is deleted
+ * 1. Drain the nodes, respecting PodDisruptionBudgets.                    (in parallel)
+ * 2. Remove a master from the workers' proxies.                           (before it stops)
+ * 3. Transfer the etcd leadership and stop its API server gracefully.     (one master at a time)
+ * 4. Remove its etcd member, if the others keep a quorum.                 (one master at a time)
+ * 5. Remove it from /etc/hosts on the other masters. Joins may start now.
+ * 6. Reset the host, then delete the Node.
  * </pre>
  *
- * <p>A machine that does not answer is only forgotten: 4 and 6 without the reset. In the order of 2
- * to 4 no request is lost: a proxy that is loaded anew does not end the sessions that it has, the
- * apiserver that ends well does. A host that is reset before its member is gone takes the quorum of
- * two with it.
+ * <p>An unreachable machine gets only step 4, and step 6 without the reset. The order of steps 2 to
+ * 4 loses no request: a reloaded proxy keeps its open connections, and the graceful shutdown of the
+ * API server closes them. Resetting a host before its member is removed would break the quorum of a
+ * two-member cluster.
  */
 public final class PlanRemovals {
   private static final String DRAIN = "nodes/drain";
@@ -127,10 +129,15 @@ public final class PlanRemovals {
               .refusalToRemove(member)
               .ifPresent(arithmetic -> {
                 throw new Failure.Refused(
-                    removal.node().name() + " is not taken out, to protect quorum: " + arithmetic,
-                    "repair the other masters first (mainstay status names them), or add masters to"
-                        + " the file and apply that first. If a majority is gone for good: mainstay"
-                        + " etcd recover");
+                    NodeError.REMOVAL_QUORUM_AT_RISK,
+                    removal.node().name()
+                        + " cannot be removed without risking the etcd quorum: "
+                        + arithmetic,
+                    Message.of(
+                        "Run %s and repair the other masters first, or add masters to the cluster"
+                            + " file and apply that first. If a majority of the masters is"
+                            + " permanently lost, run %s.",
+                        mainstay("status"), mainstay("etcd recover")));
               });
           quorum = quorum.without(Set.of(member.id()));
           refuseSeveredRest(removal, quorum);
@@ -145,12 +152,13 @@ public final class PlanRemovals {
     List<Problem> severed = peers.problems(rest);
     if (!severed.isEmpty() && peers.canLose(rest) < 0) {
       throw new Failure.Refused(
+          NodeError.REMOVAL_QUORUM_AT_RISK,
           removal.node().name()
-              + " is not taken out, to protect quorum: none of the rest would reach a majority: "
+              + " cannot be removed, because the remaining etcd members could not form a quorum: "
               + severed.stream()
                   .map(problem -> problem.where() + ": " + problem.what())
                   .collect(joining("; ")),
-          "nothing was changed. " + severed.getFirst().advice());
+          Message.of("Nothing was changed. %s", severed.getFirst().remedy()));
     }
   }
 
@@ -194,7 +202,7 @@ public final class PlanRemovals {
             step(
                 DRAIN,
                 removal,
-                "drain the node (at most " + patience.toSeconds() + " s)",
+                "drain the node (timeout " + patience.toSeconds() + " s)",
                 Disruption.NODE,
                 Set.of(),
                 new NodeAction.Drain(removal.node(), patience)));
@@ -235,8 +243,9 @@ public final class PlanRemovals {
             step(
                 RETIRE,
                 removal,
-                "once the others are a healthy majority without it, give the leadership of etcd"
-                    + " away, stop its apiserver gracefully, point its proxy to the other masters",
+                "check that the other masters form a healthy quorum, transfer the etcd leadership,"
+                    + " stop the API server gracefully and point the local proxy to the other"
+                    + " masters",
                 Disruption.NODE,
                 after,
                 new NodeAction.RetireMaster(
@@ -253,7 +262,7 @@ public final class PlanRemovals {
             step(
                 MEMBER,
                 removal,
-                "remove its etcd member, once the others are a healthy majority without it",
+                "check that the other masters form a healthy quorum, then remove the etcd member",
                 Disruption.CONTROL_PLANE,
                 after,
                 new NodeAction.RemoveMember(removal.node(), removal.memberIds())));
@@ -279,10 +288,10 @@ public final class PlanRemovals {
                   step(
                       RESET,
                       removal,
-                      "undo kubeadm, remove everything of Mainstay and its hosts"
-                          + " block"
+                      "run kubeadm reset and remove everything that Mainstay installed, including"
+                          + " its block in /etc/hosts"
                           + (removal.node().isMaster()
-                              ? "; the backups of etcd that lie there go with it"
+                              ? "; the etcd backups on this host are deleted too"
                               : ""),
                       Disruption.NODE,
                       lastOf(removal),
@@ -292,8 +301,10 @@ public final class PlanRemovals {
             step(
                 DELETE,
                 removal,
-                "delete its Node"
-                    + (removal.silence().isPresent() ? ": its machine does not answer" : ""),
+                "delete the Node object"
+                    + (removal.silence().isPresent()
+                        ? " (the host is unreachable and is not reset)"
+                        : ""),
                 Disruption.NODE,
                 lastOf(removal),
                 new NodeAction.DeleteNode(removal.node())));
@@ -321,15 +332,15 @@ public final class PlanRemovals {
           && removals.stream().noneMatch(one -> one.node().name().equals(master.name()))
           && members.stream().noneMatch(one -> one.name().equals(spec.fullName(master)))) {
         throw new Failure.Refused(
+            NodeError.MASTER_PARTLY_REMOVED,
             master.name()
-                + " was being taken out, and its etcd member is gone already: it cannot simply go"
-                + " on",
-            "nothing was changed. To make it a master again, with the data that the others have:"
-                + " mainstay apply --replace "
-                + master.name()
-                + ". To finish taking it out, take its line out of the file: mainstay apply"
-                + " --remove "
-                + master.name());
+                + " cannot return to service, because an interrupted removal has already removed"
+                + " its etcd member",
+            Message.of(
+                "Nothing was changed. To make it a master again with the data of the others, run"
+                    + " %s. To finish the removal, delete it from the cluster file and run %s.",
+                mainstay("apply --replace " + master.name()),
+                mainstay("apply --remove " + master.name())));
       }
     }
   }
@@ -348,7 +359,7 @@ public final class PlanRemovals {
                 "nodes/return/" + node.name(),
                 node.name().value(),
                 StepReason.REMOVAL_ABANDONED,
-                (retired ? "start its static pods again, " : "") + "let it take pods again",
+                (retired ? "restart the static pods and " : "") + "uncordon the node",
                 Disruption.NONE,
                 Set.of(),
                 new NodeAction.ReturnNode(node, retired)));

@@ -1,6 +1,9 @@
 package dev.mainstay.cluster.nodes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.ClusterBackup;
+import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
@@ -8,6 +11,7 @@ import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a cluster is made anew where none of its masters is left: the first master of the file begins
- * it as it would a new one, but with the keys and the data of a backup. All other nodes, workers
- * that live among them, follow with the next apply.
+ * Describes how to rebuild a cluster that has lost all its masters. The first master in the cluster
+ * file initializes it like a new cluster, but with the keys and data of a backup. The next {@code
+ * apply} adds all other nodes, including surviving workers.
  *
- * @param gone the full names of nodes whose machines are gone, and which the data has
+ * @param gone the full names of the nodes in the backup whose machines are lost
  * @param traits what all hosts have in common
  */
 public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.HostTraits traits) {
@@ -35,14 +39,18 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
   public static Rebuild of(ClusterSpec spec, ClusterFacts seen, ClusterBackup backup) {
     if (!backup.cluster().equals(spec.name().value())) {
       throw new Failure.Refused(
-          "the backup is of cluster %s, the file of %s".formatted(backup.cluster(), spec.name()),
-          "nothing was changed. Is it the right file?");
+          EtcdError.BACKUP_OF_OTHER_CLUSTER,
+          "the backup belongs to the cluster %s, but the cluster file is for %s"
+              .formatted(backup.cluster(), spec.name()),
+          "Nothing was changed. Check that the backup and the cluster file belong together.");
     }
     for (NodeSpec master : spec.masters()) {
       if (seen.host(master.name()).map(HostFacts::isNode).orElse(true)) {
         throw new Failure.Refused(
-            master.name() + " is a master, or cannot be reached",
-            "nothing was changed: run the same command again");
+            NodeError.REBUILD_HOST_NOT_EMPTY,
+            master.name()
+                + " is already a master or is unreachable, so the cluster cannot be rebuilt",
+            "Nothing was changed. Run the same command again.");
       }
     }
     for (HostFacts host : seen.hosts().values()) {
@@ -51,29 +59,34 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
           .filter(id -> !id.equals(backup.clusterId()))
           .ifPresent(id -> {
             throw new Failure.Refused(
-                "%s belongs to another cluster (id %s) than the backup (%s)"
+                NodeError.REBUILD_HOST_NOT_EMPTY,
+                "%s belongs to a different cluster (ID %s) than the backup (ID %s)"
                     .formatted(host.node(), id, backup.clusterId()),
-                "nothing was changed. If nobody needs that one: mainstay reset, then run the same"
-                    + " command again");
+                Message.of(
+                    "Nothing was changed. If that cluster is no longer needed, run %s. Then run the"
+                        + " same command again.",
+                    mainstay("reset")));
           });
     }
     List<String> otherwise = new ArrayList<>(LastingSettings.otherwise(spec, backup.manifests()));
     StaticPod.flag(backup.manifests().getOrDefault("etcd", ""), "name")
         .filter(name -> !name.endsWith("." + spec.domain()))
         .ifPresent(name ->
-            otherwise.add("domain: %s instead of that of %s".formatted(spec.domain(), name)));
+            otherwise.add("domain: %s instead of the domain of %s".formatted(spec.domain(), name)));
     if (StaticPod.flag(
                 backup.manifests().getOrDefault("kube-apiserver", ""), LastingSettings.ENCRYPTION)
             .isPresent()
         && !spec.settings().apiServerFiles().containsKey(LastingSettings.ENCRYPTION)) {
       otherwise.add(
-          "apiServer.%s: without its key nobody reads the cluster's Secrets"
+          "apiServer.%s is missing, and the Secrets cannot be read without its key"
               .formatted(LastingSettings.ENCRYPTION));
     }
     if (!otherwise.isEmpty()) {
       throw new Failure.Refused(
-          "the backup is of a cluster that was made otherwise: " + String.join("; ", otherwise),
-          "nothing was changed. Write into the file what the cluster had");
+          NodeError.BACKUP_SETTINGS_DIFFER,
+          "the cluster file differs from the settings that the backed-up cluster was created with: "
+              + String.join("; ", otherwise),
+          "Nothing was changed. Put the original settings in the cluster file.");
     }
     return new Rebuild(
         backup,

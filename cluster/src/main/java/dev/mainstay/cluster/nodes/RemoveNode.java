@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.etcd.Quorum;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
@@ -10,6 +12,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
@@ -18,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Takes nodes out of the cluster, and back in where that was given up. */
+/** Removes nodes from the cluster, and returns them to service if a removal is canceled. */
 final class RemoveNode {
   private static final Duration SHORT = Duration.ofMinutes(1);
 
@@ -52,10 +55,10 @@ final class RemoveNode {
     drainNode.drain(
         drain.node(),
         drain.patience(),
-        "the node takes no new pods, and is a node still. "
-            + DrainNode.ADVICE
-            + ". To keep the node, put its line back into the file: mainstay apply lets it take"
-            + " pods again",
+        Message.of(
+            "The node is cordoned and still in the cluster. %s To keep the node, add it back to the"
+                + " cluster file and run %s, which uncordons it.",
+            DrainNode.ADVICE, mainstay("apply")),
         progress);
     return true;
   }
@@ -68,11 +71,11 @@ final class RemoveNode {
   public boolean retire(NodeAction.RetireMaster retirement, Progress progress)
       throws InterruptedException {
     onceOthersAreAMajority(retirement.node(), retirement.memberIds(), progress);
-    progress.at("its apiserver ends well");
+    progress.at("stopping the API server gracefully");
     NodeSpec node = retirement.node();
     remote.feed(
         node,
-        "retiring the master",
+        "taking the master out of service",
         "nodes/retire-master",
         Secret.of(
             ProxyConfig.render(spec, node, ProxyConfig.Mode.OTHERS, retirement.timeouts())
@@ -124,7 +127,8 @@ final class RemoveNode {
       try {
         NodeSpec master = controlPlane.readyMaster();
         Optional<ClusterApi> api = observe.ask(master);
-        refusal = api.map(seen -> refusal(memberIds, seen)).orElse("the API does not answer");
+        refusal =
+            api.map(seen -> refusal(memberIds, seen)).orElse("the API server does not respond");
         if (refusal.isEmpty()) {
           return master;
         }
@@ -136,8 +140,11 @@ final class RemoveNode {
       }
       if (System.nanoTime() > giveUp) {
         throw new Failure.Refused(
-            node.name() + " stays a member, to protect quorum: " + refusal,
-            "mainstay status names what is not well; repair that, then run the same command again");
+            NodeError.REMOVAL_QUORUM_AT_RISK,
+            node.name() + " cannot be removed without risking the etcd quorum: " + refusal,
+            Message.of(
+                "Run %s and repair the problems that it reports, then run the same command again.",
+                mainstay("status")));
       }
       progress.at(refusal);
       Thread.sleep(PAUSE);
@@ -156,7 +163,7 @@ final class RemoveNode {
   public boolean deleteNode(NodeSpec node) throws InterruptedException {
     remote.run(
         controlPlane.readyMaster(),
-        "deleting the Node of " + node.name(),
+        "deleting the Node object of " + node.name(),
         "plan/delete-nodes",
         List.of(spec.fullName(node)),
         Stdin.EMPTY,
@@ -170,7 +177,7 @@ final class RemoveNode {
     if (comeback.retired()) {
       remote.run(
           node,
-          "starting its static pods",
+          "starting the static pods",
           "nodes/return-master",
           List.of(),
           Stdin.EMPTY,

@@ -33,7 +33,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Gives hosts back as they were before Mainstay: the cluster on them is gone for good. */
+/**
+ * Restores hosts to their state before Mainstay, which permanently destroys the cluster on them.
+ */
 public final class ResetCluster {
   private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(20);
@@ -47,7 +49,7 @@ public final class ResetCluster {
   }
 
   /**
-   * What a reset would do, one step a host that has anything of ours.
+   * A planned reset, with one step for each host that Mainstay has changed.
    *
    * @param unreachable the hosts that cannot be reached and are left as they are
    */
@@ -76,14 +78,15 @@ public final class ResetCluster {
               "hosts/reset/" + node.name(),
               node.name().value(),
               StepReason.RESET_ASKED,
-              "undo kubeadm, remove everything of Mainstay and its hosts block",
+              "run kubeadm reset and remove everything that Mainstay installed, including its block"
+                  + " in /etc/hosts",
               Disruption.CONTROL_PLANE,
               Set.of(),
               NodeAction.Reset.of(node, host.get())));
     }
     refuseTwoClusters(facts);
     return new Reset(
-        new Plan<>(List.of(new Phase<>("hosts/reset", "hosts as they were", steps))),
+        new Plan<>(List.of(new Phase<>("hosts/reset", "reset the hosts", steps))),
         List.copyOf(facts.unreachable().values()));
   }
 
@@ -91,8 +94,10 @@ public final class ResetCluster {
     String is = identity.node() + " of cluster " + identity.cluster();
     if (!is.equals(node.name() + " of cluster " + spec.name())) {
       throw new Failure.Refused(
-          "the host of %s (%s) is %s".formatted(node.name(), node.address(), is),
-          "nothing was changed; is the address right?");
+          NodeError.RESET_WRONG_HOST,
+          "the host at the address of %s (%s) is actually the node %s"
+              .formatted(node.name(), node.address(), is),
+          "Nothing was changed. Check the address in the cluster file.");
     }
   }
 
@@ -109,14 +114,15 @@ public final class ResetCluster {
                         .add(name.value())));
     if (nodes.size() > 1) {
       throw new Failure.Refused(
-          "the hosts belong to %d clusters of the same name: %s"
+          NodeError.RESET_WRONG_HOST,
+          "the hosts belong to %d different clusters with the same name: %s"
               .formatted(
                   nodes.size(),
                   nodes.values().stream()
                       .map(names -> String.join(", ", names))
                       .collect(Collectors.joining("; "))),
-          "nothing was changed; is every address right? If so, take the lines of one of them out of"
-              + " the file, and reset the others alone");
+          "Nothing was changed. Check the addresses in the cluster file. If they are correct, keep"
+              + " only the hosts of one cluster in the file and reset each cluster separately.");
     }
   }
 

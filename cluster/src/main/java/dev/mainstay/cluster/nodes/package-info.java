@@ -1,4 +1,4 @@
-/** Nodes that join, leave, move or are reset. It does not know how hosts are prepared. */
+/** Joins, removes, moves and resets nodes. It does not know how hosts are prepared. */
 @NullMarked
 package dev.mainstay.cluster.nodes;
 

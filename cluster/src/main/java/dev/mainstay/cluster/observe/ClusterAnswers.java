@@ -28,7 +28,7 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads the answers of the API and of etcd, as {@code cluster.sh} prints them. */
+/** Parses the responses of the Kubernetes API and etcd that {@code cluster.sh} prints. */
 final class ClusterAnswers {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -14,18 +14,18 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * What the API and etcd of a living cluster say, as one ready master saw it.
+ * The state of a running cluster, as the API server and etcd on one ready master report it.
  *
  * @param endpoints the addresses behind the Service default/kubernetes
  * @param description the content of ConfigMap kube-system/mainstay; empty without one
- * @param stored what kubeadm was told last of the file's settings
- * @param strangers the full names of members at whose place a member of another etcd cluster
- *     answers
- * @param revision the furthest of its members'; 0 where none says it
- * @param newer those of the strangers whose revision is beyond that of all members: a recovery or a
- *     restore raises it so far that what was before never gets there
- * @param full whether etcd's database has reached its quota: it takes no changes then
- * @param deleted what Nodes had that somebody deleted minutes ago, by their full names
+ * @param stored the digests of the settings that were last passed to kubeadm
+ * @param strangers the full names of members at whose address a member of a different etcd cluster
+ *     responds
+ * @param revision the highest revision of any member; 0 if none reports one
+ * @param newer the strangers whose revision is higher than that of every member. A recovery or
+ *     restore raises the revision so far that old data never catches up
+ * @param full whether the etcd database has reached its quota and rejects writes
+ * @param deleted the labels, annotations and taints of recently deleted Nodes, by full name
  * @param recorded the cluster file as the cluster last stored it; empty where it has none
  */
 public record ClusterApi(
@@ -94,10 +94,11 @@ public record ClusterApi(
    * @param name the full name
    * @param kubelet its version, {@code v1.36.3}
    * @param machineId as kubelet reports it
-   * @param flannelIp the address at which flannel sends its pods' traffic; empty without flannel
-   * @param drained whether Mainstay emptied it because it was to leave
+   * @param flannelIp the address that flannel sends the traffic for the node's pods to; empty
+   *     without flannel
+   * @param drained whether Mainstay drained the node in order to remove it
    * @param marks its labels, annotations and taints
-   * @param podNetworks where its pods have their addresses, one of each IP family
+   * @param podNetworks its pod CIDRs, one for each IP family
    * @param awaitsNetwork whether its kubelet runs and reports that no pod network is installed
    */
   public record KubeNode(
@@ -180,8 +181,9 @@ public record ClusterApi(
   }
 
   /**
-   * Digests of the settings that Mainstay gave kubeadm last, as annotations of ConfigMap
-   * kube-system/mainstay; empty where it was told nothing since the cluster was made.
+   * Digests of the settings that Mainstay last passed to kubeadm. They are stored as annotations of
+   * the ConfigMap kube-system/mainstay, and are empty if the settings have not changed since the
+   * cluster was created.
    *
    * @param controlPlane of kube-apiserver and etcd
    */
@@ -205,10 +207,10 @@ public record ClusterApi(
    * The cluster's DNS, CoreDNS.
    *
    * @param corefile its configuration
-   * @param nodes the full names of the nodes that its pods are on, one a pod; empty where that is
-   *     not known, where one has no node yet, and where somebody said on which they are to be
-   * @param candidates the nodes on which a pod of it could start now
-   * @param trouble the last line of one that ends again and again; empty where none does
+   * @param nodes the full name of the node of each pod; empty if that is unknown, if a pod is not
+   *     scheduled yet, or if the pods are pinned to nodes
+   * @param candidates the nodes that could run a CoreDNS pod now
+   * @param trouble the last log line of a pod in a crash loop; empty if there is none
    */
   public record Dns(String corefile, List<String> nodes, Set<String> candidates, String trouble) {
     /** One whose pods are well. */

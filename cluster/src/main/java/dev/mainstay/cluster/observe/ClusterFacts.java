@@ -1,10 +1,13 @@
 package dev.mainstay.cluster.observe;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.Comparator;
@@ -16,12 +19,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Everything that was observed, at one moment.
+ * Everything that was observed about a cluster at one point in time.
  *
- * @param hosts the hosts that answered
- * @param unreachable those that did not, and why
- * @param api what the cluster says; empty where there is none or it does not answer
- * @param removals machines that the cluster has and is to lose
+ * @param hosts the hosts that responded
+ * @param unreachable the hosts that did not respond, with the reason
+ * @param api the state that the API reports; empty if there is no cluster or it does not respond
+ * @param removals the machines to remove from the cluster
  */
 public record ClusterFacts(
     Map<NodeName, HostFacts> hosts,
@@ -30,29 +33,35 @@ public record ClusterFacts(
     List<NodeRemoval> removals) {
   /** What is said of those whom {@link #estranged} names. */
   public static final String ESTRANGED =
-      "the etcd there is of another cluster than the API that answers: it came back with old data"
-          + " after a recovery or a restore, or a recovery broke off";
+      "this master belongs to a different etcd cluster than the responding API server (split"
+          + " brain): it came back with old data after a recovery or restore, or a recovery was"
+          + " interrupted";
 
-  public static final String ESTRANGED_ADVICE =
-      "if mainstay etcd recover broke off, run it again. Otherwise compare the revisions in"
-          + " mainstay etcd members: masters with the lower one have old data. Power them off at"
-          + " once, or, while they are on, make each anew: mainstay apply --replace NAME"
-          + " (docs/etcd.md)";
+  public static final Message ESTRANGED_ADVICE =
+      Message.of(
+          "If %s was interrupted, run it again. Otherwise compare the revisions in %s: the masters"
+              + " with the lower revision have old data. Power them off immediately, or recreate"
+              + " each of them with %s while it is running.",
+          mainstay("etcd recover"), mainstay("etcd members"), mainstay("apply --replace NAME"));
 
   /** What is said of those of them that have the newer data. */
   public static final String NEWER =
-      "the etcd there is of another cluster than the API that answers, and has the newer data: the"
-          + " other masters came back with old data after a recovery or a restore";
+      "this master has newer etcd data than the responding API server (split brain): the other"
+          + " masters came back with old data after a recovery or restore";
 
-  public static final String NEWER_ADVICE =
-      "keep it. Power off at once, and wipe, those whose revision is the lower one in mainstay etcd"
-          + " members: nodes are led to their old data. Then see that its API answers"
-          + " (docs/etcd.md)";
+  public static final Message NEWER_ADVICE =
+      Message.of(
+          "Keep this master. Immediately power off and wipe the masters that have the lower"
+              + " revision in %s, because nodes are using their old data. Then make sure that the"
+              + " API server on this master responds.",
+          mainstay("etcd members"));
 
   /** What to do where {@link #doubled} says something. */
-  public static final String DOUBLED_ADVICE =
-      "if the file's address is the right one: power the other one off and wipe it, as both run the"
-          + " same pods; then mainstay apply. Else mend the file";
+  public static final Message DOUBLED_ADVICE =
+      Message.of(
+          "Both machines run the same pods. If the address in the cluster file is correct, power"
+              + " off and wipe the other machine, then run %s. Otherwise correct the cluster file.",
+          mainstay("apply"));
 
   public ClusterFacts {
     hosts = Map.copyOf(hosts);
@@ -111,7 +120,7 @@ public record ClusterFacts(
                 .filter(kube -> !host.bindings().local().contains(kube.internalIp()))
                 .filter(kube -> !kube.internalIp().equals(node.address().value()))
                 .map(kube ->
-                    "another machine runs as %s as well: one at %s, with the machine id %s; that of %s is %s"
+                    "a second machine is running as %s: the one at %s has the machine ID %s, and the one at %s has %s"
                         .formatted(
                             node.name(),
                             kube.internalIp(),

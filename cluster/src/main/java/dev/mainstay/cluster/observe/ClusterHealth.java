@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What a cluster lacks to be well, as its API and etcd tell it: a pure function. */
+/**
+ * Finds the health problems of a cluster in the state that the API and etcd report. A pure
+ * function.
+ */
 public final class ClusterHealth {
   /** What kubeadm adds to a new cluster. */
   public static final List<String> ADDONS = List.of("coredns", "kube-proxy");
@@ -21,10 +24,10 @@ public final class ClusterHealth {
   private ClusterHealth() {}
 
   /**
-   * Something that is not well.
+   * One health problem.
    *
    * @param where the node, member or add-on
-   * @param what a phrase
+   * @param what a phrase that describes the problem
    */
   public record Lack(String where, String what) {
     /** {@code m1: is not Ready}. */
@@ -47,7 +50,7 @@ public final class ClusterHealth {
       if (host.map(HostFacts::ready).orElse(false)) {
         serving.add(master.name());
       } else if (host.map(HostFacts::isProvisioned).orElse(false)) {
-        silent.add(new Lack(master.name().value(), "its API is not ready"));
+        silent.add(new Lack(master.name().value(), "the API server is not ready"));
       }
     }
     List<Lack> lacks = lacks(spec, facts, api, serving);
@@ -76,12 +79,16 @@ public final class ClusterHealth {
       }
       String name = member.name().isEmpty() ? "member " + member.id() : member.name();
       if (member.learner()) {
-        lacks.add(new Lack(name, "its etcd member is still a learner"));
+        lacks.add(new Lack(name, "the etcd member is still a learner"));
       } else if (!member.healthy()) {
-        lacks.add(new Lack(name, "its etcd member is not healthy"));
+        lacks.add(new Lack(name, "the etcd member is unhealthy"));
       }
       if (!member.peerUrls().equals(List.of("https://" + member.name() + ":2380"))) {
-        lacks.add(new Lack(name, "its etcd member is known by address: " + member.peerUrls()));
+        lacks.add(
+            new Lack(
+                name,
+                "the etcd member is registered by address instead of by name: "
+                    + member.peerUrls()));
       }
     }
     for (NodeSpec node : spec.nodes()) {
@@ -91,7 +98,7 @@ public final class ClusterHealth {
       }
       Optional<ClusterApi.KubeNode> seen = api.node(spec.fullName(node));
       if (seen.isEmpty()) {
-        lacks.add(new Lack(node.name().value(), "is not a node of the cluster"));
+        lacks.add(new Lack(node.name().value(), "is not registered as a node"));
       } else if (!seen.get().ready() && !(noNetwork && seen.get().awaitsNetwork())) {
         lacks.add(new Lack(node.name().value(), "is not Ready"));
       } else if (host.get().bindings().local().contains(node.address().value())) {
@@ -126,7 +133,7 @@ public final class ClusterHealth {
                     .flatMap(seen -> seen.pressures().stream())
                     .map(what -> node.name() + " has " + what + " pressure"))
             .collect(Collectors.joining(", "));
-    return pressed.isEmpty() ? "" : " (" + pressed + ", and takes no new ones)";
+    return pressed.isEmpty() ? "" : " (" + pressed + "and rejects new pods)";
   }
 
   /** Those of kubeadm's add-ons that somebody deleted and the cluster needs. */
@@ -142,11 +149,16 @@ public final class ClusterHealth {
   private static void addresses(NodeSpec node, ClusterApi.KubeNode seen, List<Lack> lacks) {
     String address = node.address().value();
     if (!seen.internalIp().equals(address)) {
-      lacks.add(new Lack(node.name().value(), "its Node has the address " + seen.internalIp()));
+      lacks.add(
+          new Lack(
+              node.name().value(),
+              "the Node object reports a different address: " + seen.internalIp()));
     }
     if (!seen.flannelIp().isEmpty() && !seen.flannelIp().equals(address)) {
       lacks.add(
-          new Lack(node.name().value(), "the pods' network looks for it at " + seen.flannelIp()));
+          new Lack(
+              node.name().value(),
+              "flannel uses a different address for this node: " + seen.flannelIp()));
     }
   }
 
@@ -161,14 +173,19 @@ public final class ClusterHealth {
     for (NodeSpec master : spec.masters()) {
       boolean there = others.remove(master.address().value());
       if (!there && serving.contains(master.name())) {
-        lacks.add(new Lack(master.name().value(), "default/kubernetes does not lead to it"));
+        lacks.add(
+            new Lack(
+                master.name().value(),
+                "is missing from the endpoints of the Service default/kubernetes"));
       }
     }
     long silent =
         spec.masters().stream().filter(master -> facts.host(master.name()).isEmpty()).count();
     // a master that was not reached may well be alive at the address that it had
     if (others.size() > silent) {
-      lacks.add(new Lack("default/kubernetes", "still leads to " + String.join(", ", others)));
+      lacks.add(
+          new Lack(
+              "default/kubernetes", "still has stale endpoints: " + String.join(", ", others)));
     }
   }
 }

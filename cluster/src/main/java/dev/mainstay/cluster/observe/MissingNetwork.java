@@ -37,9 +37,11 @@ public final class MissingNetwork {
     return isAwaited(spec, facts)
         ? Optional.of(
             Problem.error(
+                ObservationError.POD_NETWORK_MISSING,
                 "network",
                 "nodes stay NotReady, and CoreDNS stays Pending, until a pod network is installed",
-                "install one with kubectl or Helm, or list its files under network.manifests"))
+                "Install a pod network with kubectl or Helm, or list its manifests under"
+                    + " `network.manifests` in the cluster file."))
         : Optional.empty();
   }
 }

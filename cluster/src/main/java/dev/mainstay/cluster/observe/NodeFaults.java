@@ -1,11 +1,14 @@
 package dev.mainstay.cluster.observe;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.DiskUsage;
 import dev.mainstay.cluster.hosts.EtcdCrash;
 import dev.mainstay.cluster.hosts.NodeRuntime;
 import dev.mainstay.cluster.hosts.PathLimit;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -17,7 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Faults that {@code apply} cannot repair by itself, from what was observed of the nodes: pure. */
+/**
+ * Finds the node faults that {@code apply} cannot repair. A pure function of the observed facts.
+ */
 public final class NodeFaults {
   private static final int NAMES_SHOWN = 3;
 
@@ -80,8 +85,9 @@ public final class NodeFaults {
           .ifPresent(worst ->
               problems.add(
                   Problem.error(
+                      ObservationError.LARGE_PACKETS_DROPPED,
                       node.name().value(),
-                      "packets of %d bytes to %s are dropped; the largest that passes has %d bytes"
+                      "packets of %d bytes to %s are dropped; the largest packet that gets through is %d bytes"
                           .formatted(
                               worst.expected(),
                               its.stream()
@@ -92,8 +98,10 @@ public final class NodeFaults {
                                   .limit(NAMES_SHOWN)
                                   .collect(Collectors.joining(", ")),
                               worst.passes()),
-                      "fix the MTU of the network between the nodes, or write network: {mtu: %d} into the cluster file and run mainstay apply"
-                          .formatted(smallest))));
+                      Message.of(
+                          "Fix the MTU of the network between the nodes, or set `network: {mtu:"
+                              + " %d}` in the cluster file and run %s.",
+                          smallest, mainstay("apply")))));
     }
     return problems;
   }

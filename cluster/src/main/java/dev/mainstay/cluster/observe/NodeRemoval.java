@@ -9,14 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A machine that the cluster is to lose.
+ * A machine to be removed from the cluster.
  *
- * @param node its name and role, and where its host was last known to be
- * @param host what its host is like; empty where it is silent, or was reset already
- * @param silence why its host could not be looked at; it is only forgotten then
+ * @param node its name, role and last known address
+ * @param host the state of its host; empty if the host is unreachable or was already reset
+ * @param silence why its host could not be inspected; the node is then removed without a reset
  * @param hasNode whether the API has a Node of its name
- * @param memberIds the ids of the etcd members that are its own, decimal; at most one in a sound
- *     cluster
+ * @param memberIds the decimal IDs of its etcd members; a healthy cluster has at most one
  */
 public record NodeRemoval(
     NodeSpec node,
@@ -26,7 +25,7 @@ public record NodeRemoval(
     boolean hasNode,
     Set<String> memberIds) {
 
-  /** Why it leaves. */
+  /** The reason for the removal. */
   public enum Cause {
     /** The file has no entry of its name. */
     REMOVED,

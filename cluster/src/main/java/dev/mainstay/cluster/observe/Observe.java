@@ -3,6 +3,8 @@ package dev.mainstay.cluster.observe;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KnownBlocks;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ApiServerFlags;
@@ -25,7 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Looks at all hosts side by side, then asks one ready master about the cluster. Changes nothing.
+ * Inspects all hosts in parallel, then queries one ready master about the cluster. Changes nothing.
  */
 public final class Observe {
   private static final int WINDOW = 64;
@@ -51,7 +53,7 @@ public final class Observe {
     return clock;
   }
 
-  /** One host's part of an observation. */
+  /** The result of inspecting one host. */
   private record Seen(NodeName node, Optional<HostFacts> facts, Optional<Failure> failure) {}
 
   public ClusterFacts all(ClusterSpec spec) throws InterruptedException {
@@ -112,7 +114,7 @@ public final class Observe {
     return askAny(ready(spec, facts), PATIENCE, this::ask);
   }
 
-  /** A question to a master: empty where its API does not answer. */
+  /** Queries a master. The result is empty if its API server does not respond. */
   public interface Question {
     public Optional<ClusterApi> ask(NodeSpec master) throws InterruptedException;
   }
@@ -244,20 +246,23 @@ public final class Observe {
                 DEADLINE.plus(step)));
     long end = clock.millis();
     if (!output.isSuccess()) {
+      boolean isBusy = RemoteScripts.reports(output, ScriptError.HOST_BUSY);
       throw new Failure.Failed(
+          isBusy ? ScriptError.HOST_BUSY : ObservationError.HOST_INSPECTION_FAILED,
           host.label(),
-          "cannot be observed: " + output.tail(3),
-          output.stderr().contains("a step of an earlier run")
-              ? "wait until that run has ended, then run the same command again"
-              : "it needs Linux with systemd and bash 5");
+          "cannot inspect the host: " + RemoteScripts.message(output, 3),
+          isBusy
+              ? "Wait for the earlier run to finish, then run the same command again."
+              : "Make sure that the host runs Linux with systemd and bash 5.");
     }
     try {
       return HostFacts.parse(node.name(), host.fingerprint(), output.stdout(), start, end, blocks);
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
+          ObservationError.HOST_INSPECTION_FAILED,
           host.label(),
-          "cannot be observed: " + torn.getMessage(),
-          output.tail(3).isEmpty() ? "run the same command again" : output.tail(3));
+          "cannot inspect the host: " + torn.getMessage(),
+          output.tail(3).isEmpty() ? "Run the same command again." : output.tail(3));
     }
   }
 

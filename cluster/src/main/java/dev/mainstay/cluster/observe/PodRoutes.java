@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The ways of nodes to each other's pods. flannel hears of them from the API, and only half a
- * minute later where the API was away: until then pods do not reach each other, though all are
- * ready.
+ * Checks that each node has routes to the pods of the other nodes. flannel learns the routes from
+ * the API, up to half a minute late after an API outage. Until then pods cannot reach each other,
+ * even though all of them are ready.
  */
 public final class PodRoutes {
   private PodRoutes() {}
@@ -51,13 +51,13 @@ public final class PodRoutes {
     String name = spec.fullName(node);
     if (other.name().equals(name)) {
       if (other.flannelIp().isEmpty()) {
-        missing.add(new Lack(node.name().value(), "flannel has not begun on it"));
+        missing.add(new Lack(node.name().value(), "flannel has not started on this node"));
       }
     } else if (!other.flannelIp().isEmpty() && !leadTo(other.podNetworks(), known)) {
       missing.add(
           new Lack(
               node.name().value(),
-              "has no route to the pods of %s. Where that stays so: kubectl -n kube-flannel delete pods --field-selector spec.nodeName=%s"
+              "has no route to the pods of %s; if this persists, run `kubectl -n kube-flannel delete pods --field-selector spec.nodeName=%s`"
                   .formatted(other.name(), name)));
     }
   }

@@ -1,6 +1,5 @@
 /**
- * The whole cluster at one moment: its hosts and what its API says. It does not know what should
- * be.
+ * The observed state of a whole cluster: its hosts and its API. It does not know the desired state.
  */
 @NullMarked
 package dev.mainstay.cluster.observe;

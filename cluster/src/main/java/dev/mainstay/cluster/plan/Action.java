@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a step of a plan does. Each feature has a family of its own, sealed under its marker here,
- * so that whoever carries out plans has to say who does it.
+ * What a step of a plan does. Each feature has its own sealed family of actions under one of the
+ * interfaces here, so the compiler checks that a step runner handles every family.
  */
 public sealed interface Action {
   /** Whether certificates of the step's node are renewed on purpose. */
@@ -34,31 +34,31 @@ public sealed interface Action {
     return false;
   }
 
-  /** What prepares hosts. */
+  /** Actions that prepare hosts. */
   non-sealed interface OfHosts extends Action {}
 
-  /** What lets nodes join, change, move and leave. */
+  /** Actions that join, reconfigure, move and remove nodes. */
   non-sealed interface OfNodes extends Action {}
 
-  /** What is changed through the cluster's API. */
+  /** Actions that change objects through the Kubernetes API. */
   non-sealed interface OfAddons extends Action {}
 
-  /** What renews certificates. */
+  /** Actions that renew certificates. */
   non-sealed interface OfCertificates extends Action {}
 
-  /** What gives nodes in use another version or other settings. */
+  /** Actions that change the version or the settings of running nodes. */
   non-sealed interface OfUpgrades extends Action {}
 
-  /** What restores and recoveries of etcd do; no plan of changes has it. */
+  /** Actions that restore or recover etcd. They never appear in a plan of {@code apply}. */
   non-sealed interface OfEtcd extends Action {}
 
-  /** Gives the cluster the Node of a node again that it no longer has. */
+  /** Registers a node again whose Node object is missing from the cluster. */
   record RegisterNode(NodeSpec node) implements Action {}
 
-  /** Keeps a verified copy of etcd's data on a master, before something that may cost it. */
+  /** Saves a verified etcd snapshot on a master before an operation that could lose data. */
   record SnapshotEtcd(NodeSpec node, String occasion) implements Action {}
 
-  /** Waits until every node, member, proxy and add-on is as it should be. */
+  /** Waits until every node, etcd member, local proxy and add-on is healthy. */
   record Verify() implements Action {
     @Override
     public boolean isLook() {

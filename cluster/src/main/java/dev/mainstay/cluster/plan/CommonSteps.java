@@ -10,7 +10,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 
-/** Carries out what plans of several features have in common. */
+/** Runs the actions that the plans of several features share. */
 public final class CommonSteps {
   /** A moment as names of files and folders have it: {@code 20261125T050000Z}. */
   public static final DateTimeFormatter TIME =
@@ -34,7 +34,7 @@ public final class CommonSteps {
     return remote
         .run(
             node,
-            "registering its Node",
+            "registering the node",
             "plan/register",
             List.of(
                 spec.fullName(node),
@@ -49,12 +49,7 @@ public final class CommonSteps {
   public boolean snapshot(NodeSpec node, String occasion) throws InterruptedException {
     String id = occasion + "-" + TIME.format(clock.instant());
     remote.run(
-        node,
-        "keeping a snapshot of etcd",
-        "plan/keep-snapshot",
-        List.of(id),
-        Stdin.EMPTY,
-        KEEPING);
+        node, "saving an etcd snapshot", "plan/keep-snapshot", List.of(id), Stdin.EMPTY, KEEPING);
     return true;
   }
 }

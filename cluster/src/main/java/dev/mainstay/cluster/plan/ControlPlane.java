@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.plan;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -7,6 +9,7 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
@@ -21,8 +24,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Mutable: the masters that are finished, and work done on any one of them; none is special. A
- * master that this run finishes is added.
+ * Mutable: tracks the fully provisioned masters and runs work on any one of them. A master is added
+ * as soon as this run has provisioned it.
  */
 public final class ControlPlane {
   private static final Duration SHORT = Duration.ofMinutes(1);
@@ -77,9 +80,12 @@ public final class ControlPlane {
       }
       if (finished.isEmpty() || System.nanoTime() - giveUp >= 0) {
         throw new Failure.Failed(
-            "no finished master answers at its API\n" + String.join("\n", tried),
-            "mainstay status shows the masters, mainstay etcd members whether there is a quorum;"
-                + " bring masters back, then run the same command again");
+            PlanError.NO_API_SERVER_READY,
+            "the API server is not ready on any provisioned master\n" + String.join("\n", tried),
+            Message.of(
+                "Run %s to check the masters and %s to check the quorum. Bring the masters back,"
+                    + " then run the same command again.",
+                mainstay("status"), mainstay("etcd members")));
       }
       Thread.sleep(PAUSE);
     }
@@ -121,12 +127,16 @@ public final class ControlPlane {
             waits -> progress.at("waiting for healthy etcd members: " + waits.tail(1)));
     if (!output.isSuccess()) {
       throw new Failure.Failed(
-          "no master can join while a member of etcd is not well: " + output.tail(3),
-          "bring that master back (mainstay status names it); if it is gone for good, give its name"
-              + " to another machine (apply --replace NAME) or take it out (apply --remove NAME)"
-              + " first");
+          PlanError.JOIN_BLOCKED_BY_ETCD,
+          "a master cannot join while an etcd member is unhealthy: " + output.tail(3),
+          Message.of(
+              "Run %s to find the unhealthy master, and bring it back. If it is permanently lost,"
+                  + " first replace it with %s or remove it with %s.",
+              mainstay("status"),
+              mainstay("apply --replace NAME"),
+              mainstay("apply --remove NAME")));
     }
-    progress.at("checking that etcd's members reach each other");
+    progress.at("checking that the etcd members can reach each other");
     connectPeers(Set.of());
   }
 
@@ -153,7 +163,8 @@ public final class ControlPlane {
                 return output.isSuccess()
                     ? Optional.empty()
                     : Optional.of(
-                        RemoteScripts.failure(master, "checking its etcd's peers", output));
+                        RemoteScripts.failure(
+                            master, "checking the etcd peer connections", output));
               } catch (Failure.Unreachable away) {
                 return Optional.empty();
               } catch (InterruptedException interrupted) {
@@ -188,7 +199,7 @@ public final class ControlPlane {
     NodeSpec master = readyMaster();
     remote.run(
         master,
-        "removing what is left of " + node.name(),
+        "removing the leftover etcd member and Node of " + node.name(),
         "plan/remove-member",
         arguments,
         Stdin.EMPTY,

@@ -10,12 +10,13 @@ import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 
-/** Moves the pods of nodes elsewhere, and lets nodes take pods again. */
+/** Drains and uncordons nodes. */
 public final class DrainNode {
   /** What to do about pods that stay. */
   public static final String ADVICE =
-      "Give those pods another place (or more replicas, or a wider PodDisruptionBudget), or delete"
-          + " them yourself; then run the same command again, --drain-timeout gives them longer";
+      "Make room for those pods on other nodes, add replicas, relax their PodDisruptionBudget, or"
+          + " delete the pods yourself. Then run the same command again. To wait longer, pass"
+          + " `--drain-timeout`.";
 
   /** How long kubectl is let to drain before it is asked anew. */
   private static final Duration ONE_DRAIN = Duration.ofSeconds(15);
@@ -43,13 +44,15 @@ public final class DrainNode {
    * @throws Failure.Failed with the pods that stay and what holds them, if they do not go in time
    *     or a stop was asked for; the node takes no new pods then, and nothing else was done to it
    */
-  public void drain(NodeSpec node, Duration timeout, String advice, Progress progress)
+  public void drain(NodeSpec node, Duration timeout, CharSequence advice, Progress progress)
       throws InterruptedException {
     long giveUp = System.nanoTime() + timeout.toNanos();
-    String stay = "pods go elsewhere";
+    String stay = "evicting pods";
     while (true) {
       NodeSpec master = controlPlane.readyMaster();
-      progress.at(stay.lines().findFirst().orElse("").strip() + ", seen from " + master.name());
+      progress.at(
+          "%s (reported by %s)"
+              .formatted(stay.lines().findFirst().orElse("").strip(), master.name()));
       Duration left = Duration.ofNanos(giveUp - System.nanoTime());
       Duration slice = left.compareTo(ONE_DRAIN) < 0 ? left : ONE_DRAIN;
       Output output =
@@ -69,12 +72,14 @@ public final class DrainNode {
       stay = output.stderr().strip();
       if (isOver || remote.endsWaits()) {
         throw new Failure.Failed(
+            PlanError.DRAIN_INCOMPLETE,
             "%s: %s:\n%s"
                 .formatted(
                     node.name(),
                     isOver
-                        ? "pods stay on it after " + timeout.toSeconds() + " s"
-                        : "stopped while pods were still on it",
+                        ? "the drain timed out after %s s with these pods left"
+                            .formatted(timeout.toSeconds())
+                        : "the drain was stopped with these pods left",
                     stay),
             advice);
       }
@@ -88,7 +93,7 @@ public final class DrainNode {
   public void undrain(NodeSpec node) throws InterruptedException {
     remote.run(
         controlPlane.readyMaster(),
-        "letting " + node.name() + " take pods",
+        "uncordoning " + node.name(),
         "plan/undrain",
         List.of(spec.fullName(node)),
         Stdin.EMPTY,

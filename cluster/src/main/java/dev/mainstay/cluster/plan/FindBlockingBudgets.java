@@ -22,8 +22,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Finds pods that a drain cannot evict because of their PodDisruptionBudgets, before anything
- * begins. The rules are those of the eviction API:
+ * Finds, before a run starts, the pods that a drain cannot evict because of a PodDisruptionBudget.
+ * It follows the rules of the eviction API:
  * https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
  */
 public final class FindBlockingBudgets {
@@ -51,7 +51,7 @@ public final class FindBlockingBudgets {
         : problems(queries.run(masters.getFirst(), "plan/budgets", drained, DEADLINE));
   }
 
-  /** Why pods of a node cannot be evicted. */
+  /** The reason why pods on a node cannot be evicted. */
   private record Obstacle(String node, String reason, String advice) {}
 
   /** Reads what {@code budgets.sh} printed: pure. */
@@ -87,8 +87,9 @@ public final class FindBlockingBudgets {
     blocked.forEach((obstacle, pods) ->
         problems.add(
             Problem.warning(
+                PlanError.DRAIN_BLOCKED_BY_BUDGET,
                 obstacle.node(),
-                "its drain cannot finish: %s. Affected pods: %s%s"
+                "the node cannot be drained: %s. Affected pods: %s%s"
                     .formatted(
                         obstacle.reason(),
                         String.join(", ", pods.subList(0, Math.min(PODS_SHOWN, pods.size()))),
@@ -114,8 +115,10 @@ public final class FindBlockingBudgets {
       return Optional.of(
           new Obstacle(
               node,
-              "the PodDisruptionBudgets " + names + " select the same pods, which forbids eviction",
-              "keep one budget for these pods"));
+              "the PodDisruptionBudgets "
+                  + names
+                  + " select the same pods, which prevents their eviction",
+              "Make sure that only one PodDisruptionBudget selects these pods."));
     }
     JsonNode budget = budgets.getFirst();
     int healthy = budget.at("/status/currentHealthy").asInt(0);
@@ -133,8 +136,8 @@ public final class FindBlockingBudgets {
             "the PodDisruptionBudget %s allows no eviction (%d of %d pods are healthy, %d are required)"
                 .formatted(names, healthy, expected, required),
             required < expected
-                ? "make its other pods healthy, or relax the budget"
-                : "add a replica, or relax the budget"));
+                ? "Repair the unhealthy pods, or relax the PodDisruptionBudget."
+                : "Add a replica, or relax the PodDisruptionBudget."));
   }
 
   /** A missing selector selects no pod, and an empty one selects all. */

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds pods that stop a drain, before anything begins: nothing would make them anew elsewhere. */
+/**
+ * Finds, before a run starts, the pods that block a drain because no controller would recreate
+ * them.
+ */
 public final class FindLonePods {
   private static final Duration SHORT = Duration.ofSeconds(30);
 
@@ -63,10 +66,11 @@ public final class FindLonePods {
         .stream()
         .map(entry ->
             Problem.warning(
+                PlanError.PODS_WITHOUT_CONTROLLER,
                 drained.getOrDefault(entry.getKey(), entry.getKey()),
-                "its drain will wait for pods without a controller: " + entry.getValue(),
-                "delete them, or let a Deployment run them: nothing would make them anew"
-                    + " elsewhere"))
+                "the drain will be blocked by pods that have no controller: " + entry.getValue(),
+                "Delete these pods, or run them in a Deployment. Nothing would recreate them on"
+                    + " another node."))
         .toList();
   }
 }

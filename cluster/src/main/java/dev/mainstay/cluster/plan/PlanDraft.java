@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Mutable: a plan in the making: its steps so far, by the path of their phase. */
+/** Mutable: a plan under construction, with its steps grouped by phase path. */
 public final class PlanDraft {
   private final Map<String, List<Step<Action>>> phases = new HashMap<>();
   private final Set<String> ids = new HashSet<>();

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.plan;
 
 import dev.mainstay.engine.Reason;
 
-/** The reasons for which steps stand in a plan. */
+/** The reasons why a step is in a plan. */
 public enum StepReason implements Reason {
   /** The host lacks artifacts of the bundle, or has changed ones. */
   ARTIFACTS_MISSING,

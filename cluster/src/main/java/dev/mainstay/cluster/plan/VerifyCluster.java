@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.plan;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static java.util.stream.Collectors.toSet;
 
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -15,6 +16,8 @@ import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
@@ -30,9 +33,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * Waits until the whole is well: every node Ready, every etcd member a healthy voter known by name,
- * the add-ons ready, the API answering through every node's own local proxy, and every node knowing
- * the way to the pods of the others.
+ * Waits until the cluster is healthy. Every node must be Ready, reach the API through its local
+ * proxy, and have routes to the pods of the other nodes. Every etcd member must be a healthy voter
+ * that is registered by name, and the add-ons must be ready.
  */
 public final class VerifyCluster {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -58,7 +61,7 @@ public final class VerifyCluster {
         ID,
         "",
         reason,
-        "wait until every node, etcd member, local proxy and add-on is well",
+        "wait until every node, etcd member, local proxy and add-on is healthy",
         Disruption.NONE,
         before,
         new Action.Verify());
@@ -104,7 +107,9 @@ public final class VerifyCluster {
   public boolean await(Progress progress) throws InterruptedException {
     if (!awaitUnless(remote::endsWaits, progress)) {
       throw new Failure.Failed(
-          "stopped before the cluster was seen to be well", "mainstay status shows how it is");
+          GeneralError.INTERRUPTED,
+          "the run was stopped before the cluster became healthy",
+          Message.of("Run %s to check the cluster.", mainstay("status")));
     }
     return false;
   }
@@ -132,11 +137,14 @@ public final class VerifyCluster {
       Thread.sleep(PAUSE);
     } while (System.nanoTime() < giveUp);
     throw new Failure.Failed(
-        "the cluster is not well after "
+        PlanError.CLUSTER_VERIFICATION_FAILED,
+        "the cluster is still unhealthy after "
             + LIMIT.toMinutes()
             + " minutes:\n"
             + String.join("\n", lacks),
-        "mainstay status shows it; look at what is named, then run mainstay apply");
+        Message.of(
+            "Run %s for details. Fix the listed problems, then run %s.",
+            mainstay("status"), mainstay("apply")));
   }
 
   /** The cluster and every node's proxy are asked at the same time. */
@@ -175,7 +183,7 @@ public final class VerifyCluster {
     return api.get()
         .map(seen ->
             ClusterHealth.lacks(spec, facts, seen, masters).stream().map(Lack::toString).toList())
-        .orElse(List.of("the API does not answer"));
+        .orElse(List.of("the API server does not respond"));
   }
 
   private List<String> silentProxies(Map<NodeName, List<String>> routes)

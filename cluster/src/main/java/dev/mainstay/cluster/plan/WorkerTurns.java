@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Mutable: says whom the next worker in use waits for that is to change. As many change at a time
- * as may be away; the first one alone, so that a fault meets one.
+ * Mutable: orders a rolling change of workers. The first worker changes alone, so that a fault
+ * affects only one node. After that, as many change in parallel as may be unavailable.
  */
 public final class WorkerTurns {
   private final int window;

@@ -1,6 +1,6 @@
 /**
- * What all plans share: actions, reasons, the control plane's gates and common steps. It knows no
- * single feature.
+ * The parts that all plans share: actions, reasons, control plane health checks and common steps.
+ * It does not depend on any single feature.
  */
 @NullMarked
 package dev.mainstay.cluster.plan;

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A list of artifacts and then those that the host lacks, each with a line that says how many bytes
- * follow and whether they are compressed, as receive.sh reads them.
+ * The input of {@code receive.sh}: the list of artifacts, followed by those that are missing on the
+ * host. Each is preceded by a line with its size and compression.
  */
 final class ArtifactStream implements Stdin {
   private static final int BUFFER = 256 * 1024;

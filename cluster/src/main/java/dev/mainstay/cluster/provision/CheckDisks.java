@@ -15,7 +15,9 @@ import java.util.concurrent.CancellationException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Measures how long masters' disks take to have a change of etcd for good. */
+/**
+ * Measures how long the masters' disks take to sync a write, which etcd waits for on every change.
+ */
 final class CheckDisks {
   private static final int WINDOW = 64;
   private static final Pattern SYNCED = Pattern.compile("synced ([0-9]{1,12})\n");
@@ -59,9 +61,11 @@ final class CheckDisks {
     }
     return Optional.of(
         Problem.warning(
+            ProvisionError.ETCD_DISK_SLOW,
             master.name() + " (" + master.address() + ")",
-            "a write takes %d ms until it is on the disk, and etcd waits for each"
+            "the disk is too slow for etcd: syncing a write takes %d ms"
                 .formatted(Long.parseLong(synced.group(1)) / 1000),
-            "give /var/lib/etcd an SSD: above 10 ms leaders may change under load"));
+            "Put /var/lib/etcd on an SSD. Above 10 ms, etcd may hold leader elections under"
+                + " load."));
   }
 }

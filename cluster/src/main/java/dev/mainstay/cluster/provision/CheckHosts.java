@@ -2,18 +2,21 @@ package dev.mainstay.cluster.provision;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeFaults;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
-/** Finds out whether all hosts of a file can carry their nodes; changes nothing. */
+/**
+ * Checks that all hosts in a cluster file meet the requirements of their nodes. Changes nothing.
+ */
 public final class CheckHosts {
   private final Observe observe;
   private final CheckPorts ports;
@@ -41,14 +44,20 @@ public final class CheckHosts {
     problems.addAll(mtu.betweenNodes(spec, facts));
     problems.addAll(NodeFaults.all(spec, facts));
     if (!facts.unreachable().isEmpty()) {
-      throw new Failure.Unreachable(
-          facts.unreachable().entrySet().stream()
-              .sorted(Map.Entry.comparingByKey())
-              .map(entry -> entry.getValue().text())
-              .collect(Collectors.joining("\n")),
-          problems.stream().map(Problem::toString).collect(Collectors.joining("\n")),
-          true);
+      throw unreachable(facts, problems);
     }
     return problems;
+  }
+
+  /** Also lists the problems of the other hosts, so that one run reports everything. */
+  private static Failure unreachable(ClusterFacts facts, List<Problem> problems) {
+    List<Message> lines = new ArrayList<>();
+    new TreeMap<>(facts.unreachable()).values().forEach(failure -> lines.add(failure.report()));
+    problems.forEach(problem -> lines.add(problem.report()));
+    return new Failure.Unreachable(
+        ObservationError.HOSTS_UNREACHABLE,
+        Message.join("\n", lines),
+        "Restore access to the unreachable hosts, then run the same command again.",
+        true);
   }
 }

@@ -78,9 +78,10 @@ public final class CheckMtu {
         ? Optional.empty()
         : Optional.of(
             Problem.error(
+                ProvisionError.MTU_ABOVE_INTERFACE,
                 node.name().value(),
-                "network.mtu is %d, but the MTU of its interface is %d".formatted(mtu, link),
-                "lower network.mtu, or raise the MTU of the interface"));
+                "network.mtu is %d, but the host's interface has an MTU of %d".formatted(mtu, link),
+                "Lower `network.mtu` in the cluster file, or raise the MTU of the interface."));
   }
 
   /** The first target, which is a master if there is one, and those that follow {@code index}. */

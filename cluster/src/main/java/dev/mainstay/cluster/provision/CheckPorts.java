@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds firewalls between hosts: each host tries the ports that its node will need of the others.
- * Where a node is yet to be made, something listens there meanwhile.
+ * Finds firewalls between hosts. Each host probes the ports that its node will need on the others.
+ * On a host that is not a node yet, a temporary listener responds on those ports.
  */
 public final class CheckPorts {
   /** The process of listen.sh, also of another run's. */
@@ -95,10 +95,11 @@ public final class CheckPorts {
           && spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
         problems.add(
             Problem.warning(
+                ProvisionError.PORT_CHECK_SKIPPED,
                 said.node().name() + " (" + said.node().address() + ")",
-                "whether others reach its UDP port %d was not tried: it has no perl and no python3"
+                "UDP port %d could not be checked, because the host has neither perl nor python3"
                     .formatted(PODS.number()),
-                "install one of them there, or look at the firewalls yourself"));
+                "Install one of them on the host, or check the firewall rules yourself."));
       }
     }
     try {
@@ -200,16 +201,17 @@ public final class CheckPorts {
         .filter(_ -> !sources.isEmpty())
         .map(address ->
             Problem.warning(
+                ProvisionError.PORT_BLOCKED,
                 target.name() + " (" + target.address() + ")",
-                "%s cannot reach its UDP port %d at %s, which pods of that IP family need"
+                "%s cannot reach UDP port %d on this host at %s, which pods of that IP family need"
                     .formatted(sources, PODS.number(), address),
-                "let them through its firewall, and the provider's if there is one"));
+                "Allow this traffic in the host's firewall and in any firewall of your provider."));
   }
 
-  /** What the script printed on one host. */
+  /** The output of the script on one host. */
   record Said(NodeSpec node, String text) {}
 
-  /** What a host is told to do. */
+  /** Creates the command to run on a host. */
   private interface Order {
     RemoteCommand of(NodeSpec node);
   }
@@ -272,13 +274,14 @@ public final class CheckPorts {
     // pods of a master reach its own apiserver from their own addresses
     String pods =
         target.isMaster()
-            ? ". A master has to let the pods' network %s through to its TCP port 6443 as well"
+            ? " A master must also allow the pod network %s to reach its TCP port 6443."
                 .formatted(spec.network().pods())
             : "";
     return Problem.error(
+        ProvisionError.PORT_BLOCKED,
         target.name() + " (" + target.address() + ")",
-        "%s cannot reach its %s".formatted(String.join(", ", sources), ports),
-        "let them through its firewall, and the provider's if there is one" + pods);
+        "%s cannot reach %s on this host".formatted(String.join(", ", sources), ports),
+        "Allow this traffic in the host's firewall and in any firewall of your provider." + pods);
   }
 
   private static String ports(Set<Integer> tcp, Set<Integer> udp) {

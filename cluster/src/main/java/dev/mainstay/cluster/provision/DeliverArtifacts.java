@@ -11,6 +11,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
@@ -29,10 +30,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Mutable: brings artifacts to hosts. What they do not download from a mirror is sent. Over a fast
- * line all hosts are sent to at once. Over a slow one each artifact is sent to one host, and the
- * others get it from there; where they cannot reach it, it is sent to them as well, one host after
- * the other. Safe for several threads.
+ * Mutable and thread-safe: delivers the artifacts that hosts do not download from a mirror. Over a
+ * fast link, all hosts receive them in parallel. Over a slow link, each artifact is sent to one
+ * host and the others fetch it from there. Hosts that cannot reach that host receive it directly,
+ * one at a time.
  */
 final class DeliverArtifacts {
   private static final Duration LISTING = Duration.ofMinutes(60);
@@ -147,10 +148,12 @@ final class DeliverArtifacts {
       }
       if (remote.endsWaits()) {
         throw new Failure.Failed(
-            "stopped before its artifacts were sent", "run the same command again");
+            GeneralError.INTERRUPTED,
+            "the run was stopped before the artifacts were sent to this host",
+            "Run the same command again to resume.");
       }
       if (line.isSlow() && !isTold) {
-        progress.at("waiting until another host has the artifacts and passes them on");
+        progress.at("waiting for another host to receive the artifacts and relay them");
         isTold = true;
       }
     }
@@ -172,7 +175,7 @@ final class DeliverArtifacts {
         .toList();
   }
 
-  /** An artifact and the host that others get it from. */
+  /** An artifact and the host that relays it. */
   private record Offer(Artifact artifact, NodeSpec from) {}
 
   private Stream<Offer> offer(Artifact artifact) {
@@ -229,7 +232,7 @@ final class DeliverArtifacts {
         offers.stream().collect(groupingBy(Offer::from, mapping(Offer::artifact, toList())));
     for (Map.Entry<NodeSpec, List<Artifact>> source : sources.entrySet()) {
       NodeSpec from = source.getKey();
-      progress.at("getting the artifacts from " + from.name());
+      progress.at("fetching the artifacts from " + from.name());
       String wanted =
           source.getValue().stream()
               .map(artifact ->
@@ -238,13 +241,13 @@ final class DeliverArtifacts {
       try {
         remote.feed(
             node,
-            "getting artifacts from " + from.name(),
+            "fetching artifacts from " + from.name(),
             "provision/fetch",
             Secret.of(wanted),
             List.of(from.address().value()),
             FETCHING);
       } catch (Failure.Failed notReached) {
-        progress.warn(notReached.getMessage() + "; they are sent from this machine");
+        progress.warn(notReached.getMessage() + "; sending them from this machine instead");
       }
     }
   }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Mutable: says now and then how much of a host's artifacts is there, and how long the rest takes.
+ * Mutable: periodically reports how much of a host's artifacts has arrived and how long the rest
+ * will take.
  */
 final class DeliveryProgress {
   private static final long MEGABYTE = 1_000_000;

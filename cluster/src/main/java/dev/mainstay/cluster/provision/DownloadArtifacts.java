@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.provision;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.ArtifactMirror;
 import dev.mainstay.bundle.Bundle;
@@ -7,6 +9,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import java.time.Duration;
@@ -15,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Lets hosts download artifacts from the mirror that the cluster file names. */
+/** Makes hosts download artifacts from the mirror that the cluster file specifies. */
 final class DownloadArtifacts {
   /** For one artifact, and for the host's lock before it. */
   private static final Duration DOWNLOADING = Duration.ofMinutes(20);
@@ -60,10 +63,14 @@ final class DownloadArtifacts {
             DOWNLOADING);
       } catch (Failure.Failed failed) {
         if (delivery.mode() == DeliverySpec.Mode.PULL) {
-          throw new Failure.Failed(String.valueOf(failed.getMessage()), advice(artifact));
+          throw new Failure.Failed(
+              ProvisionError.MIRROR_DOWNLOAD_FAILED,
+              String.valueOf(failed.getMessage()),
+              advice(artifact));
         }
         if (++failures == 1) {
-          progress.warn(failed.getMessage() + "; what is missing is sent from this machine");
+          progress.warn(
+              failed.getMessage() + "; sending the missing artifacts from this machine instead");
         }
         if (failures == MOST_FAILURES) {
           break;
@@ -77,8 +84,14 @@ final class DownloadArtifacts {
     return arrived;
   }
 
-  private String advice(Artifact artifact) {
-    return "fix that, or write delivery: auto to send it from this machine. To fill the mirror: mainstay bundle export FOLDER --kubernetes %s --arch %s"
-        .formatted(bundle.manifest().kubernetes(), artifact.arch());
+  private Message advice(Artifact artifact) {
+    return Message.of(
+        "Fix the mirror, or set `delivery: auto` to send missing artifacts from this machine. To"
+            + " fill the mirror, run %s.",
+        mainstay(
+            "bundle export FOLDER --kubernetes "
+                + bundle.manifest().kubernetes()
+                + " --arch "
+                + artifact.arch()));
   }
 }

@@ -7,12 +7,13 @@ import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Map;
 
-/** What a step does that prepares a host. */
+/** The actions that prepare a host. */
 public sealed interface HostAction extends Action.OfHosts {
   /**
-   * Sends artifacts and installs archives and binaries; images wait on the host.
+   * Sends artifacts and installs archives and binaries. Images are only staged on the host.
    *
-   * @param binariesWait whether binaries do, too: the node's upgrade installs them
+   * @param binariesWait whether binaries are only staged too, because the node's upgrade installs
+   *     them
    * @param hosts how many hosts get artifacts in this plan
    * @param relayed the host where an interrupted delivery left an artifact, by its sha256
    */
@@ -25,7 +26,7 @@ public sealed interface HostAction extends Action.OfHosts {
       implements HostAction {}
 
   /**
-   * Writes files and brings units up.
+   * Writes files and starts units.
    *
    * @param drift what to repair
    * @param hostsBefore the sha256 of the text of /etc/hosts that was seen, which must still be
@@ -40,6 +41,6 @@ public sealed interface HostAction extends Action.OfHosts {
    */
   record RestoreImages(NodeSpec node, Map<Bundle, List<Artifact>> images) implements HostAction {}
 
-  /** Gives images that were sent to containerd. */
+  /** Imports staged images into containerd. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements HostAction {}
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Whether a host has the addresses that its node and its pods need. */
+/** Checks that a host has the addresses that its node and pods need. */
 final class HostAddresses {
   private static final String IPV6 = "net.ipv6.conf.all.forwarding";
 
@@ -25,19 +25,21 @@ final class HostAddresses {
           node.ssh()
                   .name()
                   .map(name ->
-                      name + " resolves to " + node.address() + ", which the host does not have.")
-                  .orElse("does not have that address itself.")
-              + " Its addresses are "
+                      name
+                          + " resolves to "
+                          + node.address()
+                          + ", which is not an address of the host")
+                  .orElse("this address is not configured on the host")
+              + "; the host's addresses are "
               + String.join(", ", own);
       String advice =
-          "nodes must reach each other at their own addresses. Write the one on their common"
-              + " network, for example: "
-              + node.lineWith(own.iterator().next());
+          "Nodes must reach each other at addresses that their own interfaces have. Use the address on their shared network, for example `%s`."
+              .formatted(node.lineWith(own.iterator().next()));
       // an IP address that the host does not have has always been accepted
       problems.add(
           node.ssh().name().isPresent()
-              ? Problem.error(where, what, advice)
-              : Problem.warning(where, what, advice));
+              ? Problem.error(ProvisionError.ADDRESS_NOT_ON_HOST, where, what, advice)
+              : Problem.warning(ProvisionError.ADDRESS_NOT_ON_HOST, where, what, advice));
     }
   }
 
@@ -49,9 +51,10 @@ final class HostAddresses {
         && seen.settings().kernel().getOrDefault(IPV6, "").equals("missing")) {
       problems.add(
           Problem.error(
+              ProvisionError.IPV6_DISABLED,
               where,
-              "its kernel has IPv6 switched off, which the pods' network " + pods + " needs",
-              "take ipv6.disable=1 out of the kernel's command line, and reboot it"));
+              "IPv6 is disabled in the kernel, but the pod network %s needs it".formatted(pods),
+              "Remove `ipv6.disable=1` from the kernel command line, then reboot the host."));
       return;
     }
     boolean isIpv6 = node.address().isIpv6();
@@ -62,10 +65,11 @@ final class HostAddresses {
             || Bindings.NONE.equals(seen.bindings().second().get(node.address().value())))) {
       problems.add(
           Problem.error(
+              ProvisionError.DUAL_STACK_ADDRESS_MISSING,
               where,
-              "has no %s address%s, and pods are to have both IP families"
+              "has no %s address%s, but the pod network is dual-stack"
                   .formatted(isIpv6 ? "IPv4" : "IPv6", hasNone ? "" : " on the node's interface"),
-              "give it one on the interface that has " + node.address()));
+              "Add one to the interface that has the address %s.".formatted(node.address())));
     }
   }
 }

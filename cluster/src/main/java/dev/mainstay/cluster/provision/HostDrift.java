@@ -21,20 +21,20 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * How a prepared host differs from what it should be, in files, units, hosts block and proxy: a
- * pure look at facts.
+ * The differences between a prepared host and its desired files, units, /etc/hosts block and proxy.
+ * A pure function of the observed facts.
  *
- * @param files those that are missing or changed, as they should be
- * @param hosts /etc/hosts as it should be, where it is not
- * @param staleAddresses what the host's own block gave nodes that have other addresses now
- * @param unitsDown units that should run, or start at boot, and do not
- * @param roundTrip the longest round trip to a master that the proxy's configuration should be made
- *     for, if it is made for another
- * @param proxyElsewhere where the running proxy leads to, if not where its configuration says
- * @param authorityLost whether a master's proxy does not find, or may not read, the authority by
- *     which it knows its apiserver: it would not start again
- * @param kernel parameters of the kernel that others have set otherwise, with their values
- * @param unsettled whether an earlier run wrote files and did not act upon them
+ * @param files the desired version of each file that is missing or modified
+ * @param hosts the desired /etc/hosts, if it differs
+ * @param staleAddresses the old addresses of moved nodes in the host's current block
+ * @param unitsDown the units that are not running or not enabled, but should be
+ * @param roundTrip the round trip to the masters that the proxy should be tuned for, if it is tuned
+ *     for another
+ * @param proxyElsewhere where the running proxy forwards to, if that differs from its configuration
+ * @param authorityLost whether a master's proxy cannot read the CA certificate that it verifies its
+ *     API server with, so that it could not restart
+ * @param kernel the kernel parameters that were changed, with their values
+ * @param unsettled whether an earlier run wrote files whose changes have not taken effect
  * @param hasNewDropIns whether containerd must restart to read changes in {@link #DROP_INS}
  */
 public record HostDrift(
@@ -184,7 +184,7 @@ public record HostDrift(
                 .map(backend -> backend.getKey() + " at " + backend.getValue())
                 .sorted()
                 .findFirst()
-                .orElse("fewer masters than there are"));
+                .orElse("only some of the masters"));
   }
 
   boolean isEmpty() {
@@ -201,7 +201,7 @@ public record HostDrift(
   /** What is not as it should be, a phrase each; the hosts block first. */
   public List<String> phrases() {
     List<String> phrases = new ArrayList<>();
-    hosts.ifPresent(file -> phrases.add("the hosts block"));
+    hosts.ifPresent(file -> phrases.add("Mainstay's block in /etc/hosts"));
     files.forEach(file -> phrases.add(file.path() + suits(file).map(", "::concat).orElse("")));
     if (authorityLost) {
       phrases.add(ProxyConfig.AUTHORITY);
@@ -211,12 +211,12 @@ public record HostDrift(
     proxyElsewhere
         .filter(_ -> hosts.isEmpty())
         .ifPresent(where -> phrases.add("the local proxy, which still forwards to " + where));
-    kernel.forEach(parameter -> phrases.add("the kernel's " + parameter));
+    kernel.forEach(parameter -> phrases.add("the kernel parameter " + parameter));
     if (hasNewDropIns) {
       phrases.add("containerd, which restarts to read the changes in " + DROP_INS);
     }
     if (unsettled) {
-      phrases.add("what an earlier run wrote and did not act upon");
+      phrases.add("changes from an interrupted run that have not taken effect");
     }
     return phrases;
   }
@@ -225,7 +225,8 @@ public record HostDrift(
   public Optional<String> suits(HostFile file) {
     return roundTrip
         .filter(limit -> file.path().equals(ProxyConfig.PATH))
-        .map(limit -> "for a round trip of up to %d ms to the masters".formatted(limit.toMillis()));
+        .map(limit ->
+            "tuned for round trips of up to %d ms to the masters".formatted(limit.toMillis()));
   }
 
   /** The proxy's configuration as it should be, where it is not. */

@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The files that Mainstay keeps on a host, as they should be; /etc/hosts is not among them, of
- * which only a part is ours. Nothing in them is bound to an address.
+ * The desired files that Mainstay manages on a host. None of them depends on an address. /etc/hosts
+ * is not included, because Mainstay manages only a part of it.
  */
 public final class HostFiles {
   private static final String HEAL_HOSTS = "/etc/mainstay/heal-hosts.sh";

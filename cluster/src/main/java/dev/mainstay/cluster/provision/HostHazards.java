@@ -1,8 +1,11 @@
 package dev.mainstay.cluster.provision;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.Problem;
@@ -10,7 +13,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What an owner has set on a host that hurts a node later, though most let it join. */
+/**
+ * Finds host settings that harm a node later, even though most of them do not prevent it from
+ * joining.
+ */
 final class HostHazards {
   private HostHazards() {}
 
@@ -29,21 +35,24 @@ final class HostHazards {
             case "drops-forwarded" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.FIREWALL_BLOCKS_PODS,
                         where,
-                        "its firewall drops forwarded packets (chain " + at + ")",
+                        "the firewall drops forwarded packets (chain " + at + ")",
                         isFirewalld
-                            ? "pods would not reach other hosts: " + zone
-                            : "pods would not reach other hosts, nor the API: let packets from and to %s and %s through"
+                            ? "Pods could not reach other hosts. Allow them with `%s`."
+                                .formatted(zone)
+                            : "Pods could reach neither other hosts nor the API server. Allow forwarding from and to %s and %s."
                                 .formatted(pods, spec.network().services())));
             case "drops-incoming", "drops-incoming-ipv6" -> {
               List<Cidr> concerned = concerned(pods, at);
               if (!isFirewalld && !concerned.isEmpty()) {
                 problems.add(
                     Problem.warning(
+                        ProvisionError.FIREWALL_BLOCKS_PODS,
                         where,
-                        "its firewall drops packets that no rule lets in (chain " + at + ")",
-                        "let the pods' network in, which asks the API of its own host:"
-                            + each(concerned, "; ufw allow from ").substring(1)));
+                        "the firewall drops incoming packets by default (chain " + at + ")",
+                        "Pods must reach the API server on their own host. Allow the pod network with `%s`."
+                            .formatted(each(concerned, "; ufw allow from ").substring(2))));
               }
             }
             case "rejects-forwarded",
@@ -55,8 +64,9 @@ final class HostHazards {
               if (!concerned.isEmpty()) {
                 problems.add(
                     Problem.warning(
+                        ProvisionError.FIREWALL_BLOCKS_PODS,
                         where,
-                        "a rule of its firewall turns away all %s packets that no rule before it lets in (chain %s)"
+                        "a firewall rule rejects all %s packets that no earlier rule accepts (chain %s)"
                             .formatted(isForwarded ? "forwarded" : "incoming", at),
                         letIn(concerned, at, isForwarded)));
               }
@@ -65,72 +75,88 @@ final class HostHazards {
               if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
                 problems.add(
                     Problem.error(
+                        ProvisionError.KERNEL_MODULE_MISSING,
                         where,
-                        "its kernel has no module vxlan, which carries the pods' network",
-                        "reboot it where its kernel was updated; else install the rest of its"
-                            + " modules (Ubuntu: apt install linux-modules-extra-$(uname -r), on a"
-                            + " Raspberry Pi linux-modules-extra-raspi)"));
+                        "the vxlan kernel module is missing, but the pod network needs it",
+                        "If the kernel was updated, reboot the host. Otherwise install the extra"
+                            + " kernel modules: `apt install linux-modules-extra-$(uname -r)` on"
+                            + " Ubuntu, or the package linux-modules-extra-raspi on a Raspberry"
+                            + " Pi."));
               }
             }
             case "vxlan-taken" -> {
               if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
                 problems.add(
                     Problem.error(
+                        ProvisionError.VXLAN_PORT_IN_USE,
                         where,
-                        "its interface " + at + " has UDP port 8472, which the pods' network needs",
-                        "another cluster left it: ip link delete " + at + ", or reboot it"));
+                        "the interface %s uses UDP port 8472, which the pod network needs"
+                            .formatted(at),
+                        "Another cluster left this interface behind. Run `ip link delete %s`, or reboot the host."
+                            .formatted(at)));
               }
             }
             case "no-kmsg" ->
                 problems.add(
                     Problem.error(
+                        ProvisionError.KMSG_MISSING,
                         where,
-                        "has no /dev/kmsg, without which kubelet does not start",
-                        "it is a container: give it the machine's (Proxmox and LXC:"
-                            + " lxc.mount.entry = /dev/kmsg dev/kmsg none bind,create=file)"));
+                        "/dev/kmsg is missing, and the kubelet does not start without it",
+                        "The host is a container, so pass the device through. On Proxmox and LXC,"
+                            + " add `lxc.mount.entry = /dev/kmsg dev/kmsg none"
+                            + " bind,create=file`."));
             case "disk-nearly-full" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.DISK_NEAR_EVICTION,
                         where,
-                        "%s %% of the disk with /var/lib are free".formatted(at),
-                        "below 15 % kubelet takes no new pods and ends some: make room there, or"
-                            + " set kubelet: {evictionHard: ...}"));
+                        "only %s%% of the disk that holds /var/lib is free".formatted(at),
+                        "Below 15%, the kubelet rejects new pods and may evict running ones. Free"
+                            + " disk space, or set `kubelet: {evictionHard: ...}` in the cluster"
+                            + " file."));
             case "kubelet-flags" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.KUBELET_FLAGS_OVERRIDE,
                         where,
-                        "/etc/default/kubelet has flags that go before the cluster file: " + at,
-                        "remove that file, unless they are to stay"));
+                        "/etc/default/kubelet sets flags that override the cluster file: " + at,
+                        "Remove that file unless you want to keep these flags."));
             case "ports-lent" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.EPHEMERAL_PORTS_OVERLAP,
                         where,
-                        "its own connections may take the ports of Kubernetes"
+                        "outgoing connections can occupy ports that Kubernetes needs"
                             + " (net.ipv4.ip_local_port_range is "
                             + at
                             + ")",
-                        "a component that restarts would not start then: begin that range at 32768,"
-                            + " or set net.ipv4.ip_local_reserved_ports ="
-                            + " 2379-2381,6443,7443-7446,10248-10259,30000-32767"));
+                        "A component cannot restart while its port is occupied. Start the range at"
+                            + " 32768, or set `net.ipv4.ip_local_reserved_ports ="
+                            + " 2379-2381,6443,7443-7446,10248-10259,30000-32767`."));
             case "nameservers-unreached" -> {
               if (!seen.hasOwnResolvConf(spec)) {
                 problems.add(
                     Problem.warning(
+                        ProvisionError.NAMESERVER_UNUSABLE,
                         where,
-                        "pods do not reach its nameservers, such as " + at,
-                        "pods on it resolve the cluster's names alone. Name one with an "
+                        "pods cannot reach the host's nameservers, such as " + at,
+                        "Pods on this host can resolve only cluster names. Add a nameserver with an"
+                            + " "
                             + (pods.of(false).isPresent() ? "IPv4" : "IPv6")
-                            + " address in "
-                            + seen.settings().resolvConf()));
+                            + " address to "
+                            + seen.settings().resolvConf()
+                            + "."));
               }
             }
             case "no-module" ->
                 problems.add(
                     Problem.error(
+                        ProvisionError.KERNEL_MODULE_MISSING,
                         where,
-                        "its kernel has no module " + at + ", without which Services do not work",
-                        "install the rest of its modules (Red Hat: dnf install"
-                            + " kernel-modules-extra), and reboot"));
+                        "the %s kernel module is missing, and Services do not work without it"
+                            .formatted(at),
+                        "Install the extra kernel modules (on Red Hat: `dnf install"
+                            + " kernel-modules-extra`), then reboot the host."));
             case "modules-denied" -> {
               String needed =
                   Stream.of(at.split(" ", -1))
@@ -141,49 +167,58 @@ final class HostHazards {
               if (!needed.isEmpty()) {
                 problems.add(
                     Problem.error(
+                        ProvisionError.KERNEL_MODULE_MISSING,
                         where,
-                        "its kernel may not load modules that pods need: " + needed,
-                        "take them out of /etc/modprobe.d: grep -r "
-                            + needed.split(" ", 2)[0]
-                            + " /etc/modprobe.d"));
+                        "the modprobe configuration blocks kernel modules that pods need: "
+                            + needed,
+                        "Remove the entries that block them. To find these, run `grep -r %s /etc/modprobe.d`."
+                            .formatted(needed.split(" ", 2)[0])));
               }
             }
             case "memory-uncounted" ->
                 problems.add(
                     Problem.error(
+                        ProvisionError.MEMORY_CGROUP_DISABLED,
                         where,
-                        "its kernel has the control group for memory switched off, which kubelet"
-                            + " needs",
-                        "add cgroup_enable=memory to the kernel's command line (Raspberry Pi:"
-                            + " /boot/firmware/cmdline.txt), and reboot it"));
+                        "the memory cgroup is disabled in the kernel, but the kubelet needs it",
+                        "Add `cgroup_enable=memory` to the kernel command line (on a Raspberry Pi,"
+                            + " in /boot/firmware/cmdline.txt), then reboot the host."));
             case "programs-denied" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.BINARIES_NOT_ALLOWED,
                         where,
-                        at + " lets only programs run that it knows",
-                        "let it know /usr/local/bin, /usr/local/lib/mainstay, /opt/cni/bin and"
-                            + " /var/lib/containerd: dir= in /etc/fapolicyd/rules.d"));
+                        at + " allows only trusted binaries to run",
+                        "Add `dir=` rules for /usr/local/bin, /usr/local/lib/mainstay, /opt/cni/bin"
+                            + " and /var/lib/containerd in /etc/fapolicyd/rules.d."));
             case "hosts-unread" ->
                 problems.add(
                     Problem.error(
+                        ProvisionError.HOSTS_FILE_NOT_USED,
                         where,
-                        at + " keeps it from /etc/hosts, where the cluster's names are",
-                        "write \"files\" before \"dns\" in its line \"hosts:\""));
+                        at
+                            + " makes the host ignore /etc/hosts, which contains the cluster's"
+                            + " names",
+                        "In the `hosts:` line of that file, put `files` before `dns`."));
             case "dns-first" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.HOSTS_FILE_NOT_USED,
                         where,
-                        at + " has it ask DNS before /etc/hosts, where the cluster's names are",
-                        "write \"files\" before \"dns\" in its line \"hosts:\""));
+                        at
+                            + " makes the host query DNS before /etc/hosts, which contains the"
+                            + " cluster's names",
+                        "In the `hosts:` line of that file, put `files` before `dns`."));
             case "other-network" -> {
               // flannel's own comes first
               if (spec.network().plugin() == NetworkSpec.Plugin.NONE) {
                 problems.add(
                     Problem.warning(
+                        ProvisionError.OTHER_CNI_CONFIGURED,
                         where,
-                        "another network for containers is configured: " + at,
-                        "of all files there the first by name counts: remove it if yours comes"
-                            + " later"));
+                        "another CNI network is already configured: " + at,
+                        "The first file in that directory in alphabetical order is used. Remove"
+                            + " this file if it sorts before yours."));
               }
             }
             case "no-default-route", "no-ipv6-default-route" -> {
@@ -191,36 +226,43 @@ final class HostHazards {
               if (spec.network().services().of(isIpv6).isPresent()) {
                 problems.add(
                     Problem.warning(
+                        ProvisionError.DEFAULT_ROUTE_MISSING,
                         where,
-                        "it has no default route"
+                        "the host has no default route"
                             + (isIpv6 ? " for IPv6" : "")
-                            + ", without which it does not reach Services itself",
-                        "add one; in a closed network over an interface of type dummy"));
+                            + ", so it cannot reach Service addresses",
+                        "Add a default route. In an isolated network, it can point to a dummy"
+                            + " interface."));
               }
             }
             case "cloud-routes" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.CLOUD_ROUTES_CONFLICT,
                         where,
-                        at + " gives it routes that pods' packets get lost on",
-                        "systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service, and"
-                            + " reboot it"));
+                        at + " adds routes that break pod traffic",
+                        "Run `systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service`,"
+                            + " then reboot the host."));
             case "zfs" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.ZFS_VERSION_REQUIRED,
                         where,
-                        at + " is on ZFS, on which containers need ZFS 2.2 or newer",
-                        "with an older one put ext4 or XFS there, on a zvol"));
+                        at + " is on ZFS, and containers need ZFS 2.2 or later",
+                        "If your ZFS is older, mount an ext4 or XFS zvol there."));
             case "reboots-itself" ->
                 problems.add(
                     Problem.warning(
+                        ProvisionError.AUTOMATIC_REBOOTS_ENABLED,
                         where,
-                        at + " reboots it by itself",
-                        "all masters may go at the same minute: set "
-                            + (at.startsWith("dnf")
-                                ? "reboot = never in /etc/dnf/automatic.conf"
-                                : "Automatic-Reboot to \"false\" in /etc/apt/apt.conf.d")
-                            + ", and use mainstay apply --reboot NAME"));
+                        at + " reboots the host automatically",
+                        Message.of(
+                            "All masters could reboot at the same time. Set %s, and reboot nodes"
+                                + " with %s instead.",
+                            at.startsWith("dnf")
+                                ? "`reboot = never` in /etc/dnf/automatic.conf"
+                                : "`Automatic-Reboot \"false\"` in /etc/apt/apt.conf.d",
+                            mainstay("apply --reboot NAME"))));
             case "etcd-corrupt" -> {
               // another cluster's, which is said
             }
@@ -238,21 +280,21 @@ final class HostHazards {
 
   private static String letIn(List<Cidr> pods, String at, boolean isForwarded) {
     if (!at.startsWith("ip")) {
-      return "let packets from and to the pods' network through before it: "
-          + each(pods, ", ").substring(2);
+      return "Add an earlier rule that accepts packets from and to the pod network %s."
+          .formatted(each(pods, ", ").substring(2));
     }
     String insert =
         (at.startsWith("ip6 ") ? "ip6tables" : "iptables")
             + " -I "
             + at.substring(at.lastIndexOf(' ') + 1);
-    return "let the pods' network in before it: "
+    return "Add an earlier rule that accepts the pod network: `"
         + pods.stream()
             .flatMap(network ->
                 Stream.of(" -s ", " -d ")
                     .limit(isForwarded ? 2 : 1)
                     .map(direction -> insert + direction + network + " -j ACCEPT"))
             .collect(Collectors.joining("; "))
-        + "; netfilter-persistent save";
+        + "; netfilter-persistent save`.";
   }
 
   private static String each(List<Cidr> networks, String before) {

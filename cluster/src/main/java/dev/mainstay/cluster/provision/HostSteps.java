@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Prepares hosts: artifacts, files and units, images. */
+/** Runs the steps that prepare hosts: artifacts, files and units, and images. */
 public final class HostSteps {
   private static final Duration CONFIGURING = Duration.ofMinutes(12);
   private static final Duration IMPORTING = Duration.ofMinutes(20);
@@ -51,7 +51,7 @@ public final class HostSteps {
           .run(new HostAction.Deliver(node, source.getValue(), true, 1, Map.of()), progress);
       importImages(node, source.getValue());
     }
-    progress.at("waiting for its static pods");
+    progress.at("waiting for the static pods");
     remote.run(
         node,
         "starting static pods",

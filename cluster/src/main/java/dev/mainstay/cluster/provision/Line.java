@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Mutable: how fast all hosts together take what is sent to them in one run. Over a slow line what
- * is sent is compressed; on a fast one that would take longer than sending. Safe for several
- * threads.
+ * Mutable and thread-safe: measures the combined upload speed to all hosts during one run.
+ * Artifacts are compressed only on a slow link, because on a fast one compressing takes longer than
+ * sending.
  */
 final class Line {
   /** Bytes a second: what one processor compresses and hosts unpack is not much more. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The programs that a host needs of its own, before any artifact has arrived. */
+/** Checks for the programs that a host must have before any artifact is delivered. */
 final class MissingPrograms {
   private MissingPrograms() {}
 
@@ -17,23 +17,28 @@ final class MissingPrograms {
     if (lacks.remove("bash 5")) {
       problems.add(
           Problem.error(
-              where, "has a bash older than version 5", "install a newer release of its system"));
+              ProvisionError.BASH_TOO_OLD,
+              where,
+              "bash is older than version 5",
+              "Upgrade the operating system of the host."));
     }
     if (lacks.remove("curl or wget") && delivery.mirrorInUse().isPresent()) {
       Problem problem =
           Problem.error(
+              ProvisionError.REQUIRED_PROGRAM_MISSING,
               where,
-              "has neither curl nor wget to download from artifactMirror",
-              "install one of them there");
+              "the host needs curl or wget to download from artifactMirror, but has neither",
+              "Install one of them on the host.");
       problems.add(delivery.mode() == DeliverySpec.Mode.PULL ? problem : problem.asWarning());
     }
     if (!lacks.isEmpty()) {
       problems.add(
           Problem.error(
+              ProvisionError.REQUIRED_PROGRAM_MISSING,
               where,
-              "has no " + String.join(", ", lacks),
-              "install the packages that have them: diffutils, findutils, gawk, gzip, procps, tar,"
-                  + " util-linux"));
+              "required programs are missing: " + String.join(", ", lacks),
+              "Install the packages that provide them: diffutils, findutils, gawk, gzip, procps,"
+                  + " tar or util-linux."));
     }
   }
 }

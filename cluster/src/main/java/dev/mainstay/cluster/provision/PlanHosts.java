@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.provision;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
@@ -18,6 +20,7 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.HashMap;
@@ -28,8 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Mutable: plans what hosts need before they are nodes, and what differs on those that are:
- * artifacts, then files and units, then images.
+ * Mutable: plans the preparation of new hosts and the repair of existing ones, in this order:
+ * artifacts, files and units, images.
  */
 public final class PlanHosts {
   public static final String DELIVER = "hosts/deliver";
@@ -208,7 +211,7 @@ public final class PlanHosts {
   private String transfer(HostFacts host, List<Artifact> lacking) {
     List<Artifact> missing = notArrived(host, lacking);
     if (missing.isEmpty()) {
-      return "verify %d artifacts that are there already".formatted(lacking.size());
+      return "verify %d artifacts that are already on the host".formatted(lacking.size());
     }
     String amount =
         "%d artifacts (%d MB)"
@@ -286,9 +289,8 @@ public final class PlanHosts {
                 node.name().value(),
                 fresh ? StepReason.HOST_NOT_PREPARED : StepReason.HOST_DIFFERS,
                 fresh
-                    ? "write the hosts block, %d files and units, and start containerd and the"
-                            .formatted(drift.files().size())
-                        + " local proxy"
+                    ? "update /etc/hosts, write %s files and units, and start containerd and the local proxy"
+                        .formatted(drift.files().size())
                     : "repair " + String.join(", ", drift.phrases()),
                 fresh || !drift.disturbsNode() ? Disruption.NONE : Disruption.NODE,
                 after,
@@ -313,8 +315,10 @@ public final class PlanHosts {
         .findFirst()
         .orElseThrow(() ->
             new Failure.Failed(
+                ProvisionError.BUNDLE_IMAGE_ABSENT,
                 "the bundle in " + bundle.directory() + " has no pause image",
-                "make it anew: mainstay bundle build --kubernetes "
-                    + bundle.manifest().kubernetes()));
+                Message.of(
+                    "Rebuild the bundle with %s.",
+                    mainstay("bundle build --kubernetes " + bundle.manifest().kubernetes()))));
   }
 }

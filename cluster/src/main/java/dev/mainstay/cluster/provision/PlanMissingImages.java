@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.provision;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleException;
@@ -14,6 +16,7 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
@@ -72,14 +75,14 @@ public final class PlanMissingImages {
                         Collectors.joining(
                             ", ",
                             "import ",
-                            ", which its static pods need; restart the kubelet if its API server is"
+                            "for the static pods, and restart the kubelet if the API server is"
                                 + " down")),
                 Disruption.NONE,
                 Set.of(),
                 new HostAction.RestoreImages(master, images)));
       }
     }
-    return new Phase<>(PlanHosts.IMAGES, "images that static pods need", steps);
+    return new Phase<>(PlanHosts.IMAGES, "import missing static pod images", steps);
   }
 
   private static Map<Bundle, List<Artifact>> find(
@@ -106,10 +109,11 @@ public final class PlanMissingImages {
       } catch (Failure | BundleException unavailable) {
         problems.add(
             Problem.warning(
+                ProvisionError.STATIC_POD_IMAGES_MISSING,
                 host.node().value(),
-                "its static pods need %s, and the bundle of %s is not available: %s"
+                "the static pods need %s, but the bundle for Kubernetes %s is not available: %s"
                     .formatted(String.join(", ", missing), version, unavailable.getMessage()),
-                "run mainstay bundle fetch --kubernetes " + version));
+                Message.of("Run %s.", mainstay("bundle fetch --kubernetes " + version))));
       }
     }
     return found;

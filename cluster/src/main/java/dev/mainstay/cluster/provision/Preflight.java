@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.provision;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.NodeIdentity;
@@ -9,6 +11,7 @@ import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.model.ApiServerFlags;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -23,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether hosts can carry their nodes: everything that would make kubeadm, etcd or kubelet fail
- * later, found before anything is changed. A pure function of what was observed.
+ * Checks that hosts meet the requirements of their nodes. It finds, before anything is changed,
+ * what would later make kubeadm, etcd or the kubelet fail. A pure function of the observed facts.
  */
 public final class Preflight {
   // kubeadm's own limits for a control plane: 1700 MB and 2 processors
@@ -73,18 +76,21 @@ public final class Preflight {
       if (twin != null) {
         problems.add(
             Problem.error(
+                ProvisionError.DUPLICATE_MACHINE_ID,
                 where,
-                "has the same machine id as " + twin.name() + ": " + seen.machineId(),
-                "if it is a clone: rm /etc/machine-id /var/lib/dbus/machine-id,"
-                    + " systemd-machine-id-setup, reboot; else two names lead to one machine"));
+                "has the same machine ID as " + twin.name() + ": " + seen.machineId(),
+                "If the host is a clone, run `rm /etc/machine-id /var/lib/dbus/machine-id` and"
+                    + " `systemd-machine-id-setup` on it, then reboot it. Otherwise two nodes in"
+                    + " the cluster file point to the same machine."));
       }
       NodeSpec namesake = hostnames.putIfAbsent(seen.hostname(), node);
       if (namesake != null) {
         Problem same =
             Problem.error(
+                ProvisionError.DUPLICATE_HOSTNAME,
                 where,
                 "has the same hostname as " + namesake.name() + ": " + seen.hostname(),
-                "hostnamectl set-hostname " + node.name());
+                "Run `hostnamectl set-hostname %s` on the host.".formatted(node.name()));
         boolean nodes =
             seen.isNode() && facts.host(namesake.name()).filter(HostFacts::isNode).isPresent();
         problems.add(nodes ? same.asWarning() : same);
@@ -99,9 +105,11 @@ public final class Preflight {
           .ifPresent(gone ->
               ofMachine.add(
                   Problem.error(
+                      ProvisionError.RESOLV_CONF_MISSING,
                       where,
-                      gone + " is not there, and kubelet starts no pod without it",
-                      "write it anew: a line \"nameserver ADDRESS\" each")));
+                      gone + " does not exist, and the kubelet cannot start pods without it",
+                      "Recreate the file with one `nameserver ADDRESS` line for each"
+                          + " nameserver.")));
       if (seen.hasOwnResolvConf(spec)) {
         checkOwnResolvConf(spec, seen, where, ofMachine);
       } else {
@@ -122,9 +130,10 @@ public final class Preflight {
         if (seen.wantsReboot()) {
           problems.add(
               Problem.warning(
+                  ProvisionError.REBOOT_BEFORE_JOIN,
                   where,
-                  "its packages want a reboot of the host",
-                  "reboot it now: once it is a node, its pods have to leave it first"));
+                  "package updates require a reboot of the host",
+                  "Reboot the host now. Once it is a node, it must be drained before a reboot."));
         }
       }
     }
@@ -140,32 +149,37 @@ public final class Preflight {
           || !identity.role().equals(node.role().word())) {
         problems.add(
             Problem.error(
+                identity.cluster().equals(spec.name().value())
+                    ? ProvisionError.HOST_IS_OTHER_NODE
+                    : ProvisionError.HOST_IN_OTHER_CLUSTER,
                 where,
-                "is already "
+                "is already the "
                     + identity.role()
                     + " "
                     + identity.node()
-                    + " of cluster "
+                    + " of the cluster "
                     + identity.cluster(),
                 identity.cluster().equals(spec.name().value())
-                    ? "is the address right? A node keeps its name and role: to change them, take"
-                        + " the line of %1$s out, run mainstay apply --remove %1$s, then add the new line"
-                            .formatted(identity.node())
-                    : "is the address right, and name: in the file, which a cluster keeps? mainstay"
-                        + " reset with the file of "
-                        + identity.cluster()
-                        + " would free the host, and destroy that cluster"));
+                    ? Message.of(
+                        "Check the address in the cluster file. The name and role of a node are"
+                            + " immutable. To change them, delete %s from the file, run %s, then"
+                            + " add the new node.",
+                        identity.node(), mainstay("apply --remove " + identity.node()))
+                    : Message.of(
+                        "Check the address and the `name` in the cluster file; the name of a"
+                            + " cluster is immutable. Running %s with the cluster file of %s would"
+                            + " free the host, but it would also destroy that cluster.",
+                        mainstay("reset"), identity.cluster())));
       }
       if (!identity.machineId().isEmpty() && !identity.machineId().equals(seen.machineId())) {
         problems.add(
             Problem.error(
+                ProvisionError.CLONED_HOST,
                 where,
-                "was made a node when its machine id was %s; now it is %s: is it a clone of %s?"
+                "the machine ID has changed from %s to %s since the host became a node, so it may be a clone of %s"
                     .formatted(identity.machineId(), seen.machineId(), identity.node()),
-                "give the node's own machine this address. If the id was changed on purpose, write"
-                    + " it into "
-                    + NodeIdentity.PATH
-                    + " on the host"));
+                "Give this address back to the node's original machine. If you changed the ID deliberately, update it in %s on the host."
+                    .formatted(NodeIdentity.PATH)));
       }
     } else if (seen.foreignNode().isPresent()) {
       String about =
@@ -174,21 +188,22 @@ public final class Preflight {
               .collect(Collectors.joining("; "));
       problems.add(
           Problem.error(
+              ProvisionError.HOST_IN_OTHER_CLUSTER,
               where,
-              "is a node of another cluster, which is running"
-                  + (about.isEmpty() ? "" : " (" + about + ")"),
-              "name a free host. If this one is to leave that cluster: drain and delete its node"
-                  + " there, then stop what runs it"));
+              "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
+              "Use a free host. To reuse this one, drain and delete its node in the other cluster,"
+                  + " then stop Kubernetes on it."));
     } else if (!traces(node, seen).isEmpty()) {
       problems.add(
           Problem.error(
+              ProvisionError.LEFTOVER_CLUSTER_FILES,
               where,
-              "carries leftovers of another cluster"
+              "has leftover files from another cluster"
                   + (seen.clusterEndpoint().isEmpty() ? "" : " (" + seen.clusterEndpoint() + ")")
                   + ": "
                   + String.join(", ", traces(node, seen).stream().limit(3).toList()),
-              "if nobody needs it any more: kubeadm reset -f there (or the other tool's uninstall),"
-                  + " then remove what is left of those paths"));
+              "If they are no longer needed, run `kubeadm reset -f` or the other tool's uninstaller"
+                  + " on the host. Then delete what remains of these paths."));
     }
   }
 
@@ -206,39 +221,49 @@ public final class Preflight {
     if (Architecture.of(seen.architecture()).isEmpty()) {
       problems.add(
           Problem.error(
+              ProvisionError.HOST_ARCHITECTURE_UNSUPPORTED,
               where,
-              "is a machine of type " + seen.architecture(),
-              "x86_64 and aarch64 are supported"));
+              "the architecture %s is not supported".formatted(seen.architecture()),
+              "Use an x86_64 or aarch64 host."));
     }
     if (!seen.init().equals("systemd")) {
-      problems.add(Problem.error(where, "was started by " + seen.init(), "a node needs systemd"));
+      problems.add(
+          Problem.error(
+              ProvisionError.SYSTEMD_REQUIRED,
+              where,
+              "the init system is %s, not systemd".formatted(seen.init()),
+              "Use a host that runs systemd."));
     }
     checkSwap(spec, seen, where, problems);
     if (seen.clockAhead().abs().compareTo(MAX_SKEW) > 0) {
       problems.add(
           Problem.error(
+              ProvisionError.CLOCK_SKEW,
               where,
-              "its clock is %s %d s of this machine's"
+              "the host's clock is %s s %s this machine's clock"
                   .formatted(
-                      seen.clockAhead().isNegative() ? "behind by" : "ahead by",
-                      seen.clockAhead().abs().toSeconds()),
-              "set up time synchronisation (systemd-timesyncd or chrony), here as well"));
+                      seen.clockAhead().abs().toSeconds(),
+                      seen.clockAhead().isNegative() ? "behind" : "ahead of"),
+              "Set up time synchronization (systemd-timesyncd or chrony) on the host and on this"
+                  + " machine."));
     }
     if (node.isMaster() && seen.cpus() < MASTER_CPUS) {
       problems.add(
           Problem.error(
+              ProvisionError.TOO_FEW_CPUS,
               where,
-              "has " + seen.cpus() + " processor, a master needs " + MASTER_CPUS,
-              "give it more, or make it a worker"));
+              "has " + seen.cpus() + " CPU, but a master needs " + MASTER_CPUS,
+              "Add CPUs, or make the host a worker."));
     }
     long memory = node.isMaster() ? MASTER_MEMORY_MIB : WORKER_MEMORY_MIB;
     if (seen.memoryMib() < memory) {
       problems.add(
           Problem.error(
+              ProvisionError.TOO_LITTLE_MEMORY,
               where,
-              "has %d MiB of memory, a %s needs %d"
+              "has %d MiB of memory, but a %s needs %d MiB"
                   .formatted(seen.memoryMib(), node.role().word(), memory),
-              "give it more"));
+              "Add memory to the host."));
     }
   }
 
@@ -250,18 +275,21 @@ public final class Preflight {
     if (!seen.swaps().isEmpty()) {
       problems.add(
           Problem.error(
+              ProvisionError.SWAP_ENABLED,
               where,
-              "swap is on: " + String.join(", ", seen.swaps()),
-              Stream.concat(Stream.of("swapoff -a"), keepSwapOff(seen).stream())
-                  .collect(Collectors.joining(", "))));
+              "swap is enabled: " + String.join(", ", seen.swaps()),
+              Stream.concat(Stream.of("Run `swapoff -a`"), keepSwapOff(seen).stream())
+                  .collect(Collectors.joining(" and ", "", "."))));
     } else if (!seen.settings().swapAtBoot().isEmpty()) {
       List<String> by = seen.settings().swapAtBoot();
       problems.add(
           Problem.warning(
+              ProvisionError.SWAP_ENABLED,
               where,
-              "swap is off, and %s turn%s it on at the next boot"
+              "swap is off, but %s enable%s it at the next boot"
                   .formatted(String.join(" and ", by), by.size() > 1 ? "" : "s"),
-              String.join(", ", keepSwapOff(seen)) + ": kubelet does not start with swap"));
+              "The kubelet does not start while swap is enabled. To keep it off, %s."
+                  .formatted(String.join(" and ", keepSwapOff(seen)))));
     }
   }
 
@@ -270,9 +298,9 @@ public final class Preflight {
     return seen.settings().swapAtBoot().stream()
         .map(by ->
             by.startsWith("/")
-                ? "take its line out of " + by
+                ? "remove the swap entry from " + by
                 // systemd writes a dash in a path as \x2d
-                : "systemctl mask " + (by.contains("\\") ? "'" + by + "'" : by))
+                : "run `systemctl mask " + (by.contains("\\") ? "'" + by + "'" : by) + "`")
         .toList();
   }
 
@@ -295,10 +323,13 @@ public final class Preflight {
     if (!seen.files().containsKey(file)) {
       problems.add(
           Problem.error(
+              ProvisionError.RESOLV_CONF_MISSING,
               where,
-              file + " is not there, and kubelet is to take pods' nameservers from it",
-              "write it on every host, a line \"nameserver ADDRESS\" each, or take kubelet:"
-                  + " {resolvConf: ...} out of the file"));
+              file
+                  + " does not exist, but the cluster file tells the kubelet to read nameservers"
+                  + " from it",
+              "Create the file on every host with one `nameserver ADDRESS` line for each"
+                  + " nameserver, or remove `kubelet.resolvConf` from the cluster file."));
     }
   }
 
@@ -309,10 +340,12 @@ public final class Preflight {
           if (!seen.files().containsKey(file)) {
             problems.add(
                 Problem.error(
+                    ProvisionError.APISERVER_FILE_MISSING,
                     where,
-                    file + " is not there, which kube-apiserver's " + flag + " names",
-                    "put it on every master; or name a file on this machine, which apply brings"
-                        + " there"));
+                    "%s does not exist, but the kube-apiserver flag %s refers to it"
+                        .formatted(file, flag),
+                    "Put the file on every master, or specify a file on this machine, which"
+                        + " Mainstay then copies to the masters."));
           }
         });
   }
@@ -323,29 +356,35 @@ public final class Preflight {
     if (isLeftOut) {
       problems.add(
           Problem.error(
+              ProvisionError.NAMESERVER_UNUSABLE,
               where,
-              own.map(address -> "its only nameserver is its own, " + address)
-                      .orElse("it knows no nameserver that pods can reach")
-                  + ", and other hosts have one",
-              "CoreDNS would not run there: write theirs into "
+              own.map(address -> "the only nameserver is the host itself (%s)".formatted(address))
+                      .orElse("the host has no nameserver that pods can reach")
+                  + ", although other hosts have a usable one",
+              "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
-                  + ", or into a file that kubelet: {resolvConf: FILE} names"));
+                  + ", or put it in a separate file and set `kubelet: {resolvConf: FILE}`."));
     } else if (own.isPresent() && seen.nameservers() == 0) {
       problems.add(
           Problem.warning(
+              ProvisionError.NAMESERVER_UNUSABLE,
               where,
-              "its only nameserver is its own, " + own.get() + ", which pods cannot reach",
-              "pods on it resolve the cluster's names alone. Write the nameservers behind it into a"
-                  + " file, and name that: kubelet: {resolvConf: FILE}"));
+              "the only nameserver is the host itself (%s), which pods cannot reach"
+                  .formatted(own.get()),
+              "Pods on this host can resolve only cluster names. Put the upstream nameservers in a"
+                  + " file and set `kubelet: {resolvConf: FILE}`."));
     } else if (own.isPresent()) {
       problems.add(
           Problem.warning(
+              ProvisionError.NAMESERVER_UNUSABLE,
               where,
-              "one of its nameservers is its own, " + own.get() + ", which pods cannot reach",
-              "CoreDNS would ask itself and end with \"Loop detected\". Take that line out of "
+              "one of the nameservers is the host itself (%s), which pods cannot reach"
+                  .formatted(own.get()),
+              "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that"
+                  + " line from "
                   + seen.settings().resolvConf()
-                  + ", or write the other nameservers into a file, and name that: kubelet:"
-                  + " {resolvConf: FILE}"));
+                  + ", or put the other nameservers in a file and set `kubelet: {resolvConf:"
+                  + " FILE}`."));
     }
   }
 
@@ -357,20 +396,20 @@ public final class Preflight {
     if (farthest.compareTo(most) > 0) {
       problems.add(
           Problem.warning(
+              ProvisionError.HIGH_LATENCY,
               where,
               what,
-              "local proxies are made for up to %d ms: beyond, living masters may be taken"
-                      .formatted(most.toMillis())
-                  + " for dead"));
+              "Place the host closer to the masters. Above %s ms, its local proxy may mark healthy masters as down."
+                  .formatted(most.toMillis())));
     }
     if (node.isMaster() && farthest.compareTo(BETWEEN_MEMBERS) > 0) {
       problems.add(
           Problem.warning(
+              ProvisionError.HIGH_LATENCY,
               where,
               what,
-              "etcd's members are made for up to %d ms between them: beyond, leaders may change"
-                      .formatted(BETWEEN_MEMBERS.toMillis())
-                  + " without need; put the masters nearer to each other"));
+              "Place the masters closer to each other. Above %s ms, etcd may hold unnecessary leader elections."
+                  .formatted(BETWEEN_MEMBERS.toMillis())));
     }
   }
 
@@ -379,10 +418,11 @@ public final class Preflight {
     if (seen.diskFreeMib() < DISK_MIB && seen.artifacts().isEmpty()) {
       problems.add(
           Problem.error(
+              ProvisionError.NOT_ENOUGH_DISK_SPACE,
               where,
-              "%d MiB are free under /var/lib, %d are needed"
+              "/var/lib has %d MiB free, but a node needs %d MiB"
                   .formatted(seen.diskFreeMib(), DISK_MIB),
-              "make room there"));
+              "Free disk space on the host."));
     }
     List<HostSettings.Mount> used =
         seen.settings().mounts().stream()
@@ -399,18 +439,22 @@ public final class Preflight {
       if (mount.readOnly()) {
         problems.add(
             Problem.error(
+                ProvisionError.MOUNT_OPTIONS_UNSUITABLE,
                 where,
-                "%s is mounted read-only, and %s has to be written to"
+                "%s is mounted read-only, but %s must be writable"
                     .formatted(mount.point(), mount.folder()),
-                "mount -o remount,rw " + mount.point() + ", and change it in /etc/fstab"));
+                "Run `mount -o remount,rw %s`, and change the option in /etc/fstab."
+                    .formatted(mount.point())));
       }
       if (mount.noexec() && PROGRAMS.contains(mount.folder())) {
         problems.add(
             Problem.error(
+                ProvisionError.MOUNT_OPTIONS_UNSUITABLE,
                 where,
-                "%s is mounted noexec, and programs in %s have to run"
+                "%s is mounted noexec, but the binaries in %s must be executable"
                     .formatted(mount.point(), mount.folder()),
-                "mount -o remount,exec " + mount.point() + ", and change it in /etc/fstab"));
+                "Run `mount -o remount,exec %s`, and change the option in /etc/fstab."
+                    .formatted(mount.point())));
       }
     }
     if (seen.foreignNode().isPresent()) {
@@ -424,9 +468,10 @@ public final class Preflight {
           && !(ourProxy && listener.equals("haproxy"))) {
         problems.add(
             Problem.error(
+                ProvisionError.HOST_PORT_IN_USE,
                 where,
-                "port " + port + " is taken by " + listener,
-                "stop it: ss -ltnp 'sport = :" + port + "' shows its process"));
+                "port " + port + " is already in use by " + listener,
+                "Stop that process. To find it, run `ss -ltnp 'sport = :%s'`.".formatted(port)));
       }
     }
   }
@@ -440,16 +485,17 @@ public final class Preflight {
     if (free < needed) {
       problems.add(
           Problem.error(
+              ProvisionError.NOT_ENOUGH_DISK_SPACE,
               where,
-              "%d MiB are free on %s for %s, %d are needed"
+              "%s has %s MiB free, but a node needs %s MiB there for %s"
                   .formatted(
-                      free,
                       point,
+                      free,
+                      needed,
                       folders.stream()
                           .map(HostSettings.Mount::folder)
-                          .collect(Collectors.joining(", ")),
-                      needed),
-              "make room there"));
+                          .collect(Collectors.joining(", "))),
+              "Free disk space on the host."));
     }
   }
 }

@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The files by which containerd asks mirrors, one a registry. observe.sh and reset.sh know ours by
- * their first line: which registries had a mirror before is in no other place.
+ * The files that configure registry mirrors in containerd, one for each registry. {@code
+ * observe.sh} and {@code reset.sh} recognize Mainstay's files by their first line, because nothing
+ * else records which registries had a mirror.
  *
  * @see <a href="https://github.com/containerd/containerd/blob/main/docs/hosts.md">hosts.toml</a>
  */

@@ -5,7 +5,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The files that keep whatever configures a host's network off the interfaces of pods. */
+/** The files that stop a host's network manager from configuring pod interfaces. */
 final class UnmanagedInterfaces {
   private static final HostFile NETWORKD =
       new HostFile(

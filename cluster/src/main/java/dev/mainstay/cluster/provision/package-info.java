@@ -1,6 +1,6 @@
 /**
- * What a host needs before it is a node: preflight, artifacts, files, units and images. It does not
- * know how nodes join or leave.
+ * Prepares a host to become a node: preflight checks, artifacts, files, units and images. It does
+ * not know how nodes join or leave.
  */
 @NullMarked
 package dev.mainstay.cluster.provision;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a master's local proxy cannot see by itself, a small program beside it tells it: one for
- * each thing watched. Why: docs/decisions/0012-relay.md.
+ * The small programs that report to a master's local proxy what it cannot check itself, one for
+ * each watched component. See docs/decisions/0012-relay.md for the reasons.
  */
 public enum MasterWatch {
   /** Whether its apiserver makes progress. */

@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The local proxy's haproxy.cfg, after the measured design of relays: each master's proxy watches
- * its own apiserver and answers on port 7444 with 200 (ready), 404 (draining, or slow) or 503 (dead
- * or not ready; with the word "down" if nobody should try it even so). The questions that it asks
- * its apiserver, and why, are in docs/decisions/0012-relay.md. The others' proxies ask there and
- * not at the apiserver, so that its load does not grow with the number of nodes. Only nodes may
- * ask. Names and not addresses stand in it: HAProxy resolves them from /etc/hosts when it is
- * loaded, which is whenever a hosts block leads one of them elsewhere.
+ * Renders the local proxy's haproxy.cfg. Each master's proxy checks its own API server and reports
+ * the result on port 7444: 200 (ready), 404 (draining or slow) or 503 (down or not ready, with the
+ * reason "down" if even the fallback must skip it). docs/decisions/0012-relay.md explains these
+ * checks.
+ *
+ * <p>The other proxies query that port instead of the API server, so the load on the API server
+ * does not grow with the number of nodes. Only nodes may query it. The file contains names instead
+ * of addresses. HAProxy resolves them from /etc/hosts when it is reloaded, which happens whenever
+ * one of those addresses changes.
  */
 public final class ProxyConfig {
   public static final String PATH = "/etc/mainstay/haproxy.cfg";
@@ -34,7 +36,7 @@ public final class ProxyConfig {
   // the last resort asks a master once while the others do so as many times
   private static final int AGENT_INTERVALS = 5;
 
-  /** To whom a node's proxy leads. */
+  /** Where a node's proxy forwards to. */
   public enum Mode {
     /** The first master while kubeadm makes the cluster: its own apiserver, whatever its state. */
     BOOTSTRAP,

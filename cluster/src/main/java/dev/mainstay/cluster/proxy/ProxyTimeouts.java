@@ -4,19 +4,19 @@ import dev.mainstay.cluster.hosts.RoundTrips;
 import java.time.Duration;
 
 /**
- * How long a local proxy waits for masters, by the round trip to the farthest: a pure function of
- * what was measured and of what is in force, so that a second look changes nothing. The measured
- * settings of a local network hold up to 50 ms; beyond, with T for the longest round trip of the
+ * The timeouts of a local proxy, chosen by the round trip to the farthest master. They are a pure
+ * function of the measurement and of the current timeouts, so measuring again changes nothing. The
+ * values for a local network work up to 50 ms. Above that, with T as the longest round trip of the
  * class:
  *
  * <pre>
- * connect, check   2.5 T: one way there and back, and as much again and a half for jitter. Also
- *                  what a probe's connection may take, so that inter is not below it
- * tcp-ut           4 T + 300 ms: a lost segment is sent again after T + 200 ms, is acknowledged
- *                  after another T, and half of all that may be jitter
+ * connect, check   2.5 T: one round trip plus 1.5 T for jitter. A health check may take as long
+ *                  to connect, so inter is never shorter
+ * tcp-ut           4 T + 300 ms: a lost segment is retransmitted after T + 200 ms and
+ *                  acknowledged after another T; the rest allows for jitter
  * </pre>
  *
- * A master in a black hole is noticed after {@code inter + 3 connect + 2 fastinter}.
+ * <p>A master that loses its network is detected after {@code inter + 3 connect + 2 fastinter}.
  */
 public enum ProxyTimeouts {
   NEAR(50, 250, 200, 500),

@@ -1,5 +1,6 @@
 /**
- * The local proxy's configuration, and how it watches its master. It does not know who installs it.
+ * The configuration of the local proxy and its health checks. It does not know how the proxy is
+ * installed.
  */
 @NullMarked
 package dev.mainstay.cluster.proxy;

@@ -1,62 +1,128 @@
 package dev.mainstay.cluster.remote;
 
-import dev.mainstay.model.NodeSpec;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-/** What to do about failures that come from the tools on a host, by what these say. */
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+
+/** The advice for each {@link ScriptError}. */
 final class Advice {
-  private static final Map<String, String> BY_SYMPTOM = symptoms();
-
   private Advice() {}
 
-  private static Map<String, String> symptoms() {
-    Map<String, String> symptoms = new LinkedHashMap<>();
-    symptoms.put(
-        "No space left on device",
-        "make room on the host (df -h), then run the same command again");
-    symptoms.put(
-        "without the mirror pod",
-        "repair the admission webhook or policy that is named, or exempt the namespace kube-system"
-            + " from it; then run the same command again");
-    symptoms.put(
-        "may define the same pod",
-        "move the second file out of /etc/kubernetes/manifests, then run the same command again");
-    symptoms.put(
-        "cannot load the drop-in", "correct or remove that file, then run the same command again");
-    symptoms.put(
-        "did not arrive whole", "the connection to the host was slow or broke; run it again");
-    symptoms.put(
-        "alive, though the control machine does not reach it",
-        "make it reachable from here, or switch it off for good and name it: --lost NAME. What was"
-            + " stopped for a recovery before, mainstay etcd undo starts again as it was");
-    symptoms.put(
-        "unhealthy cluster",
-        "an etcd member is not connected: mainstay status names it; repair that master first");
-    symptoms.put(
-        "kubelet is not healthy",
-        "on the host: journalctl -u kubelet -n 50; then run the same command again");
-    symptoms.put(
-        "kubelet does not start with these settings",
-        "mend kubelet: in the cluster file, then run the same command again");
-    for (String wrong : List.of("refuses these settings", "does not serve with these settings")) {
-      symptoms.put(wrong, "change them in the cluster file, then run the same command again");
-    }
-    symptoms.put(
-        "x509: certificate has expired or is not yet valid",
-        "mainstay certs list shows what has ended, mainstay certs renew renews it; if nothing has,"
-            + " compare the clocks of the hosts");
-    return symptoms;
-  }
-
-  /** Advice on a failure that printed {@code output} on {@code node}'s host. */
-  static String on(String output, NodeSpec node) {
-    for (Map.Entry<String, String> symptom : BY_SYMPTOM.entrySet()) {
-      if (output.contains(symptom.getKey())) {
-        return symptom.getValue();
-      }
-    }
-    return "see /var/lib/mainstay/log on " + node.name() + "; then run the same command again";
+  /** What to do about a script that failed with {@code code} on the host of {@code node}. */
+  static Message on(ScriptError code, NodeName node) {
+    return switch (code) {
+      case SCRIPT_FAILED ->
+          Message.of(
+              "Check the logs in /var/lib/mainstay/log on %s, then run the same command again.",
+              node);
+      case KUBEADM_FAILED ->
+          Message.of(
+              "Read the full kubeadm output in /var/lib/mainstay/log on %s and fix the cause, then"
+                  + " run the same command again.",
+              node);
+      case HOST_OUT_OF_SPACE ->
+          Message.of("Free disk space on the host (see `df -h`), then run the same command again.");
+      case HOST_BUSY ->
+          Message.of("Wait for the earlier run to finish, then run the same command again.");
+      case HOST_CHANGED_DURING_RUN ->
+          Message.of(
+              "Run the same command again. Mainstay inspects the host again and makes a new plan.");
+      case TRANSFER_INCOMPLETE ->
+          Message.of(
+              "The connection to the host was slow or was interrupted. Run the same command"
+                  + " again.");
+      case PEER_TRANSFER_STALLED ->
+          Message.of(
+              "Run the same command again. If the network drops large packets, %s reports the"
+                  + " largest size that gets through.",
+              mainstay("check"));
+      case ARTIFACT_NOT_ON_HOST -> Message.of("Run the same command again to copy it to the host.");
+      case CONTAINERD_DROP_IN_INVALID ->
+          Message.of("Correct or remove that file, then run the same command again.");
+      case VOLUME_STILL_MOUNTED ->
+          Message.of(
+              "Unmount it and remove it from /etc/fstab if it is listed there, then run the same"
+                  + " command again.");
+      case KUBELET_UNHEALTHY ->
+          Message.of(
+              "Run `journalctl -u kubelet -n 50` on the host and fix the cause, then run the same"
+                  + " command again.");
+      case KUBELET_SETTINGS_REJECTED ->
+          Message.of(
+              "Correct the `kubelet` section of the cluster file, then run the same command"
+                  + " again.");
+      case COMPONENT_SETTINGS_REJECTED ->
+          Message.of("Correct the settings in the cluster file, then run the same command again.");
+      case SETTINGS_ROLLBACK_UNHEALTHY ->
+          Message.of(
+              "Run %s to check the master. Correct the settings in the cluster file, then run the"
+                  + " same command again.",
+              mainstay("status"));
+      case STATIC_POD_OVERRIDDEN ->
+          Message.of(
+              "Move the extra file out of /etc/kubernetes/manifests, then run the same command"
+                  + " again.");
+      case MIRROR_POD_MISSING ->
+          Message.of(
+              "Repair the admission webhook or policy that rejects the pod, or exempt the"
+                  + " kube-system namespace from it. Then run the same command again.");
+      case WEBHOOK_UNAVAILABLE ->
+          Message.of(
+              "Repair the webhook, or exempt the kube-system namespace from it. Then run the same"
+                  + " command again.");
+      case UPGRADE_ROLLED_BACK ->
+          Message.of(
+              "Run %s to check the node, and read the logs in /var/lib/mainstay/log on %s. Fix the"
+                  + " cause, then run the same command again.",
+              mainstay("status"), node);
+      case UPGRADE_VERIFICATION_FAILED ->
+          Message.of(
+              "Check the certificates with %s. Then run %s, which repairs kubeconfigs, /etc/hosts"
+                  + " and static pods before it continues.",
+              mainstay("certs list"), mainstay("apply"));
+      case ETCD_VERSION_INCOMPATIBLE ->
+          Message.of(
+              "Choose a Kubernetes version that ships the same or the next minor version of etcd.");
+      case CERTIFICATE_NOT_VALID ->
+          Message.of(
+              "Run %s to find expired certificates and %s to renew them. If none has expired,"
+                  + " compare the clocks of the hosts.",
+              mainstay("certs list"), mainstay("certs renew"));
+      case ETCD_MEMBER_DISCONNECTED ->
+          Message.of(
+              "An etcd member is disconnected. Run %s to find it, and repair that master first.",
+              mainstay("status"));
+      case ETCD_PEER_INACTIVE ->
+          Message.of(
+              "Restart etcd on this master: find its container with `crictl ps --name etcd` and"
+                  + " stop it with `crictl stop ID`. Then run the same command again.");
+      case ETCD_MEMBER_NOT_REMOVED ->
+          Message.of(
+              "Bring the other masters back first. If one is permanently lost, remove it with %s.",
+              mainstay("apply --remove NAME"));
+      case UNKNOWN_ETCD_DATA ->
+          Message.of(
+              "If the data is no longer needed, move it out of /var/lib/etcd. Then run the same"
+                  + " command again.");
+      case ETCD_STILL_FULL ->
+          Message.of(
+              "Delete the objects that fill the database, or raise the quota: set `etcd: {flags:"
+                  + " {quota-backend-bytes: 8589934592}}` in the cluster file and run %s.",
+              mainstay("apply"));
+      case SNAPSHOT_VERIFICATION_FAILED ->
+          Message.of(
+              "Take a new snapshot or use another backup. If that fails too, check the members with"
+                  + " %s.",
+              mainstay("etcd members"));
+      case OTHER_RESTORE_UNFINISHED ->
+          Message.of("Finish that restore or recovery first by running its command again.");
+      case MASTER_STILL_RUNNING ->
+          Message.of(
+              "Restore access to that master from this machine, or power it off permanently and"
+                  + " pass `--lost NAME`. If an earlier recovery stopped any masters, %s restarts"
+                  + " them with their old data.",
+              mainstay("etcd undo"));
+    };
   }
 }

@@ -9,10 +9,10 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file as it should lie on a host.
+ * The desired content and mode of a file on a host.
  *
- * @param mode octal digits, {@code 644}; {@code absent} where it must not lie there
- * @param charset of {@code content} on the host
+ * @param mode octal digits such as {@code 644}, or {@code absent} if the file must not exist
+ * @param charset the encoding of {@code content} on the host
  */
 public record HostFile(String path, String mode, String content, Charset charset) {
   /** Of /etc/hosts, most of which is the owner's: a character is a byte, whatever it means. */

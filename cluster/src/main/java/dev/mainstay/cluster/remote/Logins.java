@@ -1,7 +1,9 @@
 package dev.mainstay.cluster.remote;
 
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
@@ -10,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Logs in to many hosts side by side: one by one would take as many round trips. */
+/** Logs in to many hosts in parallel, so that their round trips do not add up. */
 public final class Logins {
   private static final int WINDOW = 64;
 
@@ -34,5 +36,23 @@ public final class Logins {
           }
         });
     return refused;
+  }
+
+  /** One failure for all {@code failures}, which must not be empty. A single one keeps its code. */
+  public static Failure.Unreachable unreachable(
+      ErrorCode code, List<Failure> failures, String advice, boolean retryable) {
+    if (failures.size() == 1) {
+      Failure only = failures.getFirst();
+      return new Failure.Unreachable(
+          only.code(),
+          Message.join(": ", List.of(only.host(), only.what())),
+          Message.join(" ", List.of(only.remedy(), advice)),
+          retryable);
+    }
+    return new Failure.Unreachable(
+        code,
+        Message.join("\n", failures.stream().map(Failure::report).toList()),
+        advice,
+        retryable);
   }
 }

@@ -1,7 +1,12 @@
 package dev.mainstay.cluster.remote;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
@@ -15,10 +20,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Runs scripts of the closed vocabulary and turns what goes wrong into failures with advice. */
+/**
+ * Runs the {@link Scripts} on hosts and turns their errors into failures with a code and advice.
+ */
 public final class RemoteScripts {
   // what a script ends with that protects quorum or data
   private static final int REFUSED = 6;
+  private static final int LINES_SHOWN = 12;
   private static final Duration TRY = Duration.ofSeconds(30);
 
   private final Hosts hosts;
@@ -129,7 +137,9 @@ public final class RemoteScripts {
       }
       if (stop.endsWaits()) {
         throw new Failure.Failed(
-            "stopped while this was waited for: " + output.tail(2), "run the same command again");
+            GeneralError.INTERRUPTED,
+            "the run was stopped while it was waiting: " + message(output, 2),
+            "Run the same command again to resume.");
       }
       told.accept(output);
       Thread.sleep(pause);
@@ -141,21 +151,36 @@ public final class RemoteScripts {
     return stop.endsWaits();
   }
 
+  /** The last {@code lines} lines that a failed script printed, as the user should see them. */
+  public static String message(Output output, int lines) {
+    return Diagnosis.message(output, lines);
+  }
+
+  /** Whether the script failed by reporting {@code code}. */
+  public static boolean reports(Output output, ScriptError code) {
+    return Diagnosis.reported(output).equals(Optional.of(code));
+  }
+
+  /** The failure of a script that was {@code doing} something on the host of {@code node}. */
   public static Failure failure(NodeSpec node, String doing, Output output) {
-    String came = output.tail(12);
+    String message = message(output, LINES_SHOWN);
+    ScriptError code = Diagnosis.code(output, LINES_SHOWN);
+    Message advice = Advice.on(code, node.name());
     if (output.exit() == REFUSED) {
       return new Failure.Refused(
-          "%s (%s): %s: %s".formatted(node.name(), node.address(), doing, came),
-          Advice.on(came, node));
+          code,
+          "%s (%s): %s was refused: %s".formatted(node.name(), node.address(), doing, message),
+          advice);
     }
     return new Failure.Failed(
+        code,
         "%s (%s): %s failed: %s"
             .formatted(
                 node.name(),
                 node.address(),
                 doing,
-                came.isEmpty() ? "exit status " + output.exit() : came),
-        Advice.on(came, node));
+                message.isEmpty() ? "exit status " + output.exit() : message),
+        advice);
   }
 
   /**
@@ -165,15 +190,16 @@ public final class RemoteScripts {
    * @param what has not been done: {@code "no master's API signed"}
    * @param failures one a master
    */
-  public static Failure noMaster(String what, List<Failure> failures) {
+  public static Failure noMaster(ErrorCode code, String what, List<Failure> failures) {
     if (failures.stream().allMatch(Failure.Unreachable.class::isInstance)) {
       return failures.getFirst();
     }
     return new Failure.Failed(
+        code,
         failures.stream()
             .map(Failure::getMessage)
             .distinct()
             .collect(Collectors.joining("\n", what + ":\n", "")),
-        "mainstay status shows how the masters are");
+        Message.of("Run %s to check the masters.", mainstay("status")));
   }
 }

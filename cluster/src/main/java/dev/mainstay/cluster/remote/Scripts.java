@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The closed vocabulary of what runs on hosts: {@code .sh} resources, each called by the package
- * that runs it and its name, as {@code nodes/join}.
+ * Loads the scripts that Mainstay runs on hosts. Each script is a {@code .sh} resource that is
+ * named after its package and file, such as {@code nodes/join}. No other code runs on hosts.
  */
 public final class Scripts {
   private static final String ROOT = "/dev/mainstay/cluster/";

@@ -1,4 +1,7 @@
-/** Runs scripts on a host and lays files there. It does not know what a host is for. */
+/**
+ * Runs scripts on a host and describes the files to write there. It does not know the role of a
+ * host.
+ */
 @NullMarked
 package dev.mainstay.cluster.remote;
 

@@ -1,11 +1,15 @@
 package dev.mainstay.cluster.status;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.certificates.HostCertificates;
+import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.Peers;
 import dev.mainstay.cluster.etcd.PlanRestore;
 import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
@@ -19,6 +23,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
 import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.observe.NodeFaults;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
@@ -26,9 +31,11 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.status.ClusterStatus.Etcd;
 import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
 import dev.mainstay.cluster.status.ClusterStatus.State;
+import dev.mainstay.cluster.upgrade.UpgradeError;
 import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -41,9 +48,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What follows from what was observed of a cluster, for people and monitoring: pure. */
+/** Derives the health of a cluster from the observed facts. A pure function. */
 public final class AssessStatus {
-  private static final String ADVICE = "run mainstay apply";
+  private static final Message ADVICE = Message.of("Run %s to repair it.", mainstay("apply"));
   private static final Set<String> PODS_NEED = Set.of("containerd", "kubelet");
 
   private AssessStatus() {}
@@ -92,6 +99,7 @@ public final class AssessStatus {
       boolean newer = facts.isNewer(spec, name);
       problems.add(
           Problem.error(
+              newer ? ObservationError.API_HAS_STALE_DATA : ObservationError.ETCD_SPLIT_BRAIN,
               name.value(),
               newer ? ClusterFacts.NEWER : ClusterFacts.ESTRANGED,
               newer ? ClusterFacts.NEWER_ADVICE : ClusterFacts.ESTRANGED_ADVICE));
@@ -102,7 +110,12 @@ public final class AssessStatus {
           .doubled(spec, node)
           .ifPresent(what -> {
             doubled.add(node.name().value());
-            problems.add(Problem.error(node.name().value(), what, ClusterFacts.DOUBLED_ADVICE));
+            problems.add(
+                Problem.error(
+                    ObservationError.DUPLICATE_NODE_MACHINE,
+                    node.name().value(),
+                    what,
+                    ClusterFacts.DOUBLED_ADVICE));
           });
     }
     facts
@@ -136,8 +149,10 @@ public final class AssessStatus {
               .ifPresent(node ->
                   problems.add(
                       Problem.warning(
+                          StatusError.DNS_ON_ONE_NODE,
                           "coredns",
-                          "all its pods are on " + node + ": if that node fails, DNS fails with it",
+                          "all CoreDNS pods run on %s, so cluster DNS fails if that node fails"
+                              .formatted(node),
                           ADVICE)));
         });
     ExpectedRemovals.of(spec, facts, Set.of(), problems).stream()
@@ -146,9 +161,11 @@ public final class AssessStatus {
         .forEach(name ->
             problems.add(
                 Problem.warning(
+                    StatusError.NODE_MISSING_FROM_FILE,
                     name,
-                    "is in the cluster and not in the file",
-                    "mainstay apply --remove " + name + " takes it out")));
+                    "is in the cluster but not in the cluster file",
+                    Message.of(
+                        "To remove the node, run %s.", mainstay("apply --remove " + name)))));
     if (facts.api().isEmpty()) {
       problems.add(silent(spec, facts));
     }
@@ -187,11 +204,12 @@ public final class AssessStatus {
         .min(Map.Entry.comparingByValue())
         .map(pod ->
             Problem.error(
+                StatusError.POD_OUTSIDE_NETWORK,
                 node,
-                "pod %s has the address %s, which is not in the pods' network %s: pods of other nodes do not reach it"
+                "pod %s has the address %s, which is outside the pod network %s, so pods on other nodes cannot reach it"
                     .formatted(pod.getValue(), pod.getKey(), spec.network().pods()),
-                "another file in /etc/cni/net.d there comes first: move it away, then delete the"
-                    + " pod"));
+                "Another file in /etc/cni/net.d on this node takes precedence. Move that file away,"
+                    + " then delete the pod."));
   }
 
   /** What it means that no master's API answers. */
@@ -203,57 +221,75 @@ public final class AssessStatus {
       long there = members.stream().filter(master -> facts.host(master.name()).isPresent()).count();
       if (there == 0) {
         return Problem.error(
+            StatusError.ALL_MASTERS_UNREACHABLE,
             cluster,
             masters == 0
-                ? "no machine in the file is one of its masters"
-                : "none of its %d masters can be reached".formatted(masters),
-            "bring them back. If all are gone for good, an encrypted backup brings the cluster"
-                + " back: mainstay etcd restore FILE --identity KEY");
+                ? "none of the machines in the cluster file is a master of this cluster"
+                : "none of the %d masters is reachable".formatted(masters),
+            Message.of(
+                "Bring the masters back. If all of them are permanently lost, rebuild the cluster"
+                    + " from an encrypted backup with %s.",
+                mainstay("etcd restore FILE --identity KEY")));
       }
       if (there < Quorum.of(masters)) {
         return Problem.error(
+            StatusError.TOO_FEW_MASTERS_REACHABLE,
             cluster,
-            "no master answers at its API: of %d masters %d can be reached, and etcd needs %d"
-                .formatted(masters, there, Quorum.of(masters)),
-            "bring masters back. If so many are gone for good: mainstay etcd members, then mainstay"
-                + " etcd recover");
+            "no API server responds: only %s of %s masters can be reached, and etcd needs %s for a quorum"
+                .formatted(there, masters, Quorum.of(masters)),
+            Message.of(
+                "Bring the masters back. If they are permanently lost, check %s, then run %s.",
+                mainstay("etcd members"), mainstay("etcd recover")));
       }
       if (facts.hosts().values().stream()
           .anyMatch(host -> host.settings().hazards().containsKey("etcd-corrupt"))) {
         return Problem.error(
+            StatusError.ETCD_CORRUPTION_ALARM,
             "etcd",
-            "the data of its members differ (alarm CORRUPT), and it answers nobody",
-            "whose are wrong says, on a master: etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt"
+            "the members have inconsistent data (CORRUPT alarm), so etcd rejects all requests",
+            "To find the corrupt member, run `etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt"
                 + " --cert /etc/kubernetes/pki/etcd/server.crt --key"
                 + " /etc/kubernetes/pki/etcd/server.key --endpoints https://127.0.0.1:2379 alarm"
-                + " list. Then as in https://etcd.io/docs/v3.6/op-guide/data_corruption/");
+                + " list` on a master. Then follow"
+                + " https://etcd.io/docs/v3.6/op-guide/data_corruption/ to repair it.");
       }
       return Problem.error(
+          StatusError.API_UNAVAILABLE,
           cluster,
-          "no master answers at its API",
-          "on a master: crictl ps -a, and journalctl -u kubelet");
+          "no API server responds",
+          "Check `crictl ps -a` and `journalctl -u kubelet` on a master.");
     }
     if (facts.unreachable().isEmpty()) {
-      return Problem.error(cluster, "there is no cluster yet", ADVICE);
+      return Problem.error(
+          StatusError.CLUSTER_NOT_CREATED,
+          cluster,
+          "the cluster does not exist yet",
+          Message.of("Run %s to create it.", mainstay("apply")));
     }
     return Problem.error(
+        StatusError.CLUSTER_STATE_UNKNOWN,
         cluster,
-        "%d of %d hosts cannot be reached, so that it is not known whether there is a cluster"
+        "%d of %d hosts are unreachable, so Mainstay cannot tell whether the cluster exists"
             .formatted(facts.unreachable().size(), spec.nodes().size()),
-        "is this machine in their network?");
+        "Check that this machine can reach the network of the hosts.");
   }
 
   private static Problem problem(ClusterHealth.Lack lack, ClusterApi.Dns dns) {
     if (lack.where().equals("coredns") && !dns.trouble().isBlank()) {
       return Problem.error(
+          StatusError.COREDNS_CRASHING,
           lack.where(),
           lack.what() + ": " + dns.trouble().strip(),
           dns.trouble().contains("Loop")
-              ? "the nameserver that the nodes know asks back: name a file with another one,"
-                  + " kubelet: {resolvConf: FILE}"
-              : "kubectl -n kube-system logs -l k8s-app=kube-dns has more");
+              ? "The nodes' nameserver forwards queries back to CoreDNS. Set `kubelet: {resolvConf:"
+                  + " FILE}` in the cluster file to a file that lists a different nameserver."
+              : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details.");
     }
-    return Problem.error(lack.where(), lack.what(), "run mainstay apply, or wait a moment");
+    return Problem.error(
+        StatusError.COMPONENT_UNHEALTHY,
+        lack.where(),
+        lack.what(),
+        Message.of("Wait a moment. If the problem persists, run %s.", mainstay("apply")));
   }
 
   private static NodeStatus node(
@@ -270,19 +306,23 @@ public final class AssessStatus {
     String where = node.name().value();
     Failure unreachable = facts.unreachable().get(node.name());
     if (unreachable != null) {
-      problems.add(Problem.error(where, unreachable.what(), unreachable.advice()));
+      problems.add(
+          Problem.error(unreachable.code(), where, unreachable.what(), unreachable.remedy()));
     }
     boolean proxyActive = host.map(seen -> seen.isActive("mainstay-proxy")).orElse(false);
     boolean inDrill = host.map(HostFacts::isInDrill).orElse(false);
     if (inDrill) {
       problems.add(
           Problem.warning(
+              HostError.DRILL_IN_PROGRESS,
               where,
-              "is in a drill: what does not run there was stopped on purpose",
-              "wait: it heals itself within minutes"));
+              "a drill has deliberately stopped components on this node",
+              "Wait a few minutes. The fault is reverted automatically."));
     }
     if (host.isPresent() && host.get().isProvisioned() && !proxyActive && !inDrill) {
-      problems.add(Problem.error(where, "its local proxy does not run", ADVICE));
+      problems.add(
+          Problem.error(
+              StatusError.SERVICE_NOT_RUNNING, where, "the local proxy is not running", ADVICE));
     }
     boolean isAnother =
         host.filter(seen -> seen.stage() == Stage.EMPTY)
@@ -291,65 +331,86 @@ public final class AssessStatus {
     if (isAnother) {
       problems.add(
           Problem.error(
+              ObservationError.MACHINE_ID_CHANGED,
               where,
-              "another machine answers at " + node.address() + " than the cluster's " + node.name(),
-              "mend the address in the file; or, if this one is to take its place: mainstay apply"
-                  + " --replace "
-                  + node.name()));
+              "the machine at %s is not the one that joined the cluster as %s"
+                  .formatted(node.address(), node.name()),
+              Message.of(
+                  "If the address is wrong, correct it in the cluster file. If this machine is"
+                      + " meant to replace the node, run %s.",
+                  mainstay("apply --replace " + node.name()))));
     }
     String hostsBlock = host.map(seen -> hostsBlock(block, seen.hostsFile())).orElse("unknown");
     if (hostsBlock.equals("old")
         || (hostsBlock.equals("missing") && kube.isPresent() && !isAnother)) {
-      problems.add(Problem.warning(where, "hosts block is " + hostsBlock, ADVICE));
+      problems.add(
+          Problem.warning(
+              StatusError.HOSTS_BLOCK_OUTDATED,
+              where,
+              "Mainstay's block in /etc/hosts is "
+                  + (hostsBlock.equals("old") ? "outdated" : "missing"),
+              ADVICE));
     }
     if (!health.reachesServices()
         && !inDrill
         && kube.map(ClusterApi.KubeNode::ready).orElse(false)) {
       problems.add(
           Problem.error(
+              StatusError.SERVICES_UNREACHABLE,
               where,
-              "addresses of Services do not answer there",
-              "kube-proxy sets them up, within a minute where a firewall was loaded anew: kubectl"
-                  + " -n kube-system logs -l k8s-app=kube-proxy"));
+              "Service IP addresses are unreachable from this node",
+              "After a firewall reload, kube-proxy restores its rules within a minute. If the"
+                  + " problem persists, check `kubectl -n kube-system logs -l"
+                  + " k8s-app=kube-proxy`."));
     }
     kube.ifPresent(seen ->
         seen.pressures()
             .forEach(what ->
                 problems.add(
                     Problem.error(
+                        StatusError.NODE_UNDER_PRESSURE,
                         where,
-                        "has %s pressure: kubelet takes no new pods there, and ends some"
+                        "has %s pressure: the kubelet rejects new pods and may evict running ones"
                             .formatted(what),
                         what.equals("disk")
-                            ? "make room below /var/lib: kubelet wants 15 % of the disk free"
-                            : "kubectl describe node says since when"))));
+                            ? "Free disk space under /var/lib. The kubelet needs 15% of the disk to"
+                                + " be free."
+                            : "Run `kubectl describe node` to see when the pressure began."))));
     stray(spec, where, health).ifPresent(problems::add);
     host.filter(seen -> seen.isProvisioned() && !inDrill)
         .ifPresent(seen -> problems.addAll(drift(spec, node, seen, block, facts)));
     host.ifPresent(seen -> problems.addAll(seen.changedByHand(spec)));
-    String toVersion =
+    Message toVersion =
         host.flatMap(seen -> UpgradePath.adviceIfAhead(seen, spec.kubernetes())).orElse(ADVICE);
     host.flatMap(seen -> UpgradePath.difference(seen, spec.kubernetes()))
-        .ifPresent(what -> problems.add(Problem.warning(where, what, toVersion)));
+        .ifPresent(what ->
+            problems.add(
+                Problem.warning(StatusError.NODE_VERSION_DIFFERS, where, what, toVersion)));
     host.filter(seen -> seen.isProvisioned() && seen.wantsReboot())
         .ifPresent(_ ->
             problems.add(
                 Problem.warning(
+                    UpgradeError.REBOOT_REQUIRED,
                     where,
-                    "its packages want a reboot of the host",
-                    "mainstay apply --reboot "
-                        + where
-                        + ", or --reboot-required for all such hosts")));
+                    "package updates require a reboot of the host",
+                    Message.of(
+                        "Run %s, or use `--reboot-required` to reboot all such hosts.",
+                        mainstay("apply --reboot " + where)))));
     host.filter(HostFacts::hasLostItsMember)
         .ifPresent(_ ->
             problems.add(
-                Problem.error(where, "has lost its etcd's data", HostFacts.madeAnew(node.name()))));
+                Problem.error(
+                    HostError.ETCD_DATA_LOST,
+                    where,
+                    "has lost its etcd data",
+                    HostFacts.madeAnew(node.name()))));
     host.filter(HostFacts::isInRestore)
         .ifPresent(seen ->
             problems.add(
                 Problem.warning(
+                    EtcdError.RESTORE_UNFINISHED,
                     where,
-                    "a restore or recovery of etcd did not finish on this master"
+                    "an etcd restore or recovery has not finished on this master"
                         + (seen.isHeld() ? "; its kubelet is kept stopped" : ""),
                     PlanRestore.GO_ON)));
     problems.addAll(CertificateHealth.problems(where, certificates, now));
@@ -408,30 +469,38 @@ public final class AssessStatus {
         .forEach(file ->
             differs.add(
                 file.path()
-                    + (file.isAbsent() ? " is not wanted" : " is missing, old or was changed")));
+                    + (file.isAbsent()
+                        ? " should not exist"
+                        : " is missing, outdated or modified")));
     if (drift.authorityLost()) {
-      differs.add(ProxyConfig.AUTHORITY + " is missing or was changed");
+      differs.add(ProxyConfig.AUTHORITY + " is missing or modified");
     }
     List<Problem> problems = new ArrayList<>();
     drift
         .kernel()
         .forEach(parameter ->
             problems.add(
-                Problem.error(where, parameter + ": pods there do not reach others", ADVICE)));
+                Problem.error(
+                    StatusError.KERNEL_PARAMETER_CHANGED,
+                    where,
+                    parameter + ", so pods on this node cannot reach other pods",
+                    ADVICE)));
     for (String unit : drift.unitsDown()) {
       if (PODS_NEED.contains(unit) && !host.isActive(unit)) {
         // its Node is called Ready for a while yet
-        problems.add(Problem.error(where, unit + " does not run", ADVICE));
+        problems.add(
+            Problem.error(
+                StatusError.SERVICE_NOT_RUNNING, where, unit + " is not running", ADVICE));
       } else if (!unit.equals("mainstay-proxy") || host.isActive(unit)) {
         differs.add(
             (unit.contains(".") ? unit : unit + ".service")
-                + " does not run or does not start at boot");
+                + " is not running or is not enabled at boot");
       }
     }
     drift
         .proxyElsewhere()
         .filter(_ -> drift.hosts().isEmpty())
-        .ifPresent(to -> differs.add("its running local proxy leads to " + to));
+        .ifPresent(to -> differs.add("the running local proxy forwards to " + to));
     NodeDrift nodeDrift = NodeDrift.of(spec, node, host, facts.api());
     nodeDrift
         .move()
@@ -441,12 +510,14 @@ public final class AssessStatus {
     differs.addAll(nodeDrift.phrases());
     for (StaticPodState.Stale stale : host.staleComponents()) {
       differs.remove(stale.difference());
-      problems.add(Problem.error(where, stale.difference(), ADVICE));
+      problems.add(
+          Problem.error(StatusError.STATIC_POD_OUTDATED, where, stale.difference(), ADVICE));
     }
     if (drift.hasNewDropIns()) {
-      differs.add("containerd has not read the latest changes in " + HostDrift.DROP_INS);
+      differs.add("containerd has not loaded the latest changes in " + HostDrift.DROP_INS);
     }
-    differs.forEach(what -> problems.add(Problem.warning(where, what, ADVICE)));
+    differs.forEach(what ->
+        problems.add(Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, ADVICE)));
     return problems;
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A cluster's condition, as data. */
+/** The health of a cluster. */
 public record ClusterStatus(
     ClusterSpec spec, State state, Etcd etcd, List<NodeStatus> nodes, List<Problem> problems) {
   public ClusterStatus {
@@ -27,7 +27,7 @@ public record ClusterStatus(
         .orElse(spec.kubernetes().tag());
   }
 
-  /** The condition in one word. */
+  /** The overall health. */
   public enum State {
     HEALTHY,
     DEGRADED,
@@ -40,28 +40,32 @@ public record ClusterStatus(
   }
 
   /**
-   * The etcd cluster; without members where nobody said how it is.
+   * The health of etcd. It has no members if etcd could not be queried.
    *
    * @param leader the leader's short name; empty without one
-   * @param canLose how many more voters may be lost, whichever they are, before there is no quorum
+   * @param canLose how many more voting members, whichever they are, can fail without a loss of
+   *     quorum
    */
   public record Etcd(int members, int healthy, String leader, int canLose) {
     /** In a line. */
     public String text() {
       return members == 0
-          ? "not known"
+          ? "unknown"
           : "%d of %d members healthy, %s, can lose %d"
               .formatted(
-                  healthy, members, leader.isEmpty() ? "no leader" : leader + " leads", canLose);
+                  healthy,
+                  members,
+                  leader.isEmpty() ? "no leader" : leader + " is the leader",
+                  canLose);
     }
   }
 
   /**
    * One node.
    *
-   * @param kubelet its version, {@code v1.36.3}; empty where it is no node
+   * @param kubelet its version, such as {@code v1.36.3}; empty if the host is not a node
    * @param hostsBlock {@code current}, {@code old}, {@code missing} or {@code unknown}
-   * @param earliestExpiry the end of the certificate that ends first, authorities left out
+   * @param earliestExpiry the earliest expiry of its certificates, excluding CAs
    */
   public record NodeStatus(
       String name,

@@ -1,6 +1,9 @@
 package dev.mainstay.cluster.status;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -27,6 +30,7 @@ final class EndOfLife {
         .filter(today::isAfter)
         .map(end ->
             Problem.warning(
+                StatusError.KUBERNETES_END_OF_LIFE,
                 "kubernetes",
                 ("Kubernetes 1.%d is out of support: it reached its end of life on %s and no"
                         + " longer receives security fixes")
@@ -34,13 +38,15 @@ final class EndOfLife {
                 advice(today)));
   }
 
-  private static String advice(LocalDate today) {
+  private static Message advice(LocalDate today) {
     return DATES.entrySet().stream()
         .filter(minor -> !today.isAfter(minor.getValue()))
         .map(Map.Entry::getKey)
         .min(Integer::compare)
-        .map(
-            "set kubernetes to 1.%d or later in the cluster file and run mainstay apply"::formatted)
-        .orElse("install a newer Mainstay, then upgrade Kubernetes");
+        .map(minor ->
+            Message.of(
+                "Set `kubernetes` to 1.%s or later in the cluster file and run %s.",
+                minor, mainstay("apply")))
+        .orElse(Message.of("Install a newer release of Mainstay, then upgrade Kubernetes."));
   }
 }

@@ -12,16 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What {@code health.sh} printed on one host.
+ * The parsed output of {@code health.sh} on one host.
  *
- * @param backends the local proxy's way to the API: the masters that it leads to, without the last
- *     resort; on a master itself alone, as {@code self}, up while its apiserver is alive
- * @param lost those of them that no probe has reached for a while
- * @param serving whether the host is a master whose API its own proxy has found ready for a while
- * @param reachesServices whether addresses of Services answer on the host
- * @param backup what came of the backups of etcd that it makes by itself, once it has tried
- * @param pods the address of one pod of each range that pods there have addresses of, by its
- *     namespace and name
+ * @param backends the masters that the local proxy forwards to, except the fallback. A master lists
+ *     only itself, as {@code self}, which is up while its API server is running
+ * @param lost the backends that have failed their health checks for some time
+ * @param serving whether the host is a master whose own proxy has seen its API server ready for
+ *     some time
+ * @param reachesServices whether Service IP addresses are reachable from the host
+ * @param backup the outcome of the scheduled etcd backups; empty before the first attempt
+ * @param pods the namespace and name of one pod for each address range in use on the host, by pod
+ *     address
  * @param stalledPeers the tunnel addresses of nodes that did not respond to a full-size packet
  */
 public record HostHealth(
@@ -41,11 +42,11 @@ public record HostHealth(
   private static final Duration A_WHILE = Duration.ofSeconds(10);
 
   /**
-   * A master's own backups.
+   * The state of a master's scheduled backups.
    *
-   * @param lastTryWentWell whether the last try made a verified backup
-   * @param age of the last verified one, by the host's clock; negative where that was ahead when it
-   *     was taken; empty without one
+   * @param lastTryWentWell whether the last attempt produced a verified backup
+   * @param age the age of the last verified backup by the host's clock; negative if it is dated in
+   *     the future, and empty if there is none
    */
   record OwnBackup(boolean lastTryWentWell, Optional<Duration> age) {}
 

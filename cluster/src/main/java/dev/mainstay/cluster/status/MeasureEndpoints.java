@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 
 /**
- * Mutable: asks the cluster's endpoint on every node how long an answer takes, through the login to
- * the node's own 127.0.0.1; connections are kept from one time to the next, as clients there do.
+ * Mutable: measures the response time of the API endpoint on every node, through an SSH tunnel to
+ * the node's 127.0.0.1. Like real clients, it keeps its connections open between measurements.
  */
 public final class MeasureEndpoints implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -39,7 +39,7 @@ public final class MeasureEndpoints implements AutoCloseable {
   private final SingleFlight<ClusterName, Map<NodeName, Duration>> looks = new SingleFlight<>();
   private volatile Optional<SSLContext> tls = Optional.empty();
 
-  /** One node's. */
+  /** The connection to one node. */
   private record Way(Tunnel tunnel, HttpClient client) {}
 
   /** Connects to nobody yet. */

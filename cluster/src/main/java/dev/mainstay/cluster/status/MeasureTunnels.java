@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Measures the size of the packets that pass where a node's full-size probe stalled. The search
- * takes seconds, so it runs outside a host's time limit, and on a few nodes only.
+ * Finds the largest packet that gets through from nodes whose full-size probe stalled. The search
+ * takes seconds, so it runs outside the time limit for a host and on only a few nodes.
  */
 final class MeasureTunnels {
   private static final int MOST_NODES = 16;

@@ -6,13 +6,14 @@ import dev.mainstay.model.Problem;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What is wrong with the backups of etcd that a master makes by itself: a pure function. */
+/** Finds problems with a master's scheduled etcd backups. A pure function. */
 final class OwnBackupHealth {
   // the timer spreads its masters, and a try takes its time
   private static final Duration LEEWAY = Duration.ofHours(1);
   // the clock of a healthy host is set back by less
   private static final Duration STEP = Duration.ofMinutes(1);
-  private static final String ADVICE = "on it: journalctl -u mainstay-etcd-backup";
+  private static final String ADVICE =
+      "Run `journalctl -u mainstay-etcd-backup` on this master for details.";
 
   private OwnBackupHealth() {}
 
@@ -21,7 +22,7 @@ final class OwnBackupHealth {
       String master, EtcdBackupSpec spec, HostHealth.OwnBackup backup) {
     return spec.every()
         .flatMap(every -> what(every, backup))
-        .map(what -> Problem.warning(master, what, ADVICE));
+        .map(what -> Problem.warning(StatusError.SCHEDULED_BACKUP_FAILING, master, what, ADVICE));
   }
 
   private static Optional<String> what(Duration every, HostHealth.OwnBackup backup) {
@@ -31,23 +32,24 @@ final class OwnBackupHealth {
             .age()
             .map(age ->
                 isToCome
-                    ? "the last good backup of its etcd is dated %s ahead of its clock"
+                    ? "the last successful etcd backup is dated %s in the future"
                         .formatted(GoDuration.text(rounded(age.negated())))
-                    : "the last good one is %s old".formatted(GoDuration.text(rounded(age.abs()))))
-            .orElse("it has none");
+                    : "the last successful backup is %s old"
+                        .formatted(GoDuration.text(rounded(age.abs()))))
+            .orElse("there is no successful backup");
     if (!backup.lastTryWentWell()) {
-      return Optional.of("it failed to back up its etcd; " + last);
+      return Optional.of("the scheduled etcd backup failed; " + last);
     }
     if (isToCome) {
-      return Optional.of(last + ", which was ahead when it was taken, or is behind by now");
+      return Optional.of(last + ", so the host's clock was wrong then or is wrong now");
     }
     return backup
         .age()
         .filter(age -> age.compareTo(every.multipliedBy(2).plus(LEEWAY)) > 0)
         .map(age ->
-            "it backs up its etcd no more; "
+            "scheduled etcd backups have stopped; "
                 + last
-                + ", one is due every "
+                + ", but one is due every "
                 + GoDuration.text(every));
   }
 

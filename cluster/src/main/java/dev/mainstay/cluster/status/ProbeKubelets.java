@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.status;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.certificates.ServingRequests;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -7,6 +9,7 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -88,12 +91,16 @@ final class ProbeKubelets {
       String error = errors.getOrDefault(node, "");
       problems.add(
           Problem.error(
+              StatusError.KUBELET_UNREACHABLE,
               node,
-              "the API server on %s cannot reach its kubelet, so kubectl logs and kubectl exec fail: %s"
+              "the API server on %s cannot reach this node's kubelet, so `kubectl logs` and `kubectl exec` fail: %s"
                   .formatted(String.join(", ", names), error),
               error.contains("tls") && ServingRequests.areEnabled(spec)
-                  ? "run mainstay apply, which approves the request for its serving certificate"
-                  : "allow TCP port 10250 from the masters, and see journalctl -u kubelet there"));
+                  ? Message.of(
+                      "Run %s to approve the kubelet's request for a serving certificate.",
+                      mainstay("apply"))
+                  : "Allow TCP port 10250 from the masters, and check `journalctl -u kubelet` on"
+                      + " the node."));
     });
     return problems;
   }

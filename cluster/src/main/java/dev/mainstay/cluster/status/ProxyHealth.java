@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether local proxies see the masters that there are: a pure function. One that sees none still
- * works, by its last resort, and nobody would notice but by a dead master that stays in use.
+ * Checks that each local proxy sees the healthy masters. A pure function. A proxy that sees none
+ * still works through its fallback, so the fault would otherwise go unnoticed until a master fails
+ * and keeps receiving connections.
  */
 final class ProxyHealth {
   private ProxyHealth() {}
@@ -40,13 +41,14 @@ final class ProxyHealth {
     String masters = String.join(", ", unseen);
     return Optional.of(
         Problem.warning(
+            StatusError.PROXY_HEALTH_CHECK_BLOCKED,
             node.name().value(),
             own.backends().stream().noneMatch(BackendStatus::up)
-                ? "its local proxy sees no healthy master, and sends connections to all, also dead"
-                    + " ones"
-                : "its local proxy marks %s as down, though %s"
-                    .formatted(masters, unseen.size() == 1 ? "it serves" : "they serve"),
-            "allow TCP from %s (%s) to port %d of %s, without NAT: the proxy's health checks use it"
+                ? "the local proxy sees no healthy master, so it forwards connections to all"
+                    + " masters, including failed ones"
+                : "the local proxy marks %s as down, although %s"
+                    .formatted(masters, unseen.size() == 1 ? "it is healthy" : "they are healthy"),
+            "Allow TCP from %s (%s) to port %d on %s, without NAT. The proxy uses that port for health checks."
                 .formatted(node.name(), node.address(), ProxyConfig.HEALTH_PORT, masters)));
   }
 

@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 
 /**
- * Mutable: finds out how a cluster is, again and again; changes nothing. A host that does not
- * answer holds up nobody for longer than the patience that there is: what is known of the others is
- * shown, and what it says at last comes with the next look.
+ * Mutable: inspects the health of a cluster, once or repeatedly. Changes nothing. An unresponsive
+ * host delays the result by no more than the timeout. The result then covers the other hosts, and a
+ * late response is used in the next inspection.
  */
 public final class ShowStatus {
   /** A member that is dead keeps etcdctl for three seconds, and then it answers. */
@@ -53,7 +53,7 @@ public final class ShowStatus {
     this.observe = new Observe(hosts, clock);
   }
 
-  /** One host's part: as much as was seen until something failed. */
+  /** The result for one host, which is partial if the inspection failed midway. */
   private record Seen(
       Optional<HostFacts> facts,
       HostHealth health,
@@ -65,10 +65,10 @@ public final class ShowStatus {
   }
 
   /**
-   * One look at a cluster.
+   * The result of one inspection.
    *
    * @param facts what was observed
-   * @param status what follows from it
+   * @param status the health derived from the facts
    */
   public record Look(ClusterFacts facts, ClusterStatus status) {}
 
@@ -135,9 +135,10 @@ public final class ShowStatus {
 
   private static Failure late(NodeSpec node, Duration patience) {
     return new Failure.Unreachable(
+        StatusError.HOST_RESPONSE_TIMEOUT,
         "%s (%s)".formatted(node.name(), node.address()),
-        "no answer within %d s".formatted(patience.toSeconds()),
-        "is the host on, and not too busy to answer?",
+        "did not respond within %d s".formatted(patience.toSeconds()),
+        "Check that the host is running and is not overloaded.",
         true);
   }
 

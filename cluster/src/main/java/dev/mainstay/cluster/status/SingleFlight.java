@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Mutable: looks that take as long as they take, one at a time at each thing that is looked at.
- * Whoever waits no longer leaves a look going on, and takes what it found when asking again; so
- * nothing piles up before a thing that does not answer, and nothing waits for it twice.
+ * Mutable: runs at most one query at a time for each key. A query keeps running after its caller
+ * times out, and the next caller receives its result. Queries therefore do not pile up on an
+ * unresponsive target, and callers do not wait for it twice.
  */
 final class SingleFlight<K, V> {
   /** What was found so long ago tells nothing any more. */
@@ -26,7 +26,7 @@ final class SingleFlight<K, V> {
 
   private final Map<K, Look<V>> begun = new ConcurrentHashMap<>();
 
-  /** Mutable: one look, with the times at which it began and ended. */
+  /** Mutable: one query and the time at which it started. */
   private static final class Look<V> {
     final CompletableFuture<V> found = new CompletableFuture<>();
     final long began = System.nanoTime();

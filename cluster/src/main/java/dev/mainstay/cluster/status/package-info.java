@@ -1,4 +1,7 @@
-/** How the cluster is, for people and monitoring. It does not know how to change it. */
+/**
+ * Reports the health of a cluster to people and monitoring systems. It does not know how to change
+ * a cluster.
+ */
 @NullMarked
 package dev.mainstay.cluster.status;
 

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Which nodes are drained before they restart: a pure function of what was observed.
+ * Decides which nodes are drained before they restart. A pure function of the observed state.
  *
- * @param timeout how long the pods of a node may take to go
+ * @param timeout how long to wait for the pods of a node to be evicted
  */
 record Drains(ClusterSpec spec, ClusterFacts facts, Duration timeout) {
   /**

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 
-/** Finds APIs that clients use and that the next version no longer has. */
+/** Finds the APIs that clients still use and that the target version has removed. */
 public final class FindRemovedApis {
   private static final int WINDOW = 16;
   private static final Duration SHORT = Duration.ofSeconds(30);
@@ -63,10 +63,13 @@ public final class FindRemovedApis {
         .filter(words -> words.length == 3 && isGone(words[2], version))
         .map(words ->
             Problem.warning(
+                UpgradeError.REMOVED_API_IN_USE,
                 words[0].replaceFirst("^/", "") + " " + words[1],
-                "clients use it, and Kubernetes 1.%d no longer has it".formatted(version.minor()),
-                "move them to the API that replaces it first:"
-                    + " https://kubernetes.io/docs/reference/using-api/deprecation-guide/"))
+                "clients still use this API, which was removed in Kubernetes 1.%d or earlier"
+                    .formatted(version.minor()),
+                "Migrate the clients to the replacement API before you upgrade. See"
+                    + " https://kubernetes.io/docs/reference/using-api/deprecation-guide/ for"
+                    + " details."))
         .toList();
   }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.upgrade;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
@@ -20,6 +22,7 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
@@ -34,14 +37,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Plans how nodes in use get another version or other settings of kubelet: a pure function of what
- * was observed.
+ * Plans rolling upgrades, reboots and kubelet reconfiguration of running nodes. A pure function of
+ * the observed state.
  *
  * <pre>
- * 1. what the new version needs lies on every host before anything stops (PlanHosts)
- * 2. a verified snapshot of etcd, and a look at what masters have for the new version
- * 3. masters, one at a time: those that do not serve first, etcd's leader last
- * 4. workers, some at a time
+ * 1. Copy the new version to every host before anything stops (PlanHosts).
+ * 2. Save a verified etcd snapshot, and check that the new version accepts the settings.
+ * 3. Upgrade masters one at a time: unhealthy ones first, the etcd leader last.
+ * 4. Upgrade workers, several at a time.
  * </pre>
  */
 public final class PlanUpgrade {
@@ -127,10 +130,13 @@ public final class PlanUpgrade {
             .collect(Collectors.joining(", "));
     if (!upgraded.isEmpty() && !silent.isEmpty()) {
       throw new Failure.Refused(
-          "an upgrade restarts one master after the other, and %s cannot be reached"
+          UpgradeError.UPGRADE_NEEDS_ALL_MASTERS,
+          "an upgrade needs all masters because it restarts them one at a time, but Mainstay cannot reach %s"
               .formatted(silent),
-          "nothing was changed. Bring it back, or take it out of the file and the cluster: mainstay"
-              + " apply --remove NAME");
+          Message.of(
+              "Nothing was changed. Bring the master back, or delete it from the cluster file and"
+                  + " run %s.",
+              mainstay("apply --remove NAME")));
     }
   }
 
@@ -151,10 +157,11 @@ public final class PlanUpgrade {
         && !replaced.isEmpty()
         && facts.members(spec).size() == 2) {
       throw new Failure.Refused(
-          "%s is to be replaced, and an upgrade would restart the other two masters without it"
+          UpgradeError.UPGRADE_DURING_REPLACEMENT,
+          "%s is being replaced, so etcd would lose its quorum while the upgrade restarts the other two masters"
               .formatted(replaced),
-          "nothing was changed. One after the other: put the old version back into the file and"
-              + " apply, then upgrade");
+          "Nothing was changed. Set the old version in the cluster file and replace the master"
+              + " first. Then upgrade.");
     }
   }
 
@@ -215,7 +222,7 @@ public final class PlanUpgrade {
                   StepReason.VERSION_DIFFERS,
                   versions(master)
                       + ": "
-                      + around(master, "restart its control plane and kubelet")
+                      + around(master, "restart the control plane and the kubelet")
                       + (master.equals(masters.getLast())
                           ? "; then upgrade CoreDNS and kube-proxy"
                           : ""),
@@ -232,7 +239,7 @@ public final class PlanUpgrade {
                 WORKERS,
                 worker,
                 StepReason.VERSION_DIFFERS,
-                versions(worker) + ": " + around(worker, "restart kubelet"),
+                versions(worker) + ": " + around(worker, "restart the kubelet"),
                 Disruption.NODE,
                 after,
                 new UpgradeAction.UpgradeWorker(
@@ -285,7 +292,7 @@ public final class PlanUpgrade {
         REBOOTS,
         node,
         StepReason.REBOOT_ASKED,
-        around(node, "reboot its host"),
+        around(node, "reboot the host"),
         disruption(node),
         after,
         new UpgradeAction.Reboot(node, drains.patience(node)));
@@ -303,15 +310,16 @@ public final class PlanUpgrade {
         drains
             .patience(node)
             .map(most ->
-                "drain it (at most %d s), %s, uncordon it".formatted(most.toSeconds(), restart))
+                "drain the node (timeout %d s), %s, then uncordon the node"
+                    .formatted(most.toSeconds(), restart))
             .orElse(restart);
     if (!node.isMaster()) {
       return what;
     }
     return what
         + (disruption(node) == Disruption.CONTROL_PLANE
-            ? "; the API is down meanwhile"
-            : ", while the other masters serve");
+            ? "; the API is unavailable during this step"
+            : "; the other masters keep serving the API");
   }
 
   private String configure(NodeSpec node, Set<String> after) {
@@ -319,7 +327,7 @@ public final class PlanUpgrade {
         KUBELETS,
         node,
         StepReason.SETTINGS_DIFFER,
-        "restart kubelet with %s; pods go on".formatted(newSettings()),
+        "restart the kubelet with %s; pods keep running".formatted(newSettings()),
         Disruption.NODE,
         after,
         new UpgradeAction.ConfigureKubelet(node));
@@ -337,7 +345,7 @@ public final class PlanUpgrade {
             "%s: %s (was %s)"
                 .formatted(key, now.getOrDefault(key, "not set"), old.getOrDefault(key, "not set")))
         .reduce((one, other) -> one + ", " + other)
-        .orElse("the file's settings");
+        .orElse("the settings in the cluster file");
   }
 
   /**
@@ -371,7 +379,7 @@ public final class PlanUpgrade {
     return before.filter(old -> !old.equals(spec.settings().kubelet())).isPresent();
   }
 
-  /** Adds the step of a node after others. */
+  /** Adds the step for a node, with the steps that it depends on. */
   private interface Adding {
     String add(NodeSpec node, Set<String> after);
   }
@@ -397,7 +405,7 @@ public final class PlanUpgrade {
             MASTERS + "/snapshot/" + master.name(),
             master.name().value(),
             StepReason.VERSION_DIFFERS,
-            "keep a verified snapshot of etcd under /var/lib/mainstay/backup",
+            "save a verified etcd snapshot in /var/lib/mainstay/backup",
             Disruption.NONE,
             after,
             new Action.SnapshotEtcd(master, isUnderWay() ? "during-upgrade" : "before-upgrade")));
@@ -410,7 +418,8 @@ public final class PlanUpgrade {
             MASTERS + "/prepare/" + master.name(),
             master.name().value(),
             StepReason.VERSION_DIFFERS,
-            "see whether %s takes its settings; nothing stops".formatted(spec.kubernetes()),
+            "check that Kubernetes %s accepts the master's settings; nothing is stopped"
+                .formatted(spec.kubernetes()),
             Disruption.NONE,
             after,
             new UpgradeAction.PrepareMaster(master, binaries(master))));
@@ -431,13 +440,13 @@ public final class PlanUpgrade {
   }
 
   private String versions(NodeSpec node) {
-    return "%s to %s"
+    return "upgrade from %s to %s"
         .formatted(
             facts
                 .host(node.name())
                 .flatMap(UpgradePath::runs)
                 .map(KubernetesVersion::toString)
-                .orElse("an unfinished upgrade"),
+                .orElse("an unknown version"),
             spec.kubernetes());
   }
 

@@ -1,9 +1,12 @@
 package dev.mainstay.cluster.upgrade;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -14,10 +17,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which hosts a run reboots: a pure function of what was observed. None does unless it was asked
- * for: who adds a worker does not expect a new kernel on the masters.
+ * Decides which hosts a run reboots. A pure function of the observed state. A host reboots only on
+ * request, because a user who adds a worker does not expect a new kernel on the masters.
  *
- * @param waiting nodes whose packages want a reboot, and that do not get one
+ * @param waiting the nodes that need a reboot but do not get one in this run
  */
 public record Reboots(Set<NodeName> nodes, List<NodeName> waiting) {
   public Reboots {
@@ -38,11 +41,15 @@ public record Reboots(Set<NodeName> nodes, List<NodeName> waiting) {
               .host(name)
               .orElseThrow(() ->
                   new Failure.Refused(
-                      "--reboot " + name + ": its host cannot be reached",
-                      "nothing was changed. Bring it back"));
+                      UpgradeError.REBOOT_NOT_POSSIBLE,
+                      "--reboot " + name + ": the host is unreachable",
+                      "Nothing was changed. Restore access to the host, then run the same command"
+                          + " again."));
       if (!host.isProvisioned()) {
         throw new Failure.Refused(
-            "--reboot " + name + ": its host is no node yet", "reboot it yourself, then apply");
+            UpgradeError.REBOOT_NOT_POSSIBLE,
+            "--reboot " + name + ": the host is not a node yet",
+            Message.of("Reboot the host yourself, then run %s.", mainstay("apply")));
       }
     }
     List<NodeName> wanting =
@@ -67,8 +74,10 @@ public record Reboots(Set<NodeName> nodes, List<NodeName> waiting) {
         ? Optional.empty()
         : Optional.of(
             Problem.warning(
+                UpgradeError.REBOOT_REQUIRED,
                 waiting.stream().map(NodeName::value).collect(Collectors.joining(", ")),
-                "updated packages want a reboot",
-                "mainstay apply --reboot-required"));
+                "package updates require a reboot",
+                Message.of(
+                    "Run %s to reboot these hosts safely.", mainstay("apply --reboot-required"))));
   }
 }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What a step does that changes the version or the settings of a node in use. */
+/** The actions that change the version or the settings of a running node. */
 sealed interface UpgradeAction extends Action.OfUpgrades {
   NodeSpec node();
 
@@ -22,9 +22,9 @@ sealed interface UpgradeAction extends Action.OfUpgrades {
   }
 
   /**
-   * Looks whether the new version takes a master's settings, and lays ready what it starts with.
+   * Checks that the new version accepts a master's settings, and prepares its new manifests.
    *
-   * @param binaries those that wait among the artifacts on its host
+   * @param binaries the new binaries, which are already staged on the host
    */
   record PrepareMaster(NodeSpec node, List<Artifact> binaries) implements UpgradeAction {
     public PrepareMaster {
@@ -33,10 +33,10 @@ sealed interface UpgradeAction extends Action.OfUpgrades {
   }
 
   /**
-   * Starts a master's static pods and kubelet in their new version.
+   * Restarts a master's static pods and kubelet with the new version.
    *
-   * @param binaries those that wait among the artifacts on its host
-   * @param patience how long its pods may take to go; empty where they stay
+   * @param binaries the new binaries, which are already staged on the host
+   * @param patience the drain timeout; empty if the node is not drained
    */
   record UpgradeMaster(NodeSpec node, List<Artifact> binaries, Optional<Duration> patience)
       implements UpgradeAction {
@@ -46,10 +46,10 @@ sealed interface UpgradeAction extends Action.OfUpgrades {
   }
 
   /**
-   * Empties a worker, gives it its new version and lets it take pods again.
+   * Drains, upgrades and uncordons a worker.
    *
-   * @param binaries those that wait among the artifacts on its host
-   * @param patience how long its pods may take to go; empty where they stay
+   * @param binaries the new binaries, which are already staged on the host
+   * @param patience the drain timeout; empty if the node is not drained
    */
   record UpgradeWorker(NodeSpec node, List<Artifact> binaries, Optional<Duration> patience)
       implements UpgradeAction {
@@ -59,9 +59,9 @@ sealed interface UpgradeAction extends Action.OfUpgrades {
   }
 
   /**
-   * Empties a node and reboots its host; a master while the others serve.
+   * Drains a node and reboots its host. A master reboots only while the others are healthy.
    *
-   * @param patience how long its pods may take to go; empty where they stay
+   * @param patience the drain timeout; empty if the node is not drained
    */
   record Reboot(NodeSpec node, Optional<Duration> patience) implements UpgradeAction {}
 

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -24,9 +25,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The way from the versions that nodes have to the one that the file says, by the rules of
- * Kubernetes (https://kubernetes.io/releases/version-skew-policy/): one minor after the other, and
- * never back. A pure function.
+ * Finds the upgrade path from the versions that the nodes run to the version in the cluster file.
+ * It follows the Kubernetes version skew policy
+ * (https://kubernetes.io/releases/version-skew-policy/): one minor version at a time, and no
+ * downgrades. A pure function.
  */
 public final class UpgradePath {
   private static final Pattern APISERVER =
@@ -68,9 +70,11 @@ public final class UpgradePath {
         served.find() ? KubernetesVersion.parse(served.group(1)) : Optional.empty();
     if (version.filter(was -> was.minor() != spec.kubernetes().minor()).isPresent()) {
       throw new Failure.Refused(
-          "the backup is of a cluster with Kubernetes %s, the file says %s"
+          UpgradeError.BACKUP_VERSION_MISMATCH,
+          "the backup was taken on Kubernetes %s, but the cluster file specifies %s"
               .formatted(version.get(), spec.kubernetes()),
-          "nothing was changed. Write that version into the file, and upgrade afterwards");
+          "Nothing was changed. Set the version of the backup in the cluster file, and upgrade"
+              + " after the restore.");
     }
   }
 
@@ -103,18 +107,20 @@ public final class UpgradePath {
         .filter(host -> host.diskFreeMib() < needed)
         .map(host ->
             Problem.error(
+                UpgradeError.UPGRADE_NEEDS_DISK_SPACE,
                 host.node().value(),
-                "%d MiB are free under /var/lib, %d are needed to upgrade it"
+                "/var/lib has %d MiB free, but the upgrade needs %d MiB"
                     .formatted(host.diskFreeMib(), needed),
-                "make room there; what earlier changes kept is in /var/lib/mainstay/backup"))
+                "Free disk space on the host. Backups from earlier changes are in"
+                    + " /var/lib/mainstay/backup."))
         .toList();
   }
 
   /** What to do where {@code host} is ahead of {@code wanted}, which no apply mends. */
-  public static Optional<String> adviceIfAhead(HostFacts host, KubernetesVersion wanted) {
+  public static Optional<Message> adviceIfAhead(HostFacts host, KubernetesVersion wanted) {
     return runs(host)
         .filter(version -> version.compareTo(wanted) > 0)
-        .map(version -> "write kubernetes: " + version + " into the file");
+        .map(version -> Message.of("Set `kubernetes: %s` in the cluster file.", version));
   }
 
   /** What {@code host} runs instead of {@code wanted}, as a phrase; empty where it runs that. */
@@ -123,10 +129,11 @@ public final class UpgradePath {
       return Optional.empty();
     }
     return host.isInUpgrade()
-        ? Optional.of("an upgrade did not end here")
+        ? Optional.of("an upgrade of this node has not finished")
         : runs(host)
             .filter(version -> !version.equals(wanted))
-            .map(version -> "runs Kubernetes %s, the file says %s".formatted(version, wanted));
+            .map(version ->
+                "runs Kubernetes %s, but the cluster file specifies %s".formatted(version, wanted));
   }
 
   /**
@@ -223,10 +230,11 @@ public final class UpgradePath {
         .max(Comparator.naturalOrder())
         .orElseThrow(() ->
             new Failure.Refused(
-                "from Kubernetes %s to %s the way leads through 1.%d, which this Mainstay has no"
-                        .formatted(lowest, wanted, minor)
-                    + " bundle of",
-                "nothing was changed"));
+                UpgradeError.UPGRADE_PATH_UNAVAILABLE,
+                "an upgrade from Kubernetes %s to %s must go through 1.%s, but this release of Mainstay has no bundle for that version"
+                    .formatted(lowest, wanted, minor),
+                "Nothing was changed. First upgrade with a release of Mainstay that supports Kubernetes 1.%s."
+                    .formatted(minor)));
   }
 
   /** Masters go first: meanwhile a worker's kubelet may be three minors older, not more. */
@@ -241,9 +249,10 @@ public final class UpgradePath {
     workers.forEach((name, version) -> {
       if (next.minor() - version.minor() > KUBELET_SKEW) {
         throw new Failure.Refused(
-            "%s runs Kubernetes %s, which is too old beside masters of %s"
+            UpgradeError.VERSION_SKEW_TOO_LARGE,
+            "%s runs Kubernetes %s, which is too old for a control plane that runs %s"
                 .formatted(name, version, next),
-            "nothing was changed. Write kubernetes: %s into the file and apply it first"
+            "Nothing was changed. Set `kubernetes: %s` in the cluster file and apply that first."
                 .formatted(now.get()));
       }
     });
@@ -256,9 +265,11 @@ public final class UpgradePath {
         .min(Map.Entry.comparingByKey())
         .ifPresent(node -> {
           throw new Failure.Refused(
-              "%s runs Kubernetes %s, the file says %s: Kubernetes does not go back a version"
+              UpgradeError.DOWNGRADE_NOT_SUPPORTED,
+              "%s runs Kubernetes %s, but the cluster file specifies %s, and downgrades are not supported"
                   .formatted(node.getKey(), node.getValue(), wanted),
-              "nothing was changed. Write kubernetes: " + node.getValue() + " into the file");
+              "Nothing was changed. Set `kubernetes: %s` in the cluster file."
+                  .formatted(node.getValue()));
         });
   }
 }

@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Mutable: gives nodes in use another version or other settings; a failure stops the rest. */
+/**
+ * Mutable: upgrades, reboots and reconfigures running nodes. After one node fails, no other node is
+ * started.
+ */
 public final class UpgradeSteps {
   private static final String FOLDER = "/var/lib/mainstay/upgrade";
   private static final Duration UPGRADING = Duration.ofMinutes(25);
@@ -71,7 +74,9 @@ public final class UpgradeSteps {
     Optional<String> before = failed.get();
     if (before.isPresent()) {
       throw new Failure.Failed(
-          "not begun, because " + before.get() + " failed", "repair that node first");
+          UpgradeError.EARLIER_NODE_FAILED,
+          "this step was not started because the step on %s failed".formatted(before.get()),
+          "Repair that node, then run the same command again.");
     }
     try {
       switch (upgrade) {
@@ -97,9 +102,9 @@ public final class UpgradeSteps {
         upgrade.patience(),
         progress,
         () -> {
-          progress.at("waiting until the other masters serve");
+          progress.at("waiting for the other masters to be healthy");
           others.await(node, true);
-          progress.at("restarting with " + spec.kubernetes());
+          progress.at("restarting with Kubernetes " + spec.kubernetes());
           feed(node, "upgrading the master", "upgrade/master", upgrade.binaries());
         });
   }
@@ -175,7 +180,7 @@ public final class UpgradeSteps {
         upgrade.patience(),
         progress,
         () -> {
-          progress.at("restarting with " + spec.kubernetes());
+          progress.at("restarting with Kubernetes " + spec.kubernetes());
           remote.feed(
               node,
               "upgrading the worker",
@@ -186,7 +191,7 @@ public final class UpgradeSteps {
         });
   }
 
-  /** What is done to a node without pods. */
+  /** The work to do while a node is drained. */
   private interface Work {
     void run() throws InterruptedException;
   }
@@ -206,7 +211,7 @@ public final class UpgradeSteps {
       drainNode.drain(
           node,
           patience.get(),
-          "the node is as it was, and takes pods again. " + DrainNode.ADVICE,
+          "The node was not changed and is schedulable again. " + DrainNode.ADVICE,
           progress);
       work.run();
     } catch (Failure failed) {
@@ -223,7 +228,7 @@ public final class UpgradeSteps {
   private void configureKubelet(NodeSpec node) throws InterruptedException {
     remote.feed(
         node,
-        "configuring kubelet",
+        "configuring the kubelet",
         "upgrade/configure-kubelet",
         Secret.of(kubeletSettings(node, "")),
         List.of(),
@@ -238,7 +243,7 @@ public final class UpgradeSteps {
         progress,
         () -> {
           if (node.isMaster()) {
-            progress.at("waiting until the other masters serve");
+            progress.at("waiting for the other masters to be healthy");
             others.await(node, true);
           }
           restart(node, progress);
@@ -262,13 +267,14 @@ public final class UpgradeSteps {
         }
         lacks = output.tail(1);
       } catch (Failure.Unreachable down) {
-        lacks = "is down";
+        lacks = "the host is down";
       }
       progress.at(lacks);
     } while (System.nanoTime() < giveUp);
     throw new Failure.Failed(
-        "%s (%s): rebooting: it is not back after %d minutes: %s"
+        UpgradeError.REBOOT_TIMED_OUT,
+        "%s (%s): the node has not come back %d minutes after the reboot: %s"
             .formatted(node.name(), node.address(), REBOOTING.toMinutes(), lacks),
-        "look at its console, then run the same command again");
+        "Check the console of the host, then run the same command again.");
   }
 }

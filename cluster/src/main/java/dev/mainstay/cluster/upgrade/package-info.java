@@ -1,6 +1,6 @@
 /**
- * Nodes that get another version of Kubernetes, or other settings of kubelet, while the cluster is
- * in use. It does not know how nodes join or leave.
+ * Changes the Kubernetes version or the kubelet settings of nodes while the cluster is running. It
+ * does not know how nodes join or leave.
  */
 @NullMarked
 package dev.mainstay.cluster.upgrade;

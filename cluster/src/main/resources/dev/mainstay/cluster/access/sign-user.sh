@@ -11,10 +11,10 @@ deadline=$((SECONDS + 30))
 while :; do
   answer=$(kubectl_here --request-timeout 15s get certificatesigningrequest "$request" -o go-template='{{range .status.conditions}}{{if or (eq .type "Failed") (eq .type "Denied")}}refused {{.type}}: {{.message}}{{end}}{{end}}{{with .status.certificate}}certificate {{.}}{{end}}')
   case $answer in
-    refused*) die "the cluster's signer says ${answer#refused }" ;;
+    refused*) die "the cluster refused to sign the certificate: ${answer#refused }" ;;
     certificate*) break ;;
   esac
-  [ $SECONDS -lt $deadline ] || die "nobody signed the request within 30 s: no kube-controller-manager leads, or it has no key of the cluster's authority"
+  [ $SECONDS -lt $deadline ] || die "the request was not signed within 30 s: kube-controller-manager has no leader, or does not have the CA key"
   sleep 0.1
 done
 printf 'authority %s\n%s\n' "$(base64 -w0 < /etc/kubernetes/pki/ca.crt)" "$answer"

@@ -5,7 +5,7 @@ kube_dns() { kubectl_here --request-timeout 20s -n kube-system "$@"; }
 dns_pods() {
   local pods
   pods=$(kube_dns get pods -l k8s-app=kube-dns --field-selector status.phase!=Failed,status.phase!=Succeeded \
-    -o 'jsonpath={range .items[*]}{.metadata.deletionTimestamp}|{.spec.nodeName} {.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}') || die "the API does not say where CoreDNS's pods are" 75
+    -o 'jsonpath={range .items[*]}{.metadata.deletionTimestamp}|{.spec.nodeName} {.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}') || die "cannot list the CoreDNS pods" 75
   sed -n -e 's/^| /|- /' -e 's/^|//p' <<< "$pods" | sort -k3,3
 }
 # Whether several pods, of $1 as dns_pods has them, are all on one node.
@@ -13,7 +13,7 @@ all_on_one() { awk 'NF {n++; on[$1]} END {for (i in on) nodes++; exit !(n > 1 &&
 # Whether one could start elsewhere than on node $1: as in ClusterAnswers.
 another_could() {
   local nodes
-  nodes=$(kubectl_here --request-timeout 20s get nodes -o 'jsonpath={range .items[*]}{.metadata.name}|{.spec.unschedulable}|{range .spec.taints[*]}{.key}={.effect} {end}{"\n"}{end}') || die "the API does not list the nodes" 75
+  nodes=$(kubectl_here --request-timeout 20s get nodes -o 'jsonpath={range .items[*]}{.metadata.name}|{.spec.unschedulable}|{range .spec.taints[*]}{.key}={.effect} {end}{"\n"}{end}') || die "cannot list the nodes" 75
   awk -F'|' -v but="$1" '{sub(/node-role.kubernetes.io\/control-plane=NoSchedule /, "", $3)} $1 != "" && $1 != but && $2 != "true" && $3 == "" {found = 1} END {exit !found}' <<< "$nodes"
 }
 corefile() { kube_dns get configmap coredns -o 'jsonpath={.data.Corefile}'; }
@@ -22,7 +22,7 @@ ensure_new_pods() {
   local webhook node
   node=$(kubectl_here --request-timeout 20s get nodes -o 'jsonpath={.items[0].metadata.name}')
   webhook=$(silent_webhook "$node" kubectl_here kube-system)
-  [ -z "$webhook" ] || die "webhook $webhook does not answer, and without it kube-system gets no new pods: CoreDNS's stay as they are" "$1"
+  [ -z "$webhook" ] || fail webhook-unavailable "the webhook $webhook does not respond and blocks new pods in kube-system, so the CoreDNS pods were not changed" "$1"
 }
 # Gives CoreDNS the Corefile of standard input, and starts its pods anew: those that ended already would wait minutes for their next
 # try, and the others know the nameservers that their hosts had when they began.
@@ -31,7 +31,7 @@ use_corefile() {
   mkdir -p $folder
   cat > $folder/Corefile
   ensure_new_pods 1
-  grep -q kubernetes $folder/Corefile || die "CoreDNS has another configuration than kubeadm gives it; it is left alone"
+  grep -q kubernetes $folder/Corefile || die "the CoreDNS configuration differs from kubeadm's, so it was not changed"
   kube_dns create configmap coredns --from-file=$folder/Corefile --dry-run=client -o yaml | kubectl_here --request-timeout 20s replace -f - > /dev/null
   rm -rf $folder
   kube_dns delete pod -l k8s-app=kube-dns --field-selector status.phase!=Pending --wait=false > /dev/null

@@ -9,7 +9,7 @@ what=all
 if [ "$2" = control-plane ]; then
   what=kubeadm
   version=$(kubectl_here --request-timeout 20s -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' | sed -n 's/^kubernetesVersion: //p')
-  [ -n "$version" ] || die "ConfigMap kubeadm-config does not say which version the cluster has"
+  [ -n "$version" ] || die "the ConfigMap kubeadm-config does not specify the Kubernetes version"
   sed -i "s/^kubernetesVersion: .*/kubernetesVersion: $version/" "$input"
 fi
 kubeadm_phase upload-config $what

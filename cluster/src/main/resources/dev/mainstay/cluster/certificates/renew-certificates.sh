@@ -40,7 +40,7 @@ if [ $# -gt 0 ]; then
     fi
     kubeadm certs renew "$name" --config "$input" > /var/lib/mainstay/log/renew.log 2>&1 || kubeadm_error /var/lib/mainstay/log/renew.log
   done
-  [ "$(authorities)" = "$before" ] || die "files of an authority have changed, which must never be; those from before lie in $aside"
+  [ "$(authorities)" = "$before" ] || die "the CA files changed unexpectedly; the previous files are in $aside"
   # root's own kubeconfig, if it was a copy
   if [ -f /root/.kube/config ] && cmp -s /root/.kube/config "$aside/admin.conf"; then
     cat /etc/kubernetes/admin.conf > /root/.kube/config
@@ -70,9 +70,9 @@ runs() { static_containers "$1" | grep -q .; }
 api_ready() { [ "$(kubectl_here --request-timeout 5s get --raw /readyz 2> /dev/null)" = ok ]; }
 etcd_healthy() { etcdctl_here endpoint health --command-timeout 2s > /dev/null 2>&1; }
 if command -v openssl > /dev/null; then
-  until_is "port 2379 does not serve etcd/server.crt" serves_disk 2379 /etc/kubernetes/pki/etcd/server.crt
-  until_is "port 2380 does not serve etcd/peer.crt" serves_disk 2380 /etc/kubernetes/pki/etcd/peer.crt
-  until_is "port 6443 does not serve apiserver.crt" serves_disk 6443 /etc/kubernetes/pki/apiserver.crt
+  until_is "port 2379 does not present etcd/server.crt" serves_disk 2379 /etc/kubernetes/pki/etcd/server.crt
+  until_is "port 2380 does not present etcd/peer.crt" serves_disk 2380 /etc/kubernetes/pki/etcd/peer.crt
+  until_is "port 6443 does not present apiserver.crt" serves_disk 6443 /etc/kubernetes/pki/apiserver.crt
 fi
 # kubelet starts what stopped at once, unless it stopped before within ten minutes, as it does again and again where
 # certificates had ended: then kubelet waits, up to five minutes. A kubelet that is restarted waits for nothing.
@@ -84,12 +84,12 @@ for component in $restart; do
       patience=
       systemctl restart kubelet.service
     fi
-    [ $SECONDS -lt $deadline ] || die "kubelet does not start $component again: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
+    [ $SECONDS -lt $deadline ] || die "the kubelet did not restart $component: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
     sleep 0.1
   done
 done
 if [ "$answer" = serve ]; then
-  until_is "this master's etcd member is not healthy" etcd_healthy
-  until_is "this master's API is not ready" api_ready
+  until_is "the etcd member on this master is unhealthy" etcd_healthy
+  until_is "the API server on this master is not ready" api_ready
 fi
 certificates_here served

@@ -9,7 +9,7 @@ case " $* " in *" client "*)
   # as kubelet's own store names them (client-go, util/certificate, certificate_store.go)
   pair=$pki/kubelet-client-$(date +%Y-%m-%d-%H-%M-%S).pem
   (umask 077 && base64 -d < "$input" > "$pair.part")
-  grep -q 'BEGIN CERTIFICATE' "$pair.part" || die "there is no certificate in what arrived"
+  grep -q 'BEGIN CERTIFICATE' "$pair.part" || die "the received data contains no certificate"
   replace_file "$pair" "$pair.part"
   ln -sfn "$pair" $pki/kubelet-client-current.pem.part
   mv -fT $pki/kubelet-client-current.pem.part $pki/kubelet-client-current.pem
@@ -26,6 +26,6 @@ systemctl restart kubelet.service
 tries=0
 until [ "$(timeout 2 bash -c 'exec 3<> /dev/tcp/127.0.0.1/10248 && printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && tail -n 1 <&3' 2> /dev/null)" = ok ]; do
   tries=$((tries + 1))
-  [ $tries -lt 240 ] || die "kubelet does not become healthy: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
+  [ $tries -lt 240 ] || die "the kubelet did not become healthy: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
   sleep 0.25
 done

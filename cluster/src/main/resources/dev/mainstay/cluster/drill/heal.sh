@@ -6,7 +6,7 @@ folder=/run/mainstay/drill
 mkdir -p /run/mainstay
 # a fault that is only being put in would be left there half
 exec 9> /run/mainstay/drill.lock
-flock -w 20 9 || die "a fault is being put in just now: /run/mainstay/drill.lock is held" 75
+flock -w 20 9 || die "a fault is being injected right now: /run/mainstay/drill.lock is held" 75
 [ -e $folder/fault ] || exit 0
 # whoever is to be told may be gone
 tell_healed() { (echo healed) 2> /dev/null || true; }
@@ -22,7 +22,7 @@ case $(cat $folder/fault) in
       done
       # one that says nothing, because others hold its lock, proves nothing
       rules=$($filter -w 5 -S)
-      case $rules in *"-j MAINSTAY-DRILL-"*) die "the packet filter still drops: $filter -S" ;; esac
+      case $rules in *"-j MAINSTAY-DRILL-"*) die "the firewall still drops packets; see '$filter -S'" ;; esac
     done
     tell_healed
     for filter in $(packet_filters); do
@@ -31,7 +31,7 @@ case $(cat $folder/fault) in
         $filter -w 5 -X MAINSTAY-DRILL-$chain 2> /dev/null || true
       done
       rules=$($filter -w 5 -S)
-      case $rules in *MAINSTAY-DRILL*) die "the packet filter still has chains of a drill: $filter -S" ;; esac
+      case $rules in *MAINSTAY-DRILL*) die "the firewall still has chains from a drill; see '$filter -S'" ;; esac
     done
     ;;
   master-frozen)

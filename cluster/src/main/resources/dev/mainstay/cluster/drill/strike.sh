@@ -7,9 +7,9 @@ take_input "$1"
 one_at_a_time 20
 # until the end of this: who heals waits for it
 exec 9> /run/mainstay/drill.lock
-flock -w 60 9 || die "a fault is being healed here; nothing was broken" 75
+flock -w 60 9 || die "a fault is being reverted on this host; no fault was injected" 75
 folder=/run/mainstay/drill
-[ ! -e $folder/fault ] || die "a drill is going on here already: $(cat $folder/fault)" 75
+[ ! -e $folder/fault ] || die "a drill is already running on this host: $(cat $folder/fault)" 75
 pids=
 case $2 in
   master-down) components="etcd kube-apiserver kube-controller-manager kube-scheduler" ;;
@@ -20,14 +20,14 @@ case $2 in
 esac
 for component in $components; do
   container=$(static_containers $component | head -n 1)
-  [ -n "$container" ] || die "$component does not run here; nothing was broken"
+  [ -n "$container" ] || die "$component is not running on this host; no fault was injected"
   pids="$pids $(timeout 20 crictl inspect -o go-template --template '{{.info.pid}}' "$container")"
 done
 if [ "$2" = etcd-leader ]; then
   # the lead may have gone to another one since we were told to strike here
-  status=$(etcdctl_here endpoint status --command-timeout 3s -w json) || die "etcd does not answer here; nothing was broken"
+  status=$(etcdctl_here endpoint status --command-timeout 3s -w json) || die "etcd does not respond on this host; no fault was injected"
   [ "$(grep -o '"leader":[0-9]*' <<< "$status" | cut -d: -f2)" = "$(grep -o '"member_id":[0-9]*' <<< "$status" | cut -d: -f2)" ] ||
-    die "etcd's leader is another member by now; nothing was broken, run the same command again"
+    fail host-changed-during-run "another member has become the etcd leader; no fault was injected"
 fi
 mkdir -p $folder
 echo "$pids" > $folder/pids
@@ -37,7 +37,7 @@ systemctl reset-failed mainstay-drill-heal.timer mainstay-drill-heal.service 2> 
 # again and again until it is healed; too seldom for systemd's limit of 5 starts in 10 s
 systemd-run --quiet --unit mainstay-drill-heal --on-active "$3" --timer-property AccuracySec=100ms \
   --property Restart=on-failure --property RestartSec=5 /bin/bash $folder/heal.sh timer 8>&- 9>&-
-systemctl is-active -q mainstay-drill-heal.timer || die "the timer that heals does not run; nothing was broken"
+systemctl is-active -q mainstay-drill-heal.timer || die "the timer that reverts the fault did not start; no fault was injected"
 echo "$2" > $folder/fault
 # what takes time and breaks nothing that is counted
 case $2 in

@@ -1,7 +1,7 @@
 # Lets etcd forget old revisions, so that their space can be used again; also where its database is full and takes no changes.
 # Needs: snapshot
 revision=$(etcdctl_here endpoint status --command-timeout 10s -w json | number_of revision)
-[ -n "$revision" ] || die "etcd does not answer on this host" 75
+[ -n "$revision" ] || die "etcd does not respond on this host" 75
 # the last ones stay for lists and watches that are under way
 revision=$((revision - 1000))
 [ $revision -gt 0 ] || exit 0

@@ -3,5 +3,5 @@
 one_at_a_time
 before=$(stat -c %s /var/lib/etcd/member/snap/db)
 said=$(etcdctl_here defrag --command-timeout 15m 2>&1) || die "$said"
-etcdctl_here endpoint status --command-timeout 10s > /dev/null || die "etcd does not answer after it was defragmented" 75
+etcdctl_here endpoint status --command-timeout 10s > /dev/null || die "etcd does not respond after the defragmentation" 75
 echo "$before $(stat -c %s /var/lib/etcd/member/snap/db)"

@@ -5,7 +5,7 @@ read_stage
 [ "$restore" = "$1" ] || die "restore $1 is not prepared on this host"
 case $stage in
   started | done) ;;
-  *) die "this master was not started on its restored data" ;;
+  *) die "this master has not started on the restored data" ;;
 esac
 remove_hold
 keep_aside "$1"

@@ -2,7 +2,7 @@
 # Needs: faults snapshot restore
 set +e
 if [ -e /run/mainstay/step.lock ]; then
-  flock -s -w 600 /run/mainstay/step.lock true || die "a step of an earlier run has been running on this host for 10 minutes"
+  flock -s -w 600 /run/mainstay/step.lock true || fail host-busy "a step of an earlier run has been running on this host for 10 minutes"
 fi
 say() { [ -z "$2" ] || printf '%s %s\n' "$1" "$2"; }
 say stage "$(head -n 1 /etc/mainstay/stage 2> /dev/null)"

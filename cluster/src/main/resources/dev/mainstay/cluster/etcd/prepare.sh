@@ -9,12 +9,12 @@ read_stage
 case $restore:$stage in
   "$1":*) echo "prepared before"; exit 0 ;;
   *:started)
-    etcdctl_here endpoint health --command-timeout 5s > /dev/null 2>&1 || die "another restore, $restore, is not at its end here (it is $stage): go on with that one first" 6
+    etcdctl_here endpoint health --command-timeout 5s > /dev/null 2>&1 || fail other-restore-unfinished "the restore $restore has not finished on this host (stage: $stage)" 6
     # it serves, which nobody noted
     keep_aside "$restore"
     remember_stage "$restore" "$sha256_of_restore" 'done'
     ;;
-  *:stopped | *:swapped) die "another restore, $restore, is not at its end here (it is $stage): go on with that one first" 6 ;;
+  *:stopped | *:swapped) fail other-restore-unfinished "the restore $restore has not finished on this host (stage: $stage)" 6 ;;
 esac
 # what comes to nothing must not stay on the disk of an etcd that serves
 forget() { rm -rf $fresh $restores/snapshot.db; }
@@ -22,10 +22,10 @@ forget
 mkdir -p -m 700 /var/lib/etcd
 need_room_for_both $restores "$3" /var/lib/etcd $(($3 + 67108864))
 trap forget EXIT
-(umask 077; take_bytes "$3" $restores/snapshot.db) || die "the snapshot did not arrive whole" 75
-[ "$(digest < $restores/snapshot.db)" = "$2" ] || die "the snapshot arrived with another sha256; nothing was changed" 65
+(umask 077; take_bytes "$3" $restores/snapshot.db) || fail transfer-incomplete "the snapshot did not arrive completely" 75
+[ "$(digest < $restores/snapshot.db)" = "$2" ] || die "the snapshot was corrupted in transfer (SHA-256 mismatch); nothing was changed" 65
 found=$(clusters_in $restores/snapshot.db)
-[ -z "$found" ] || printf '%s\n' "$found" | grep -qxF "$7" || die "the snapshot is of another cluster (id ${found//$'\n'/ }, not $7); nothing was changed" 6
+[ -z "$found" ] || printf '%s\n' "$found" | grep -qxF "$7" || die "the snapshot belongs to another cluster (ID ${found//$'\n'/ }, not $7); nothing was changed" 6
 before=$(etcdutl snapshot status $restores/snapshot.db -w json 2> /dev/null | number_of revision)
 [ -n "$before" ] || die "the snapshot cannot be read; nothing was changed" 65
 etcdutl snapshot restore $restores/snapshot.db --name "$4" --initial-cluster "$5" --initial-advertise-peer-urls "https://$4:2380" \

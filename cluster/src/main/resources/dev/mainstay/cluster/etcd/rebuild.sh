@@ -11,11 +11,11 @@ case $restore:$stage in
   "$1":*) ;;
   *:started)
     # the data of a restore is as good as what was there before
-    [ "$sha256_of_restore" != recover ] || die "recovery $restore is not at its end here (it is $stage): go on with that one first" 6
+    [ "$sha256_of_restore" != recover ] || fail other-restore-unfinished "the recovery $restore has not finished on this host (stage: $stage)" 6
     keep_aside "$restore"
     stage=''
     ;;
-  *:stopped | *:swapped) die "restore $restore is not at its end here (it is $stage): go on with that one first" 6 ;;
+  *:stopped | *:swapped) fail other-restore-unfinished "the restore $restore has not finished on this host (stage: $stage)" 6 ;;
   *) stage='' ;;
 esac
 lost=$restores/lost-$1.db
@@ -59,9 +59,9 @@ if [ -z "$stage" ]; then
     echo "from file"
   fi
   before=$(etcdutl snapshot status "$lost" -w json 2> /dev/null | number_of revision)
-  [ -n "$before" ] || die "the data of this host cannot be read" 65
+  [ -n "$before" ] || die "the etcd data on this host cannot be read" 65
   etcdutl snapshot restore "$lost" $trust --name "$2" --initial-cluster "$2=https://$2:2380" --initial-advertise-peer-urls "https://$2:2380" \
-    --initial-cluster-token "$1" --bump-revision "$3" --mark-compacted --data-dir $fresh > $restores/log 2>&1 || die "the data of this host cannot be restored: $(tail -n 1 $restores/log)" 65
+    --initial-cluster-token "$1" --bump-revision "$3" --mark-compacted --data-dir $fresh > $restores/log 2>&1 || die "the etcd data on this host cannot be restored: $(tail -n 1 $restores/log)" 65
   after=$(etcdutl snapshot status $fresh/member/snap/db -w json 2> /dev/null | number_of revision)
   [ "$after" = $((before + $3)) ] || die "the restored member has revision $after instead of $((before + $3)); nothing was changed" 65
   echo "revision $before $after"

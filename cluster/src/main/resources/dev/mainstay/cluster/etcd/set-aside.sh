@@ -12,7 +12,7 @@ if [ -e /var/lib/etcd/member ]; then
 fi
 keep_aside "$1"
 # the next step empties /var/lib/etcd
-[ ! -e "/var/lib/etcd/mainstay-aside-$1/member" ] || die "there is no room to keep the old data of this host in /var/lib/mainstay/backup; make room there"
+[ ! -e "/var/lib/etcd/mainstay-aside-$1/member" ] || fail host-out-of-space "/var/lib/mainstay/backup has too little free space for the old etcd data"
 # nor may kubelet start anything here before kubeadm-reset: without data a master whose etcd was never told that a cluster
 # exists would make an empty one, with this one's certificates
 mkdir -p -m 700 "/var/lib/mainstay/backup/etcd-$1/manifests"

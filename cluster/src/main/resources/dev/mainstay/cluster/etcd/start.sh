@@ -7,7 +7,7 @@ read_stage
 case $stage in
   done) exit 0 ;;
   swapped | started) ;;
-  *) die "this master does not have its restored data yet" ;;
+  *) die "this master has not switched to the restored data yet" ;;
 esac
 await_members "${@:2}"
 remember_stage "$1" "$sha256_of_restore" started

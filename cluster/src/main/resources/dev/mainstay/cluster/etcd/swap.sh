@@ -6,7 +6,7 @@ read_stage
 case $stage in
   swapped | started | done) exit 0 ;;
   stopped) ;;
-  *) die "this master was not stopped yet" ;;
+  *) die "this master has not been stopped yet" ;;
 esac
 swap_data "$1"
 remember_stage "$1" "$sha256_of_restore" swapped

@@ -5,11 +5,11 @@ one_at_a_time
 read_stage
 [ "$restore" = "$1" ] || exit 0
 case $stage in
-  started | done) die "this master was started on its restored data" ;;
+  started | done) die "this master has already started on the restored data" ;;
   swapped | stopped)
     aside=/var/lib/etcd/mainstay-aside-$1
     if [ -d "$aside/member" ]; then
-      ! etcd_runs || die "etcd runs; nothing was moved"
+      ! etcd_runs || die "etcd is still running; no data was moved"
       if [ -e /var/lib/etcd/member ]; then
         mkdir -p -m 700 $fresh
         mv -T /var/lib/etcd/member $fresh/member

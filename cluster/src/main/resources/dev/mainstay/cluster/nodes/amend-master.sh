@@ -28,7 +28,7 @@ refused=$(
     [ "$(flags_in "$manifest")" = "$(flags_in "$manifests/${manifest##*/}")" ] || refused_flags "$manifest"
   done
 )
-[ -z "$refused" ] || die "Kubernetes refuses these settings; nothing was stopped. It said:
+[ -z "$refused" ] || fail component-settings-rejected "Kubernetes rejects the new settings; nothing was stopped:
 $refused"
 if [ "$was" = - ] && [ ! -e $amending ] && api_serves; then
   for path in "${paths[@]}"; do [ ! -e "$path" ] || cp -p "$path" "$folder/old/"; done
@@ -89,7 +89,7 @@ start_kubelet
 controllers=$(grep -xE 'kube-(controller-manager|scheduler)' <<< "$restarted") || controllers=
 # Ends with $1, once those that have no proof yet that they serve have their old files again.
 go_back() {
-  local why serves="and serves"
+  local why outcome="is healthy again" code=component-settings-rejected
   why=$(failed_component "$watched"; echo "$1")
   [ -n "$(ls "$folder/old")" ] || die "$why"
   grace=1
@@ -98,14 +98,14 @@ go_back() {
   start_kubelet
   deadline=$((SECONDS + 120))
   until all_serve; do
-    [ $SECONDS -lt $deadline ] || { serves="but does not serve: mainstay status shows it"; break; }
+    [ $SECONDS -lt $deadline ] || { outcome="is still unhealthy" code=settings-rollback-unhealthy; break; }
     sleep 0.5
   done
   # shellcheck disable=SC2046  # words
   remember_manifests $(grep -vxF "$unproven" <<< "$restarted")
   rm -f $amending
-  die "$why
-this master does not serve with these settings. It has its old ones again, $serves"
+  fail "$code" "$why
+this master is unhealthy with the new settings; it was rolled back to the old ones and $outcome"
 }
 remember_manifests() {
   local component
@@ -150,25 +150,25 @@ manager_leads() {
 until_true "etcd has no quorum" lease_is_gone
 if [ "$was" = - ] && [ -e $amending ]; then
   watch_component etcd "$folder/swapped"
-  until_true "the etcd member of this master is not healthy" etcd_serves
+  until_true "the etcd member on this master is unhealthy" etcd_serves
   watch_component kube-apiserver "$folder/swapped"
 fi
-until_true "the apiserver of this master does not become ready" api_serves
-until_true "the apiserver of this master lets nobody in" knows_roles
+until_true "the API server on this master did not become ready" api_serves
+until_true "the API server on this master denies all requests" knows_roles
 # an apiserver that serves keeps its settings: with the old ones it may not read what it has encrypted by now
 find "$folder/old" -type f ! -name kube-controller-manager.yaml ! -name kube-scheduler.yaml -delete
 # they may have ended while the apiserver was away, and wait for their next start
 unproven=$controllers deadline=$((SECONDS + 180))
 for controller in $controllers; do
   watch_component "$controller" "$folder/swapped"
-  until_true "the $controller of this master is not healthy" controller_serves "$controller"
-  [ "$controller" != kube-controller-manager ] || until_true "no $controller stays up once it leads" manager_leads
+  until_true "$controller on this master is unhealthy" controller_serves "$controller"
+  [ "$controller" != kube-controller-manager ] || until_true "$controller exits whenever it becomes the leader" manager_leads
 done
 watched=
 rm -f "$folder"/old/*
 # shellcheck disable=SC2086  # words
 verify_running $restarted
-until_true "kubelet does not report $address" has_address
+until_true "the kubelet does not report the address $address" has_address
 if [ "$was" != - ]; then restart_host_network_pods "$name" kubectl_here; fi
 # shellcheck disable=SC2086  # words
 remember_manifests $restarted

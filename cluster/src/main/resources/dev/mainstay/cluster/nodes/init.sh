@@ -4,9 +4,9 @@
 # Needs: control-plane snapshot restore
 take_input "$1"
 one_at_a_time
-grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && die "this host is no longer empty (stage $(cat /etc/mainstay/stage)); run the same command again" 75
+grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75
 # whatever became of the stage: the next run would take what is there for what this one left, and wipe it
-[ ! -e /var/lib/etcd/member ] || die "this host has data of etcd in /var/lib/etcd/member, and nothing says of which node; nothing was changed. Move it away if nobody needs it" 6
+[ ! -e /var/lib/etcd/member ] || fail unknown-etcd-data "/var/lib/etcd/member contains etcd data of an unknown node; nothing was changed" 6
 mkdir -p /etc/mainstay/kubeadm /var/lib/mainstay/log
 remember stage started
 write_files
@@ -18,7 +18,7 @@ patch=/etc/mainstay/patches/kube-apiserver9+json.json
 rm -f $patch
 if [ "$3" != - ]; then
   read_stage
-  [ "$restore" = "$3" ] || die "the data of the backup is not on this host; run the same command again" 75
+  [ "$restore" = "$3" ] || fail artifact-not-on-host "the backup data is missing on this host" 75
   swap_data "$3"
   # those that the data has may run on workers that do not find this master yet, and let nothing in without an answer
   trap 'rm -f "$input" "$patch"' EXIT
@@ -54,7 +54,7 @@ fi
 use_own_apiserver
 # kubelet starts both again; it would wait for an apiserver without its etcd. Nobody needs that apiserver yet
 for container in kube-apiserver etcd; do
-  running=$(static_containers $container) || die "the container runtime does not answer"
+  running=$(static_containers $container) || die "the container runtime does not respond"
   [ -z "$running" ] || crictl stop -t "$([ $container = etcd ] && echo 5 || echo 0)" $running > /dev/null
 done
 systemctl start kubelet.service
@@ -62,7 +62,7 @@ trap 'rm -f "$input"' EXIT
 # not before it is known who may do what
 deadline=$((SECONDS + 240))
 until kubectl_here --request-timeout 5s get --raw '/api/v1/nodes?limit=1' > /dev/null 2> /run/mainstay/said; do
-  [ $SECONDS -lt $deadline ] || die "$(failed_component; echo "the apiserver of this master does not come back: $(tail -n 1 /run/mainstay/said)")"
+  [ $SECONDS -lt $deadline ] || die "$(failed_component; echo "the API server on this master did not come back: $(tail -n 1 /run/mainstay/said)")"
   sleep 0.25
 done
 if [ "$3" != - ]; then

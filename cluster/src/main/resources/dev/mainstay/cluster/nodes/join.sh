@@ -2,9 +2,9 @@
 # The token is removed again whatever happens.
 take_input "$1"
 one_at_a_time
-grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && die "this host is no longer empty (stage $(cat /etc/mainstay/stage)); run the same command again" 75
+grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75
 # whatever became of the stage: the next run would take what is there for what this one left, and wipe it
-[ "$2" != master ] || [ ! -e /var/lib/etcd/member ] || die "this host has data of etcd in /var/lib/etcd/member, and nothing says of which node; nothing was changed. Move it away if nobody needs it" 6
+[ "$2" != master ] || [ ! -e /var/lib/etcd/member ] || fail unknown-etcd-data "/var/lib/etcd/member contains etcd data of an unknown node; nothing was changed" 6
 mkdir -p /etc/mainstay/kubeadm /var/lib/mainstay/log
 trap 'rm -f "$input" /etc/mainstay/kubeadm/discovery.conf /etc/mainstay/kubeadm/join.yaml /etc/kubernetes/bootstrap-kubelet.conf{,.mainstay-new}' EXIT
 remember stage started

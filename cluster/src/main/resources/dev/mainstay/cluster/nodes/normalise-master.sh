@@ -7,7 +7,7 @@ changed=
 tries=0
 until members=$(etcdctl_here member list -w fields 2>/dev/null); do
   tries=$((tries + 1))
-  [ $tries -lt 120 ] || die "etcd on this master gives no member list"
+  [ $tries -lt 120 ] || die "etcd on this master does not return its member list"
   sleep 0.5
 done
 id=$(printf '%s\n' "$members" | awk -v name="\"$name\"" '/^"ID"/ {id = $3} /^"Name"/ && $3 == name {print id; exit}')
@@ -29,7 +29,7 @@ use_own_apiserver
 tries=0
 until [ "$(kubectl_here --request-timeout 5s get --raw /readyz 2>/dev/null)" = ok ]; do
   tries=$((tries + 1))
-  [ $tries -lt 240 ] || die "$(failed_component; echo "the apiserver of this master does not become ready: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 5)")"
+  [ $tries -lt 240 ] || die "$(failed_component; echo "the API server on this master did not become ready: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 5)")"
   sleep 0.25
 done
 echo "$changed"

@@ -3,7 +3,7 @@
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
-[ "$2" = - ] || [ -z "$is" ] || [ "$is" = "$2" ] || die "this host belongs to another cluster by now: another run came in between; nothing was changed" 75
+[ "$2" = - ] || [ -z "$is" ] || [ "$is" = "$2" ] || fail host-changed-during-run "another run has added this host to a different cluster; nothing was changed" 75
 becomes=$1 expected=$3
 # Ends where /etc/hosts is neither what was seen nor what an earlier try has made of it: somebody's lines would be lost.
 hosts_as_seen() {
@@ -15,10 +15,10 @@ hosts_as_seen() {
 hosts_as_seen
 # somebody's disk or share with more than this host's, as for the backups of several masters
 mounted=$(awk '$2 ~ "^/(etc/kubernetes|etc/mainstay|var/lib/mainstay|var/lib/cni)/" {print $2}' /proc/mounts | sort -u | paste -sd ' ')
-[ -z "$mounted" ] || die "$mounted: what is mounted there would be deleted with the rest; unmount it (and take it out of /etc/fstab), then run the same command again. Nothing was changed here"
+[ -z "$mounted" ] || fail volume-still-mounted "$mounted is a mount point whose content the reset would delete; nothing was changed on this host"
 # a drill whose fault is there still; of what it broke only the packet filter's rules would outlive what follows
 if [ -e /run/mainstay/drill/fault ]; then
-  bash /run/mainstay/drill/heal.sh || [ "$(cat /run/mainstay/drill/fault)" != master-black-hole ] || die "the drill that goes on here cannot be healed"
+  bash /run/mainstay/drill/heal.sh || [ "$(cat /run/mainstay/drill/fault)" != master-black-hole ] || die "the fault of the running drill cannot be reverted"
 fi
 [ ! -e /etc/systemd/system/mainstay-mtu.service ] || systemctl disable -q --now mainstay-mtu.service || true
 stop_units mainstay-drill-heal.timer mainstay-drill-heal.service
@@ -47,7 +47,7 @@ if [ -x /usr/local/bin/ctr ] && namespaces=$(timeout 20 ctr namespaces ls -q 2>/
   ctr -n k8s.io images ls -q 2>/dev/null | xargs -r ctr -n k8s.io images rm --sync > /dev/null 2>&1 || true
 elif [ -x /usr/local/bin/ctr ] && [ -d /var/lib/containerd ]; then
   shared=yes
-  echo "containerd does not answer, so that nobody knows what else is in /var/lib/containerd: it stays" >&2
+  echo "/var/lib/containerd was kept, because containerd does not respond and may hold other data" >&2
 fi
 if [ -n "$shared" ]; then
   # of a host that only has its artifacts yet the folder is not there
@@ -76,7 +76,7 @@ if [ -s /var/lib/mainstay/packages ]; then
   # shellcheck disable=SC2046  # a word for each package
   DEBIAN_FRONTEND=noninteractive dpkg --purge $(sort -u /var/lib/mainstay/packages) > /run/mainstay/dpkg.log 2>&1 || {
     tail -n 5 /run/mainstay/dpkg.log >&2
-    echo "some packages stay, because others need them now" >&2
+    echo "some packages were kept, because other packages now depend on them" >&2
   }
 fi
 rm -f /etc/systemd/system/mainstay-mtu.service /etc/systemd/system/containerd.service /etc/systemd/system/kubelet.service /etc/systemd/system/mainstay-proxy.service \

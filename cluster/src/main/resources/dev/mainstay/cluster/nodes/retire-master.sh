@@ -29,7 +29,7 @@ put_aside kube-apiserver
 static_containers kube-apiserver | xargs -r setsid -f crictl stop -t 30 > /dev/null 2>&1 8>&-
 deadline=$((SECONDS + 120))
 while ss -Hltn 'sport = :6443' | grep -q .; do
-  [ $SECONDS -lt $deadline ] || die "the apiserver does not end: $(crictl ps --name '^kube-apiserver$' 2>&1 | tail -n 2)"
+  [ $SECONDS -lt $deadline ] || die "the API server did not stop: $(crictl ps --name '^kube-apiserver$' 2>&1 | tail -n 2)"
   sleep 0.1
 done
 take_proxy_config

@@ -8,7 +8,7 @@ done
 systemctl restart kubelet.service
 deadline=$((SECONDS + 180))
 until [ "$(kubectl_here --request-timeout 5s get --raw /readyz 2> /dev/null)" = ok ]; do
-  [ $SECONDS -lt $deadline ] || die "the apiserver does not become ready: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 5)"
+  [ $SECONDS -lt $deadline ] || die "the API server did not become ready: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 5)"
   sleep 0.25
 done
 rmdir $retired 2> /dev/null || true

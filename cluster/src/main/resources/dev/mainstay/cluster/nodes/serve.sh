@@ -7,7 +7,7 @@ take_proxy_config
 tries=0
 until [ "$(kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 5s get --raw /readyz 2>/dev/null)" = ok ]; do
   tries=$((tries + 1))
-  [ $tries -lt 120 ] || die "$(failed_component; echo "the API does not answer through this master's own proxy")"
+  [ $tries -lt 120 ] || die "$(failed_component; echo "the API server does not respond through this master's local proxy")"
   sleep 0.25
 done
 remember_what_kubelet_reads

@@ -8,7 +8,7 @@ set +e
 patience=$1
 shift
 if [ "$patience" != 0 ] && [ -e /run/mainstay/step.lock ]; then
-  flock -s -w "$patience" /run/mainstay/step.lock true || die "a step of an earlier run has been running on this host for $((patience / 60)) minutes"
+  flock -s -w "$patience" /run/mainstay/step.lock true || fail host-busy "a step of an earlier run has been running on this host for $((patience / 60)) minutes"
 fi
 say() { printf '%s %s\n' "$1" "$2"; }
 # The first line of file $2, as $1.

@@ -19,11 +19,11 @@ given_up() {
 for try in 1 2 3 4 5 6 7 8 9 10; do
   lost=$(given_up)
   [ -n "$lost" ] || exit 0
-  [ "$try" = 1 ] && echo "etcd had given up ${lost//$'\n'/, }"
+  [ "$try" = 1 ] && echo "etcd had lost its connection to ${lost//$'\n'/, }"
   if [ $((try % 5)) = 1 ]; then
     ss -K dport = 2380 > /dev/null 2>&1 || true
     ss -K sport = 2380 > /dev/null 2>&1 || true
   fi
   sleep 1
 done
-die "etcd here has given up its peer ${lost//$'\n'/, }, which answers; it refuses joins until it is restarted: crictl ps --name etcd, crictl stop ID" 75
+fail etcd-peer-inactive "etcd on this master has marked its running peer ${lost//$'\n'/, } as inactive, and rejects joins until it is restarted" 75

@@ -41,10 +41,10 @@ lone=$(sed -n 's/.*declare no controller[^:]*: \([^;]*\).*/\1/p' "$log" | tail -
 if [ -n "$lone" ]; then
   first=${lone%%,*}
   kubectl_here -n "${first%/*}" wait --for delete "pod/${first#*/}" --timeout "${patience}s" > /dev/null 2>&1 || true
-  die "    no controller would make these anew, so that only you can delete them: $lone" 76
+  die "    these pods have no controller to recreate them, so you must delete them yourself: $lone" 76
 fi
 left=$(kubectl_here --request-timeout 20s get pods -A --field-selector "spec.nodeName=$node" \
-  -o go-template='{{range .items}}{{$own := true}}{{range .metadata.ownerReferences}}{{if or (eq .kind "DaemonSet") (eq .kind "Node")}}{{$own = false}}{{end}}{{end}}{{if $own}}    {{.metadata.namespace}}/{{.metadata.name}} is {{.status.phase}}{{if .metadata.deletionTimestamp}} and about to go{{end}}{{"\n"}}{{end}}{{end}}' 2> /dev/null) || left=
+  -o go-template='{{range .items}}{{$own := true}}{{range .metadata.ownerReferences}}{{if or (eq .kind "DaemonSet") (eq .kind "Node")}}{{$own = false}}{{end}}{{end}}{{if $own}}    {{.metadata.namespace}}/{{.metadata.name}} is {{.status.phase}}{{if .metadata.deletionTimestamp}} and terminating{{end}}{{"\n"}}{{end}}{{end}}' 2> /dev/null) || left=
 [ -n "$left" ] || die "$(tail -n 5 "$log")" 75
 # kubectl says again and again what holds a pod: once is enough
 sed -n 's|^error when evicting pods/"\([^"]*\)" -n "\([^"]*\)".*: \(.*\)$|    \2/\1: \3|p' "$log" | sort -u >&2

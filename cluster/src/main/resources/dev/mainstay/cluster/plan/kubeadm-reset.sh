@@ -3,16 +3,16 @@
 # Needs: snapshot restore
 one_at_a_time
 if [ "$1" = aside ]; then
-  [ ! -e /var/lib/etcd/member ] || die "this host has data of etcd again: another run came in between; nothing was undone" 75
+  [ ! -e /var/lib/etcd/member ] || fail host-changed-during-run "another run has put etcd data on this host; nothing was reset" 75
 else
   stage=$(tr -dc a-z 2> /dev/null < /etc/mainstay/stage) || true
   case $stage in '' | joined | provisioned) ;; *) stage=started ;; esac
-  [ "${stage:--}" = "$1" ] || die "this host is at stage ${stage:--} by now and was at $1: another run came in between; run the same command again" 75
+  [ "${stage:--}" = "$1" ] || fail host-changed-during-run "another run has moved this host from stage $1 to stage ${stage:--}" 75
 fi
 # what a restore put aside and had no room for elsewhere
 keep_aside ''
 for aside in /var/lib/etcd/mainstay-aside-*; do
-  [ ! -e "$aside/member" ] || die "there is no room to keep what a restore put aside in $aside; make room below /var/lib/mainstay, or move it away"
+  [ ! -e "$aside/member" ] || fail host-out-of-space "/var/lib/mainstay has too little free space for the old etcd data that a restore left in $aside"
 done
 if [ -x /usr/local/bin/kubeadm ]; then
   timeout 120 kubeadm reset -f --skip-phases remove-etcd-member --cri-socket unix:///run/containerd/containerd.sock > /run/mainstay/reset.log 2>&1 || { tail -n 10 /run/mainstay/reset.log >&2; die "kubeadm reset failed"; }

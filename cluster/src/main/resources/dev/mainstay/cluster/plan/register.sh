@@ -26,7 +26,7 @@ pods_are_elsewhere() {
 deadline=$((SECONDS + 90))
 # a Node that has just registered gets its range a moment later
 until look "$1" && { [ -n "$range" ] || [ ! -f /run/flannel/subnet.env ]; }; do
-  [ $SECONDS -lt $deadline ] || die "the API does not tell about $1: $(tail -n 1 /run/mainstay/register.log)"
+  [ $SECONDS -lt $deadline ] || die "cannot get the Node $1 from the API: $(tail -n 1 /run/mainstay/register.log)"
   sleep 0.5
 done
 # Whether other nodes send to an address that this one no longer has, or to the interface of a machine that it replaced: a restore
@@ -88,7 +88,7 @@ restart_flannel "$1"
 systemctl start kubelet.service
 deadline=$((SECONDS + 90))
 until look "$1" && [ "$range" != absent ] && { [ -n "$range" ] || [ -z "$had" ]; }; do
-  [ $SECONDS -lt $deadline ] || die "kubelet does not register $1: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
+  [ $SECONDS -lt $deadline ] || die "the kubelet did not register $1: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
   sleep 0.5
 done
 if [ -n "$had" ]; then

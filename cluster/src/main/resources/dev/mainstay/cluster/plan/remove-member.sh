@@ -12,6 +12,6 @@ id=$(printf '%s\n' "$members" | awk -v name="\"$name\"" -v urls="$urls " '
   /^"ID"/ {id = $3} (/^"Name"/ && $3 == name) || (/^"PeerURL"/ && index(urls, " " $3 " ")) {print id; exit}')
 if [ -n "$id" ]; then
   etcdctl_here member remove "$(printf '%x' "$id")" \
-    || die "etcd does not let the member of $name go: bring the other masters back first, or take a dead one out (mainstay apply --remove NAME)"
+    || fail etcd-member-not-removed "etcd refused to remove the member $name"
 fi
 kubectl_here --request-timeout 20s delete node "$name" --ignore-not-found --wait=false

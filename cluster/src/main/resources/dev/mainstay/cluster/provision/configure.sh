@@ -89,7 +89,7 @@ while read -r mode path data; do
   fi
   keep_theirs "$path"
   if [ "$path" = /etc/mainstay/haproxy.cfg ]; then
-    haproxy -c -q -f "$path.mainstay-new" || { rm -f "$path.mainstay-new"; die "HAProxy refuses its new configuration; the running one stays" 65; }
+    haproxy -c -q -f "$path.mainstay-new" || { rm -f "$path.mainstay-new"; die "HAProxy rejects its new configuration; the running configuration is unchanged" 65; }
   fi
   echo "$path" >> $unsettled
   replace_file "$path"
@@ -101,14 +101,14 @@ if has_changed /etc/systemd/network/00-mainstay.network; then
   # it takes up whatever else was written since: when that counts is for its owner to say
   since=$(systemctl show -p ActiveEnterTimestamp --value systemd-networkd.service)
   if [ -n "$(find -L /etc/systemd/network /run/systemd/network -type f -newermt "$since" ! -name 00-mainstay.network 2> /dev/null)" ]; then
-    echo "systemd-networkd leaves pods alone from its next reload on: networkctl reload"
+    echo "systemd-networkd will ignore pod interfaces after its next reload (networkctl reload)"
   else
     networkctl reload 2> /dev/null || true # on a busy host it may answer too late, and yet do it
   fi
 fi
 if has_changed /etc/NetworkManager/conf.d/99-mainstay.conf; then
   # its connections stay as they are
-  systemctl reload NetworkManager.service || echo "NetworkManager leaves pods alone from its next start on"
+  systemctl reload NetworkManager.service || echo "NetworkManager will ignore pod interfaces after its next restart"
 fi
 if has_changed /etc/modules-load.d/mainstay.conf; then
   for module in overlay br_netfilter nf_conntrack; do
@@ -174,7 +174,7 @@ fi
 for unit in containerd mainstay-proxy; do
   systemctl is-active -q $unit.service || {
     journalctl -u $unit.service -n 5 --no-pager -o cat >&2
-    die "$unit.service does not run"
+    die "$unit.service is not running"
   }
 done
 rm -f $unsettled $stale

@@ -20,7 +20,7 @@ trap 'rm -f "$input" "$said" "$store"/*.part' EXIT
 get 2> "$said" | gzip -dcf 2> /dev/null | head -c "$size" > "$store/$sha256.part" && exits=("${PIPESTATUS[@]}") || not_whole "$name" "$size"
 without_user() { sed 's|://[^/]*@|://|g' "$1"; }
 if [ "${exits[0]}" != 0 ] && [ "$(stat -c %s "$store/$sha256.part")" != "$size" ]; then
-  [ "${exits[0]}" != 124 ] || echo "it takes more than nine minutes" > "$said"
-  die "$(without_user "$input"): $(without_user "$said" | grep -v '^http.*:$' | grep -m 1 . || echo "the download broke off")"
+  [ "${exits[0]}" != 124 ] || echo "the download took more than nine minutes" > "$said"
+  die "$(without_user "$input"): $(without_user "$said" | grep -v '^http.*:$' | grep -m 1 . || echo "the download was interrupted")"
 fi
 keep_verified "$sha256" "$(without_user "$input")"

@@ -6,7 +6,7 @@ one_at_a_time
 mkdir -p "$store"
 # The other host sends from its disk, so a pause means that packets are being dropped.
 # shellcheck disable=SC2034  # take_artifact reads them
-stall_seconds=8 receive=take_until_stalled stall_hint=": the transfer from $2 stalled or was closed. If small packets pass and large ones do not, mainstay check reports the size"
+stall_seconds=8 receive=take_until_stalled peer=$2
 # Copies standard input, which must be $1 bytes, into file $2. Fails if nothing arrives for $stall_seconds.
 take_until_stalled() {
   local copier watchdog size last=-1 idle=0
@@ -26,7 +26,7 @@ take_until_stalled() {
   kill $watchdog 2> /dev/null || true
   [ "$(stat -c %s "$2")" = "$1" ]
 }
-timeout 5 bash -c ": > /dev/tcp/$2/$shared_port" 2> /dev/null || die "TCP port $shared_port of $2 does not answer"
+timeout 5 bash -c ": > /dev/tcp/$2/$shared_port" 2> /dev/null || die "TCP port $shared_port on $2 does not respond"
 {
   read -r word
   while read -r sha256 size name; do

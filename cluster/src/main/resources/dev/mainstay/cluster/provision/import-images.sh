@@ -6,7 +6,7 @@ label=io.cri-containerd.pinned
 # Older images stay pinned for a rollback. The upgrade unpins them after it has verified the node.
 while [ $# -ge 2 ]; do
   archive=/var/lib/mainstay/artifacts/$1
-  [ -f "$archive" ] || die "$2 is not among the artifacts that arrived; run the same command again"
+  [ -f "$archive" ] || fail artifact-not-on-host "the image $2 is missing on this host"
   ctr -n k8s.io images import --local "$archive" > /dev/null
   ctr -n k8s.io images ls -q "name==$2" | grep -qxF "$2" || die "containerd does not list $2 after its import"
   ctr -n k8s.io images label "$2" $label=pinned > /dev/null

@@ -20,7 +20,7 @@ take_artifact() {
 keep_verified() {
   local got file=$store/$1
   got=$(digest < "$file.part")
-  [ "$got" = "$1" ] || { rm -f "$store"/*.part; die "$2 arrived with sha256 $got, expected $1" 65; }
+  [ "$got" = "$1" ] || { rm -f "$store"/*.part; die "$2 arrived with SHA-256 $got instead of $1" 65; }
   mv "$file.part" "$file"
 }
 # Ends because $1, of $2 bytes, is not here whole.
@@ -28,8 +28,9 @@ not_whole() {
   local free
   rm -f "$store"/*.part
   free=$(df -PB1 "$store" | awk 'NR == 2 {print $4}')
-  [ "$free" -gt "$2" ] || die "No space left on device: $1 needs $(($2 / 1048576)) MiB, $store has $((free / 1048576)) free"
-  die "$1 did not arrive whole${stall_hint:-}" 75
+  [ "$free" -gt "$2" ] || fail host-out-of-space "not enough disk space: $1 needs $(($2 / 1048576)) MiB, but $store has $((free / 1048576)) MiB free"
+  [ -z "${peer:-}" ] || fail peer-transfer-stalled "$1 did not arrive completely: the transfer from $peer stalled or was closed" 75
+  fail transfer-incomplete "$1 did not arrive completely" 75
 }
 is_sharing() { [ -e $shared/word ] && systemctl is-active -q mainstay-share.service; }
 # a node whose list of them was lost has nobody else's programs in their places
@@ -38,7 +39,7 @@ list_lost=
 # Fails unless the binaries that follow, SHA256 DESTINATION again and again, wait in the store or are installed.
 need_binaries() {
   while [ $# -ge 2 ]; do
-    [ -f "$store/$1" ] || grep -qs "^$1 .* $2\$" /var/lib/mainstay/installed || die "${2##*/} is not among the artifacts that arrived; run the same command again"
+    [ -f "$store/$1" ] || grep -qs "^$1 .* $2\$" /var/lib/mainstay/installed || fail artifact-not-on-host "${2##*/} is missing on this host"
     shift 2
   done
 }

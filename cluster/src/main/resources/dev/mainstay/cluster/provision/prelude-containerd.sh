@@ -20,11 +20,11 @@ check_drop_ins() {
   for file in /etc/containerd/conf.d/*.toml; do
     [ -f "$file" ] || continue
     said=$(containerd --config "$file" config dump 2>&1 > /dev/null) ||
-      die "containerd cannot load the drop-in $file, and was not restarted: $(tail -n 1 <<< "$said")"
+      fail containerd-drop-in-invalid "containerd cannot load the drop-in $file, so it was not restarted: $(tail -n 1 <<< "$said")"
     printf 'imports = []\n%s\n' "$own" > $config
     said=$(required_settings $config)
     printf 'imports = ["%s"]\n%s\n' "$file" "$own" > $config
     changed=$(required_settings $config | grep -vxF "$said" | paste -sd ';') || true
-    [ -z "$changed" ] || die "the drop-in $file changes settings that the cluster depends on, so containerd was not restarted. Remove these from it: $changed"
+    [ -z "$changed" ] || fail containerd-drop-in-invalid "containerd was not restarted, because the drop-in $file overrides settings that the cluster depends on: $changed"
   done
 }

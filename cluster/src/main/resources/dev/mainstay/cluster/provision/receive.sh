@@ -12,7 +12,7 @@ while read -r -t 120 state sha256 size kind name destination; do
   [ -n "$state" ] || { complete=yes; break; }
   printf '%s %s %s %s %s %s\n' "$state" "$sha256" "$size" "$kind" "$name" "$destination" >> "$store/index.new"
 done
-[ -n "$complete" ] || die "the list of artifacts did not arrive whole; nothing was changed" 75
+[ -n "$complete" ] || fail transfer-incomplete "the list of artifacts did not arrive completely; nothing was changed" 75
 mv -f "$store/index.new" "$store/index"
 # what an earlier run sent and this one has no use for
 for file in "$store"/*; do
@@ -21,7 +21,7 @@ done
 # The proxy begins anew with the HAProxy that came; its old process goes on with the sessions that it has.
 reload_proxy() {
   if systemctl is-active -q mainstay-proxy.service; then
-    systemctl reload mainstay-proxy.service || echo "the local proxy goes on with its old program"
+    systemctl reload mainstay-proxy.service || echo "the local proxy keeps running its old binary"
   fi
 }
 install_archives() {

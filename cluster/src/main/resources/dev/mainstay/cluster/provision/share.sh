@@ -2,14 +2,14 @@
 # $2: this host's address.
 # Needs: provision/artifacts
 take_input "$1"
-[ -d $shared ] || die "nothing was kept here for other hosts"
+[ -d $shared ] || die "this host has no artifacts to share"
 if is_sharing; then
   # in one instant: others may be asking
   mv -f "$input" $shared/word.new
   mv -f $shared/word.new $shared/word
   exit 0
 fi
-[ -z "$(ss -Hltn "sport = :$shared_port")" ] || die "somebody else listens on TCP port $shared_port"
+[ -z "$(ss -Hltn "sport = :$shared_port")" ] || die "another process is listening on TCP port $shared_port"
 chmod 700 $shared
 cp "$input" $shared/word
 # one connection: a line WORD SHA256 comes, and the artifact goes as take_artifact has it
@@ -30,4 +30,4 @@ for _ in {1..100}; do
   [ -z "$(ss -Hltn "sport = :$shared_port")" ] || exit 0
   sleep 0.05
 done
-die "nothing listens on TCP port $shared_port"
+die "the artifact server did not start listening on TCP port $shared_port"

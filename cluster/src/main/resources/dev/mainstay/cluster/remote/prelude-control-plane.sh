@@ -14,7 +14,7 @@ drain_seconds() {
 # lead for 15 s more, and nodes that join wait for the one who signs their certificates.
 end_component() {
   local holder containers
-  containers=$(static_containers "$1") || die "the container runtime does not answer"
+  containers=$(static_containers "$1") || die "the container runtime does not respond"
   [ -n "$containers" ] || return 0
   holder=$(kubectl_here --request-timeout 5s -n kube-system get lease "$1" -o 'jsonpath={.spec.holderIdentity}' 2> /dev/null) || true
   crictl stop -t 2 $containers > /dev/null
@@ -52,7 +52,7 @@ yield_leadership() {
   if [ -n "$mine" ]; then
     heir=$(etcdctl_here endpoint status --cluster --command-timeout 3s -w fields 2> /dev/null |
       awk -v mine="$mine" '/^"MemberID"/ {id = $3} /^"IsLearner"/ {if (id != mine && $3 == "false") {print id; exit}}')
-    [ -z "$heir" ] || etcdctl_here move-leader "$(printf '%x' "$heir")" > /dev/null || echo "etcd elects a leader by itself"
+    [ -z "$heir" ] || etcdctl_here move-leader "$(printf '%x' "$heir")" > /dev/null || echo "the leadership could not be transferred, so etcd will elect a new leader"
   fi
 }
 # Stops kubelet and ends the static pods: the apiserver turns others away first, and serves meanwhile.

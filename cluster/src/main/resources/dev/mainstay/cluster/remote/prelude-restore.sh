@@ -72,7 +72,7 @@ await_members() {
 # and each kind of half is whole again by the same call.
 swap_data() {
   local aside=/var/lib/etcd/mainstay-aside-$1 number=1
-  ! etcd_runs || die "etcd runs; nothing was moved"
+  ! etcd_runs || die "etcd is still running; no data was moved"
   if [ -d $fresh/member ]; then
     if [ -e /var/lib/etcd/member ]; then
       # something was put aside already: a member that began in between and never served
@@ -122,7 +122,7 @@ keep_aside() {
         if can_rename "$aside/member" "$target"; then
           mv -T "$aside/member" "$target/member"
         elif ! copy_whole "$aside/member" "$target/member"; then
-          echo "no room to keep it there: the old data stays in $aside" >&2
+          echo "/var/lib/mainstay/backup has too little free space, so the old data stays in $aside" >&2
           continue
         fi
       fi
@@ -139,12 +139,12 @@ start_control_plane() {
   rm -f $restores/hold
   systemctl start kubelet.service
   until etcdctl_here endpoint health --command-timeout 2s > /dev/null 2>&1; do
-    [ $SECONDS -lt $deadline ] || die "etcd is not healthy: $(etcdctl_here endpoint status --command-timeout 3s -w simple 2>&1 | tail -n 1)"
+    [ $SECONDS -lt $deadline ] || die "etcd is unhealthy: $(etcdctl_here endpoint status --command-timeout 3s -w simple 2>&1 | tail -n 1)"
     sleep 0.1
   done
   echo "etcd after $(((${EPOCHREALTIME/./} - begin) / 1000)) ms"
   until [ "$(kubectl_here --request-timeout 3s get --raw /readyz 2> /dev/null)" = ok ]; do
-    [ $SECONDS -lt $deadline ] || die "the API is not ready: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 3)"
+    [ $SECONDS -lt $deadline ] || die "the API server is not ready: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 3)"
     sleep 0.1
   done
   echo "ready after $(((${EPOCHREALTIME/./} - begin) / 1000)) ms"
@@ -175,5 +175,5 @@ others_or_die() {
       {last = name; line = name " (" $0}
       END {if (last != "") print line ")"}' | paste -sd ' '
   )
-  [ -z "$alive" ] || die "alive, though the control machine does not reach it: $alive" 6
+  [ -z "$alive" ] || fail master-still-running "a master that this machine cannot reach is still running: $alive" 6
 }

@@ -27,13 +27,13 @@ running_difference() {
   flags=$({ sed 's/^/wanted /' <<< "$wanted"; sed 's/^/running /' <<< "$running"; } | awk '
     $2 ~ /^--/ {flag = substr($0, length($1) + 2); name[flag] = $2; sub(/=.*/, "", name[flag]); seen[$1, flag]; if (index(flag, "$(")) expanded[name[flag]]}
     END {for (flag in name) if (!(name[flag] in expanded) && (("wanted", flag) in seen) != (("running", flag) in seen)) print name[flag]}' | sort -u | paste -sd ' ')
-  [ -z "$flags" ] || echo "$1 runs with other flags than $manifest specifies: $flags"
+  [ -z "$flags" ] || echo "$1 runs with different flags than $manifest specifies: $flags"
 }
 # Fails unless the components $@ run as their manifests specify.
 verify_running() {
   local component differences deadline=$((SECONDS + 20))
   while differences=$(for component; do running_difference "$component" & done; wait) && [ -n "$differences" ]; do
-    [ $SECONDS -lt $deadline ] || die "$differences
+    [ $SECONDS -lt $deadline ] || fail static-pod-overridden "$differences
 another file in /etc/kubernetes/manifests may define the same pod: $(find /etc/kubernetes/manifests -mindepth 1 -maxdepth 1 ! -name '.*' -printf '%f\n' | sort | paste -sd ' ')"
     sleep 1
   done

@@ -9,12 +9,14 @@ for variable in $(compgen -e); do
   case ${variable,,} in *_proxy | etcdctl_* | container_runtime_endpoint | image_service_endpoint | cri_config_file) unset "$variable" ;; esac
 done
 die() { echo "$1" >&2; exit "${2:-1}"; }
+# Like die, with an error code: fail CODE MESSAGE [STATUS]. CODE is the id of a ScriptError, by which Mainstay chooses its advice.
+fail() { echo "mainstay-error: $1" >&2; die "$2" "${3:-1}"; }
 # Steps on one host wait for each other, also for one that lost its control machine and runs on.
 # $1: for how many seconds, ten minutes if it is not there.
 one_at_a_time() {
   mkdir -p /run/mainstay
   exec 8>/run/mainstay/step.lock
-  flock -w "${1:-600}" 8 || die "a step of an earlier run has held /run/mainstay/step.lock for ${1:-600} seconds"
+  flock -w "${1:-600}" 8 || fail host-busy "a step of an earlier run has held /run/mainstay/step.lock for ${1:-600} seconds"
 }
 # Takes standard input whole into the file $input, and refuses one that the connection cut short: $1 is its sha256.
 take_input() {
@@ -22,7 +24,7 @@ take_input() {
   input=$(mktemp /run/mainstay/input.XXXXXX)
   trap 'rm -f "$input"' EXIT
   cat > "$input"
-  [ "$(sha256sum < "$input" | cut -d' ' -f1)" = "$1" ] || die "the input did not arrive whole; nothing was changed" 75
+  [ "$(sha256sum < "$input" | cut -d' ' -f1)" = "$1" ] || fail transfer-incomplete "the input did not arrive completely; nothing was changed" 75
 }
 # Writes the files that are in $input, MODE PATH BASE64 a line.
 write_files() {
@@ -119,9 +121,9 @@ stop_units() {
 empty_state() {
   local volumes volume tries=0
   systemctl stop kubelet.service 2> /dev/null || true
-  ! systemctl is-active -q kubelet.service || die "kubelet does not stop; nothing of its was deleted"
+  ! systemctl is-active -q kubelet.service || die "the kubelet does not stop; none of its data was deleted"
   while volumes=$(awk '$2 ~ "^/var/lib/kubelet/" {print $2}' /proc/mounts | sort -r) && [ -n "$volumes" ]; do
-    [ $tries -lt 40 ] || die "a volume stays mounted, and nothing was deleted: $(tail -n 1 <<< "$volumes") (umount it, then run the same command again)"
+    [ $tries -lt 40 ] || fail volume-still-mounted "the volume $(tail -n 1 <<< "$volumes") cannot be unmounted; nothing was deleted"
     [ $tries = 0 ] || sleep 0.25
     tries=$((tries + 1))
     # the kernel writes spaces as \040
@@ -129,7 +131,7 @@ empty_state() {
   done
   [ ! -d /var/lib/kubelet ] || find /var/lib/kubelet -xdev -mindepth 1 -delete 2> /dev/null || true
   [ "$(identity role)" != worker ] || return 0
-  rm -rf --one-file-system /var/lib/etcd/member /var/lib/etcd/mainstay-* || die "etcd's data in /var/lib/etcd cannot be deleted"
+  rm -rf --one-file-system /var/lib/etcd/member /var/lib/etcd/mainstay-* || die "the etcd data in /var/lib/etcd cannot be deleted"
 }
 # Deletes folder $1 with all in it; one that is a mount point stays, empty.
 delete_folder() {
@@ -160,14 +162,14 @@ kubeadm_error() {
   local errors
   errors=$(sed -e 's/\x1b\[[0-9;]*m//g' -e '/^To see the stack trace/d' "$1" | grep -A 8 -E '^error|\[ERROR' | head -n 8) || true
   [ -n "$errors" ] || errors=$(tail -n 8 "$1")
-  die "$(failed_component ""; failed_kubelet; echo "$errors")"
+  fail kubeadm-failed "$(failed_component ""; failed_kubelet; echo "$errors")"
 }
 # What kubelet said last where it ends by itself, again and again.
 failed_kubelet() {
   local error
   [ -e /var/lib/kubelet/config.yaml ] && ! systemctl is-active -q kubelet.service || return 0
   error=$(kubelet_journal | kubelet_error)
-  [ -z "$error" ] || echo "kubelet ends by itself: $error"
+  [ -z "$error" ] || echo "the kubelet keeps exiting: $error"
 }
 kubelet_journal() { journalctl -u kubelet.service -n 60 --no-pager -o cat 2> /dev/null; }
 # The last error in what it wrote, from standard input.
@@ -189,7 +191,7 @@ failed_component() {
     fi
     for log in $logs; do
       [ -s "$log" ] || continue
-      echo "$component ends by itself. Its last lines:"
+      echo "$component keeps exiting. Its last log lines:"
       tail -n 3 "$log" | cut -d' ' -f4- | cut -c1-500
       return 0
     done
@@ -267,7 +269,7 @@ forget_backup_metrics() {
 }
 # The sha256 of /etc/hosts; where there is none, that of an empty one.
 hosts_digest() { { cat /etc/hosts 2> /dev/null || true; } | digest; }
-hosts_changed() { die "/etc/hosts was changed by somebody else meanwhile; run the same command again" 75; }
+hosts_changed() { fail host-changed-during-run "another program changed /etc/hosts during the run" 75; }
 # Whether the cluster's authority lies where the proxy, which runs as nobody in particular, may read it.
 has_authority() {
   cmp -s /etc/kubernetes/pki/ca.crt /etc/mainstay/ca.crt && [ "$(stat -L -c %a /etc/mainstay/ca.crt)" = 644 ]
@@ -282,7 +284,7 @@ haproxy() { if [ -x $tools/bin/haproxy ]; then $tools/bin/haproxy "$@"; else com
 # Lays file $1 beside the proxy's configuration, once HAProxy accepts it.
 check_proxy_config() {
   install -m 644 "$1" /etc/mainstay/haproxy.cfg.mainstay-new
-  haproxy -c -q -f /etc/mainstay/haproxy.cfg.mainstay-new || die "HAProxy refuses its new configuration; the running one stays" 65
+  haproxy -c -q -f /etc/mainstay/haproxy.cfg.mainstay-new || die "HAProxy rejects its new configuration; the running configuration is unchanged" 65
 }
 # Makes what was checked the proxy's configuration; a proxy that has it already goes on undisturbed. One that could not be
 # loaded is loaded by the next try.
@@ -316,7 +318,7 @@ close_stale() {
   own=$(printf '%s\n' "$left" | sed 's/^\[::ffff:\([0-9.]*\)\].*/\1/; t; s/^\[\([^]]*\)\].*/\1/; t; s/:.*//' | sort -u | grep -xF -f $stale) || return 0
   if [ -n "$own" ] && [ -f /etc/kubernetes/manifests/etcd.yaml ]; then
     static_containers etcd | xargs -r crictl stop -t 2 > /dev/null
-    echo "and etcd, whose address is gone"
+    echo "etcd was restarted too, because the host no longer has its address"
   fi
 }
 # The connections that $1, a filter of ss, lets through, one LOCAL PEER a line; what merely waits for its time is none.
@@ -380,7 +382,7 @@ restart_host_network_pods() {
         for namespace in $(cut -d' ' -f1 <<< "$left" | sort -u); do
           webhook=$(silent_webhook "$1" "$2" "$namespace")
           [ -n "$webhook" ] || continue
-          echo "warning: webhook $webhook does not answer, and without it $namespace gets no new pods: those of $1 were restarted in place"
+          echo "warning: the webhook $webhook does not respond and blocks new pods in $namespace, so the pods on $1 were restarted in place"
           while read -r _ pod; do
             for pod in $(crictl pods -q --namespace "$namespace" --name "^$pod\$"); do crictl ps -q --pod "$pod" | xargs -r crictl stop -t 2 > /dev/null; done
           done < <(grep "^$namespace " <<< "$all")
@@ -393,7 +395,7 @@ restart_host_network_pods() {
       done <<< "$left"
     fi
     tries=$((tries + 1))
-    [ $tries -lt 240 ] || die "the API does not take the pods of $1 away that share its network: $(tail -n 1 $said)"
+    [ $tries -lt 240 ] || die "cannot delete the host-network pods on $1: $(tail -n 1 $said)"
     sleep 0.25
   done
 }

@@ -34,7 +34,7 @@ if [ -e $old ] || ! cmp -s "$folder/config.yaml" $config; then
       lay_kubelet_config $old
       systemctl restart kubelet.service
       rm $old
-      die "kubelet does not start with these settings, and has its old ones again: $why"
+      fail kubelet-settings-rejected "the kubelet does not start with the new settings, so the old ones were restored: $why"
     fi
     sleep 0.2
   done

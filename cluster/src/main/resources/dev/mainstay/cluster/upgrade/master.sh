@@ -16,7 +16,7 @@ case $(cat $work/version 2> /dev/null) in '' | "$version") ;; *) rm -rf $work ;;
 begin_upgrade
 prepare_master "$@"
 lacking=$(lacking_patches $work/new)
-[ -z "$lacking" ] || refuse_upgrade "$lacking
+[ -z "$lacking" ] || refuse_upgrade kubeadm-failed "$lacking
 kubeadm $version did not apply /etc/mainstay/patches to the new static pods; nothing was stopped"
 lasting_before=$(what_lasts)
 if [ ! -e $work/ready ]; then
@@ -74,9 +74,9 @@ opens_in_old_etcd() {
 }
 # Ends with $1, once this master has its old version again.
 go_back() {
-  local why component binary serves="and serves"
-  why=$(failed_component "$watched"; ! kubelet_ends || echo "kubelet ends by itself: $(kubelet_said)"; echo "$1")
-  echo "going back to the old version: $why" >> $log
+  local why component binary outcome="is healthy again"
+  why=$(failed_component "$watched"; ! kubelet_ends || echo "the kubelet keeps exiting: $(kubelet_said)"; echo "$1")
+  echo "rolling back to the old version: $why" >> $log
   rest_kubelet
   end_control_plane
   lay_files $work/old/files
@@ -92,13 +92,13 @@ go_back() {
   wake_kubelet
   deadline=$((SECONDS + 120))
   until api_serves; do
-    [ $SECONDS -lt $deadline ] || { serves="but does not serve: mainstay status shows it"; break; }
+    [ $SECONDS -lt $deadline ] || { outcome="is still unhealthy"; break; }
     sleep 0.5
   done
   remember_what_kubelet_reads $manifests/etcd.yaml
   rm -rf $work
-  die "$why
-this master does not serve with $version. It has its old version again, $serves"
+  fail upgrade-rolled-back "$why
+this master is unhealthy with $version; it was rolled back to its old version and $outcome"
 }
 deadline=$((SECONDS + 180)) restarts=$(kubelet_restarts)
 kubelet_ends() { [ $(($(kubelet_restarts) - restarts)) -ge 3 ]; }
@@ -129,15 +129,15 @@ pod_is_new() {
     *) sleep 0.5; return 1 ;;
   esac
 }
-until_true "its etcd is not healthy" etcd_serves
+until_true "etcd is unhealthy" etcd_serves
 watch_component kube-apiserver $work/swapped
-until_true "its apiserver is not ready" api_is_ready
-until_true "its kubelet does not report $version" node_is_new
+until_true "the API server is not ready" api_is_ready
+until_true "the kubelet does not report $version" node_is_new
 # they may have ended while the apiserver was away, and wait for their next start
 deadline=$((SECONDS + 180))
 for component in kube-controller-manager kube-scheduler; do
   watch_component $component $work/swapped
-  until_true "its $component is not healthy" controller_serves $component
+  until_true "$component is unhealthy" controller_serves $component
 done
 # shellcheck disable=SC2086  # words
 verify_running $components
@@ -150,7 +150,7 @@ until pod_is_new; do
     next_dry_run=$((SECONDS + 15))
   fi
   [ -z "$rejection" ] && [ $SECONDS -lt $deadline ] ||
-    die "this master is healthy and keeps $version, but kubeadm cannot finish the upgrade without the mirror pod kube-apiserver-$name: ${rejection:-the kubelet has not created it}"
+    fail mirror-pod-missing "this master is healthy and stays on $version, but kubeadm cannot finish the upgrade without the mirror pod kube-apiserver-$name: ${rejection:-the kubelet has not created it}"
 done
 has=$(configuration_of_cluster | sed -n 's/^kubernetesVersion: //p')
 before=$(digest < $config)

@@ -11,7 +11,7 @@ make_kubelet_config() {
   # on a worker kubeadm would take the authority without its key for one that others sign with
   sed "/^kind: ClusterConfiguration/a certificatesDir: $1/pki" "$1/kubeadm.yaml" > "$1/new/kubeadm.yaml"
   KUBEADM_INIT_DRYRUN_DIR=$1/new kubeadm init phase kubelet-start --dry-run --config "$1/new/kubeadm.yaml" > "$log" 2>&1 || kubeadm_error "$log"
-  [ -s "$1/new/config.yaml" ] || die "kubeadm wrote no configuration of kubelet"
+  [ -s "$1/new/config.yaml" ] || die "kubeadm did not write a kubelet configuration"
   sed "s|$1/pki/|/etc/kubernetes/pki/|" "$1/new/config.yaml" > "$1/config.yaml"
 }
 # What processors and memory may be assigned by, as file $1 has it.

@@ -12,7 +12,7 @@ prepare_master() {
     echo "$settings" > $work/cluster.yaml
   else
     # unless it was stopped by a run that broke off
-    [ -e $work/ready ] && [ -s $work/cluster.yaml ] || die "this master does not answer with ConfigMap kubeadm-config; nothing was stopped"
+    [ -e $work/ready ] && [ -s $work/cluster.yaml ] || die "cannot read the ConfigMap kubeadm-config on this master; nothing was stopped"
   fi
   # the first master that is upgraded writes the new version there
   made=$({
@@ -29,11 +29,11 @@ prepare_master() {
   mapfile -t images < <(for component in $components; do image_of $component; done)
   crictl inspecti -q "${images[@]}" > /dev/null 2>&1 || for image in "${images[@]}"; do
     crictl inspecti -q "$image" > /dev/null 2>&1 || crictl pull "$image" > /dev/null 2>&1 ||
-      die "the image $image is not on this host; nothing was stopped. Run the same command again, which brings it"
+      fail artifact-not-on-host "the image $image is missing on this host; nothing was stopped"
   done
   if [ -n "$fresh" ] && [ ! -e $work/swapped ]; then
     refused=$(refused_by_etcd)
-    [ -z "$refused" ] || refuse_upgrade "$refused; nothing was stopped. Choose a version with the same or the next minor of etcd"
+    [ -z "$refused" ] || refuse_upgrade etcd-version-incompatible "$refused; nothing was stopped"
     refused=$(
       refused_flags $work/new/kube-apiserver.yaml &
       # the other two have a patch where the cluster file has flags for them
@@ -43,7 +43,7 @@ prepare_master() {
       [ ! -s $work/kube-proxy.yaml ] || refused_by_kube_proxy $work/kube-proxy.yaml
       wait
     )
-    [ -z "$refused" ] || refuse_upgrade "Kubernetes $version refuses these settings; nothing was stopped. It said:
+    [ -z "$refused" ] || refuse_upgrade component-settings-rejected "Kubernetes $version rejects the settings; nothing was stopped:
 $refused"
   fi
   [ -n "$fresh" ] || return 0
@@ -63,7 +63,7 @@ make_manifests() {
     KUBEADM_INIT_DRYRUN_DIR=$work/new kubeadm init phase $phase --config $work/config.yaml --dry-run > $log 2>&1 || kubeadm_error $log
   done
   for component in $components; do
-    [ -s $work/new/$component.yaml ] || die "kubeadm wrote no manifest of $component; nothing was stopped: $(ls -R $work/new | tr '\n' ' ')"
+    [ -s $work/new/$component.yaml ] || die "kubeadm did not write a manifest for $component; nothing was stopped: $(ls -R $work/new | tr '\n' ' ')"
     chmod 600 $work/new/$component.yaml
   done
 }
@@ -76,11 +76,11 @@ refused_by_etcd() {
   [ -n "$from" ] && [ -n "$to" ] || return 0
   case $to in
     "$from" | "${from%.*}.$((${from#*.} + 1))") ;;
-    *) echo "Kubernetes $version comes with etcd $to, which does not open the data of this master's etcd $from" ;;
+    *) echo "Kubernetes $version ships etcd $to, which cannot read the data of etcd $from on this master" ;;
   esac
 }
-# Ends with $1 before anything has stopped.
+# Fails with code $1 and message $2 before anything has stopped.
 refuse_upgrade() {
   [ -e $work/ready ] || rm -rf $work
-  die "$1"
+  fail "$1" "$2"
 }

@@ -10,9 +10,9 @@ what_lasts() {
 lacking_patches() {
   local etcd=$1/etcd.yaml apiserver=$1/kube-apiserver.yaml
   [ -e "$apiserver" ] || return 0
-  grep -qF "etcd.advertise-client-urls: https://$name:2379" "$etcd" || echo "etcd is not known by its name"
+  grep -qF "etcd.advertise-client-urls: https://$name:2379" "$etcd" || echo "etcd is not registered by name"
   grep -q 'mountPath: /etc/hosts$' "$etcd" || echo "etcd does not mount /etc/hosts"
-  grep -q -e '--initial-cluster-state=existing' "$etcd" || echo "etcd lacks --initial-cluster-state=existing"
+  grep -q -e '--initial-cluster-state=existing' "$etcd" || echo "etcd is missing --initial-cluster-state=existing"
   ! grep '^ *host: ' "$apiserver" | grep -qv ' 127[.]0[.]0[.]1$' || echo "kube-apiserver is not probed on 127.0.0.1"
 }
 # Ends where one of these does not hold. $1: what_lasts before the upgrade.
@@ -21,6 +21,6 @@ verify_upgraded() {
   faults=$(grep -vxF "$(what_lasts)" <<< "$1" | sed 's/.* //; s/$/ has changed/' | sort -u; lacking_patches /etc/kubernetes/manifests)
   [ -n "$faults" ] || return 0
   echo "$faults" >> $log
-  die "$faults
-this node runs $version, and the run stops here. The next apply repairs kubeconfigs, hosts block and static pods first; mainstay certs list shows the certificates"
+  fail upgrade-verification-failed "$faults
+this node runs $version, but the checks after the upgrade failed, so the run stops here"
 }

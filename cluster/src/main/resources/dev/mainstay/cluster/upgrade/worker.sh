@@ -40,8 +40,8 @@ until becomes_ready; do
     rm -f $old
     systemctl restart kubelet.service
     rm -rf $work
-    die "$why
-kubelet $version is not Ready; this worker has its old one again"
+    fail upgrade-rolled-back "$why
+the node did not become Ready with kubelet $version, so it was rolled back to its old version"
   fi
   sleep 0.2
 done

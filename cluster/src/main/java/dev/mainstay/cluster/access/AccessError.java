@@ -1,0 +1,22 @@
+package dev.mainstay.cluster.access;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for kubeconfigs and client credentials. */
+public enum AccessError implements ErrorCode {
+  ADMIN_CONF_UNAVAILABLE,
+  API_ENDPOINT_UNREACHABLE,
+  CONTEXT_SWITCH_SHADOWED,
+  CREDENTIALS_INVALID,
+  IDENTITY_INVALID,
+  IDENTITY_RESERVED,
+  KUBECONFIG_INVALID,
+  KUBECONFIG_LOCKED,
+  KUBECONFIG_NAME_TAKEN,
+  KUBECONFIG_OTHER_CLUSTER,
+  KUBECONFIG_PATH_UNEXPANDED,
+  LOCAL_PORT_UNAVAILABLE,
+  SIGNER_RESPONSE_INVALID,
+  SIGNING_FAILED,
+  VALIDITY_OUT_OF_RANGE
+}

@@ -1,0 +1,20 @@
+package dev.mainstay.cluster.certificates;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for certificates and their renewal. */
+public enum CertificateError implements ErrorCode {
+  CA_EXPIRED,
+  CA_EXPIRING,
+  CA_FILE_LOST,
+  CA_KEY_MISSING,
+  CERTIFICATE_EXPIRED,
+  CERTIFICATE_EXPIRING,
+  CERTIFICATE_FILE_DAMAGED,
+  CERTIFICATE_NOT_LOADED,
+  RENEWAL_NOT_POSSIBLE,
+  RENEWAL_QUORUM_AT_RISK,
+  RENEWAL_VERIFICATION_FAILED,
+  SERVING_CERTIFICATE_MISSING,
+  SERVING_REQUEST_SUSPICIOUS
+}

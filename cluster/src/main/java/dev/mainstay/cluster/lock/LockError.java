@@ -1,0 +1,11 @@
+package dev.mainstay.cluster.lock;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for the cluster lock. */
+public enum LockError implements ErrorCode {
+  CLUSTER_LOCKED,
+  CLUSTER_LOCK_LOST,
+  LOCK_NO_RESPONSE,
+  NO_MASTER_REACHABLE
+}

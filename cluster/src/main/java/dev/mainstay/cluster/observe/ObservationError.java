@@ -1,0 +1,15 @@
+package dev.mainstay.cluster.observe;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for inspecting hosts and the cluster. */
+public enum ObservationError implements ErrorCode {
+  API_HAS_STALE_DATA,
+  DUPLICATE_NODE_MACHINE,
+  ETCD_SPLIT_BRAIN,
+  HOSTS_UNREACHABLE,
+  HOST_INSPECTION_FAILED,
+  LARGE_PACKETS_DROPPED,
+  MACHINE_ID_CHANGED,
+  POD_NETWORK_MISSING
+}

@@ -1,0 +1,13 @@
+package dev.mainstay.cluster.plan;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for draining nodes and waiting for the cluster. */
+public enum PlanError implements ErrorCode {
+  CLUSTER_VERIFICATION_FAILED,
+  DRAIN_BLOCKED_BY_BUDGET,
+  DRAIN_INCOMPLETE,
+  JOIN_BLOCKED_BY_ETCD,
+  NO_API_SERVER_READY,
+  PODS_WITHOUT_CONTROLLER
+}
