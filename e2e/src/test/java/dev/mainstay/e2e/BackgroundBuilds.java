@@ -37,7 +37,7 @@ final class BackgroundBuilds implements AutoCloseable {
         .start(() -> {
           try {
             run(today, "bundle", "build", "--kubernetes", UpgradeE2E.NEXT);
-            run(FirstRelease.program(today), "bundle", "build");
+            run(FirstRelease.program(), "bundle", "build");
           } catch (RuntimeException | AssertionError failed) {
             // GrowE2E finds it out
             System.out.println("e2e: in the background: " + failed);

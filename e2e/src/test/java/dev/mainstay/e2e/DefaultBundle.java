@@ -15,20 +15,13 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
-/**
- * Before the first class of a run the bundle is there that clusters are made of. In a run with a
- * time limit, as ./check has one, the others are made meanwhile.
- */
+/** Builds the default bundle before the first test class. In a run of all classes, the other bundles and the packages are then built in the background. */
 public final class DefaultBundle implements BeforeAllCallback {
   /** Every node has this image. It contains busybox, so tests use it for their own pods. */
   static final String FLANNEL_IMAGE =
       "ghcr.io/flannel-io/flannel:v" + Pins.of(KubernetesVersion.DEFAULT).module("flannel");
 
-  /** A bundle that the cache does not have takes so long on a slow day. */
-  private static final Duration BUILD = Duration.ofMinutes(25);
-
-  /** What CI gives a run beyond the moment at which the last test begins. */
-  private static final Duration GRACE = Duration.ofMinutes(15);
+  
 
   @Override
   public void beforeAll(ExtensionContext context) {
@@ -40,7 +33,7 @@ public final class DefaultBundle implements BeforeAllCallback {
             _ -> {
               Program program = new Program(Map.of());
               build(program);
-              return TimeLimit.end().isPresent() ? new BackgroundBuilds(program) : program;
+              return System.getenv("MAINSTAY_BUILD_AHEAD") != null ? new BackgroundBuilds(program) : program;
             });
   }
 
@@ -51,18 +44,8 @@ public final class DefaultBundle implements BeforeAllCallback {
     assertThat(bundle.exit()).as(bundle.toString()).isZero();
   }
 
-  /** Makes that of another version, or leaves the test out where the run would take too long. */
+  /** Builds the bundle of another version, unless it is in the cache. */
   static void of(String version, Program program) {
-    boolean isThere =
-        BundleCache.ofUser(System.getenv())
-            .find(KubernetesVersion.parse(version).orElseThrow(), Architecture.here())
-            .isPresent();
-    if (!isThere
-        && TimeLimit.end()
-            .filter(end -> Instant.now().plus(BUILD).isAfter(end.plus(GRACE)))
-            .isPresent()) {
-      throw new TestAbortedException(TimeLimit.OVER + ": no bundle of " + version);
-    }
     build(program, "--kubernetes", version);
   }
 }

@@ -21,17 +21,13 @@ final class FirstRelease {
   private FirstRelease() {}
 
   /**
-   * Its launcher builds it, once for each machine.
-   *
-   * @param today what stands in for it in a shallow clone, which has no history
-   */
-  static Program program(Program today) {
+   * Its launcher builds it, once per machine. */
+  static Program program() {
     Path cache = Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
     Path checkout = cache.resolve(COMMIT);
     if (!Files.isDirectory(checkout)
         && Program.local("git", "rev-parse", "--is-shallow-repository").strip().equals("true")) {
-      System.out.println("e2e: a shallow clone; the first release is not tested");
-      return today;
+      Program.local("git", "fetch", "--quiet", "--unshallow");
     }
     if (!Files.isDirectory(checkout)) {
       try {

@@ -80,14 +80,13 @@ final class GrowE2E {
   @Test
   @Order(1)
   void aClusterOfTheFirstReleaseGoesOnAndIsUpgraded() throws IOException {
-    Program first = FirstRelease.program(CLUSTER.program);
+    Program first = FirstRelease.program();
     Result itsBundle = first.run("bundle", "build");
     assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
     Path network = CLUSTER.playground.clusterFile().resolveSibling("network/mine.yaml");
-    // In a shallow clone, today's program stands in for the first release.
-    boolean isToday = first.equals(CLUSTER.program);
+    
     Files.writeString(
-        network, network(isToday ? DefaultBundle.FLANNEL_IMAGE : FirstRelease.FLANNEL_IMAGE));
+        network, network(FirstRelease.FLANNEL_IMAGE));
     Result made = first.run(CLUSTER.with("apply", "--yes"));
     assertThat(made.exit()).as(made.toString()).isZero();
     String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");

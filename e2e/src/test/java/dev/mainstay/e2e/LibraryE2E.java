@@ -1,5 +1,7 @@
 package dev.mainstay.e2e;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -7,12 +9,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The example of docs/library.md, compiled and run as its page says. */
+/** The example of docs/library.md, compiled and run as that page says: the current one, and the one that was released. */
 @Order(SharedCluster.ORDER + 1)
 @ExtendWith(SharedCluster.class)
 final class LibraryE2E {
-  @Test
-  void theExampleRepairsWhatDiffersAndSaysThatTheClusterIsHealthy() {
+  @ParameterizedTest @ValueSource(strings = {"../docs/examples", "src/test/resources/ca1071bb"}) void theExampleRepairsWhatDiffersAndSaysThatTheClusterIsHealthy(String directory) {
     Cluster cluster = SharedCluster.CLUSTER;
     cluster.on("w1", "rm /etc/crictl.yaml");
     String out =
@@ -21,7 +22,7 @@ final class LibraryE2E {
             "--enable-native-access=ALL-UNNAMED",
             "-cp",
             System.getProperty("java.class.path"),
-            "../docs/examples/ApplyCluster.java",
+            directory + "/ApplyCluster.java",
             cluster.playground.clusterFile().toString());
     assertThat(out)
         .contains(

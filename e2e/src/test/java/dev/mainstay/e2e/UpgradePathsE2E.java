@@ -62,7 +62,7 @@ final class UpgradePathsE2E {
   @Test
   void threeMastersOfTheFirstReleaseGetAPatchVersion() throws IOException {
     DefaultBundle.of(PATCH, CLUSTER.program);
-    Program first = FirstRelease.program(CLUSTER.program);
+    Program first = FirstRelease.program();
     Result itsBundle = first.run("bundle", "build");
     assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
     Result made = first.run(CLUSTER.with("apply", "--yes"));
