@@ -5,7 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
-import dev.mainstay.cluster.provision.ProvisionError;
+import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -88,7 +88,7 @@ public final class NetworkManifests {
         .findFirst()
         .orElseThrow(() ->
             new Failure.Failed(
-                ProvisionError.BUNDLE_IMAGE_ABSENT,
+                PlanError.BUNDLE_IMAGE_ABSENT,
                 "the bundle in " + bundle.directory() + " has no flannel image",
                 Message.of(
                     "Rebuild the bundle with %s.",

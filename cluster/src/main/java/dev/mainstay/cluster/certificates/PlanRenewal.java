@@ -361,7 +361,7 @@ public final class PlanRenewal {
     if (names.isEmpty()) {
       return "restart "
           + String.join(" and ", host.outdated().stream().sorted().toList())
-          + "to load the current certificates";
+          + " to load the current certificates";
     }
     return share(host, names) == Share.ALL
         ? "renew all " + names.size() + " certificates"

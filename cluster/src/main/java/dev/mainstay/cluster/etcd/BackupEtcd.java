@@ -2,7 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.lock.LockError;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.plan.CommonSteps;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -147,7 +147,7 @@ public final class BackupEtcd {
   private static Failure noSource(EtcdView view) {
     if (view.facts().isEmpty()) {
       return Logins.unreachable(
-          LockError.NO_MASTER_REACHABLE,
+          ObservationError.HOSTS_UNREACHABLE,
           List.copyOf(view.unreachable().values()),
           "No backup was made because no master is reachable.",
           true);

@@ -387,7 +387,7 @@ public final class PlanRestore {
                 ? Message.of(
                     "Nothing was changed. The other masters have continued without the restore. Run"
                         + " %s.",
-                    mainstay("apply --replace " + names))
+                    mainstay("apply --replace " + names.replace(", ", " --replace ")))
                 : Message.of(
                     "Nothing was changed. Run %s to return to the old data, then restore again.",
                     mainstay("etcd undo")));

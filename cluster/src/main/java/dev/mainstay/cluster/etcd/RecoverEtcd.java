@@ -124,8 +124,8 @@ public final class RecoverEtcd {
     if (!planned.others().isEmpty()) {
       text.add(
           Message.of(
-              "%s will be stopped and reset, and the old etcd data will be kept on the host. Run %s"
-                  + " afterwards to rejoin them.",
+              "%s will be stopped and reset, and the old etcd data will be kept on the host."
+                  + " Afterwards, run %s to rejoin each reset master.",
               names(planned.others()), mainstay("apply")));
     }
     planned.others().stream()
@@ -173,7 +173,7 @@ public final class RecoverEtcd {
                       ? String.valueOf(view.of(master).get().revision().getAsLong())
                       : "(unknown)",
                   view.status(master)
-                      .map(one -> "and Raft log entry %d".formatted(one.applied()))
+                      .map(one -> " and Raft log entry %d".formatted(one.applied()))
                       .orElse(", and its etcd does not respond"),
                   master.equals(survivor)
                       ? ". This is the newest data, and the cluster will continue with it"

@@ -66,7 +66,7 @@ final class RecoveryGuard {
         .ifPresent(master -> {
           throw new Failure.Refused(
               EtcdError.RECOVERED_MASTER_RUNNING,
-              master.name() + "has been running etcd since an earlier recovery",
+              master.name() + " has been running etcd since an earlier recovery",
               "Nothing was changed. Resume that recovery without `--lost %s`. To give up this master and everything written to it since, power it off permanently first."
                   .formatted(master.name()));
         });

@@ -41,7 +41,8 @@ public final class KnownBlocks {
   private synchronized BlockLines known(String sha256) {
     BlockLines lines = bySha256.get(sha256);
     if (lines == null) {
-      throw new IllegalArgumentException("it reported an unknown hosts block");
+      throw new IllegalArgumentException(
+          "the host reported an unknown digest for Mainstay's block in /etc/hosts");
     }
     return lines;
   }

@@ -219,7 +219,7 @@ public final class FindRemovals {
       return silent(
           expected,
           new Failure.Unreachable(
-              NodeError.ADDRESS_REASSIGNED,
+              NodeError.REMOVED_HOST_NOT_INSPECTED,
               "%s: its address %s now belongs to %s"
                   .formatted(node.name(), node.address(), tenant.get().name()),
               "",
@@ -253,7 +253,7 @@ public final class FindRemovals {
       return silent(
           expected,
           new Failure.Unreachable(
-              NodeError.ADDRESS_REASSIGNED,
+              NodeError.REMOVED_HOST_NOT_INSPECTED,
               node.name()
                   + " ("
                   + node.address()

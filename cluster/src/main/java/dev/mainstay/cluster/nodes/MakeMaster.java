@@ -61,7 +61,12 @@ final class MakeMaster {
       arguments.add("-");
     }
     remote.feed(
-        node, "kubeadm init", "nodes/init", Secret.of(files.toString()), arguments, KUBEADM);
+        node,
+        "running kubeadm init",
+        "nodes/init",
+        Secret.of(files.toString()),
+        arguments,
+        KUBEADM);
     return true;
   }
 

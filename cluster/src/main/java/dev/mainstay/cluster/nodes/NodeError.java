@@ -4,7 +4,6 @@ import dev.mainstay.model.ErrorCode;
 
 /** Error codes for adding, reconfiguring and removing nodes. */
 public enum NodeError implements ErrorCode {
-  ADDRESS_REASSIGNED,
   BACKUP_SETTINGS_DIFFER,
   ENCRYPTION_NEEDS_TWO_STEPS,
   JOIN_TOKEN_MISSING,

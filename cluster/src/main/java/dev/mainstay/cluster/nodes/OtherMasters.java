@@ -80,7 +80,7 @@ public final class OtherMasters {
     throw new Failure.Failed(
         NodeError.OTHER_MASTER_UNHEALTHY,
         node.name()
-            + "cannot be restarted while "
+            + " cannot be restarted while "
             + other.name()
             + " is unhealthy: "
             + output.tail(2),

@@ -151,9 +151,9 @@ public final class PlanAmendments {
 
   private static String restarts(NodeDrift amendment) {
     List<String> restarts = new ArrayList<>(amendment.containers());
-    restarts.add("the kubelet");
+    restarts.add("kubelet");
     if (amendment.isMoved()) {
-      restarts.add("the host-network DaemonSet pods");
+      restarts.add("host-network DaemonSet pods");
     }
     return String.join(", ", restarts);
   }

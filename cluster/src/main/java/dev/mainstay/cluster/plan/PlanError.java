@@ -4,6 +4,7 @@ import dev.mainstay.model.ErrorCode;
 
 /** Error codes for draining nodes and waiting for the cluster. */
 public enum PlanError implements ErrorCode {
+  BUNDLE_IMAGE_ABSENT,
   CLUSTER_VERIFICATION_FAILED,
   DRAIN_BLOCKED_BY_BUDGET,
   DRAIN_INCOMPLETE,

@@ -12,6 +12,7 @@ import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.WorkerTurns;
 import dev.mainstay.cluster.proxy.ProxyConfig;
@@ -315,7 +316,7 @@ public final class PlanHosts {
         .findFirst()
         .orElseThrow(() ->
             new Failure.Failed(
-                ProvisionError.BUNDLE_IMAGE_ABSENT,
+                PlanError.BUNDLE_IMAGE_ABSENT,
                 "the bundle in " + bundle.directory() + " has no pause image",
                 Message.of(
                     "Rebuild the bundle with %s.",

@@ -75,7 +75,7 @@ public final class PlanMissingImages {
                         Collectors.joining(
                             ", ",
                             "import ",
-                            "for the static pods, and restart the kubelet if the API server is"
+                            " for the static pods, and restart the kubelet if the API server is"
                                 + " down")),
                 Disruption.NONE,
                 Set.of(),

@@ -322,7 +322,7 @@ public final class AssessStatus {
     if (host.isPresent() && host.get().isProvisioned() && !proxyActive && !inDrill) {
       problems.add(
           Problem.error(
-              StatusError.SERVICE_NOT_RUNNING, where, "the local proxy is not running", ADVICE));
+              StatusError.UNIT_NOT_RUNNING, where, "the local proxy is not running", ADVICE));
     }
     boolean isAnother =
         host.filter(seen -> seen.stage() == Stage.EMPTY)
@@ -489,8 +489,7 @@ public final class AssessStatus {
       if (PODS_NEED.contains(unit) && !host.isActive(unit)) {
         // its Node is called Ready for a while yet
         problems.add(
-            Problem.error(
-                StatusError.SERVICE_NOT_RUNNING, where, unit + " is not running", ADVICE));
+            Problem.error(StatusError.UNIT_NOT_RUNNING, where, unit + " is not running", ADVICE));
       } else if (!unit.equals("mainstay-proxy") || host.isActive(unit)) {
         differs.add(
             (unit.contains(".") ? unit : unit + ".service")

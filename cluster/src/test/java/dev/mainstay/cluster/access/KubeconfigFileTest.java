@@ -363,7 +363,8 @@ final class KubeconfigFileTest {
     Path file = Files.writeString(folder.resolve("config"), text);
     assertThatThrownBy(() -> new KubeconfigFile(file).merge(admin(SPEC), PLAIN))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("config:7:3  clusters demo-m1: an entry of this name is there")
+        .hasMessageContaining(
+            "config:7:3  clusters demo-m1: an entry with this name already exists")
         .hasMessageContaining("config:4:3  users demo-admin: an entry");
     assertThat(file).hasContent(text);
     assertThat(folder.resolve("config.before-mainstay")).doesNotExist();
@@ -377,7 +378,8 @@ final class KubeconfigFileTest {
     String before = Files.readString(kubeconfig.path());
     assertThatThrownBy(() -> kubeconfig.merge(admin(SPEC), PLAIN))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("clusters demo-m1: it is of another cluster that is called demo too");
+        .hasMessageContaining(
+            "clusters demo-m1: the entry belongs to a different cluster that is also named demo");
     assertThat(kubeconfig.path()).hasContent(before);
     kubeconfig.merge(admin(SPEC), new Manner(false, true));
     assertThat(Files.readString(kubeconfig.path())).doesNotContain("T1RIRVI=");
@@ -422,18 +424,18 @@ final class KubeconfigFileTest {
     Files.createSymbolicLink(loop, loop);
     assertThatThrownBy(() -> new KubeconfigFile(loop).check(PLAIN))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("its links lead nowhere");
+        .hasMessageContaining("too many levels of symbolic links");
   }
 
   @Test
   void whatIsNoKubeconfigIsRefusedWithItsPlace() throws Exception {
     Map<String, String> broken =
         Map.of(
-            "a: b\n\tc: d\n", "config:2:1  is not YAML",
-            "clusters: [\n", "is not YAML",
-            "- a\n- b\n", "config:1:1  is no kubeconfig",
-            "kind: Config\nclusters: {a: b}\n", "config:2:11  clusters: a list",
-            "apiVersion: apps/v1\nkind: Deployment\n", "config:2:7  is no kubeconfig: its kind");
+            "a: b\n\tc: d\n", "config:2:1  is not valid YAML",
+            "clusters: [\n", "is not valid YAML",
+            "- a\n- b\n", "config:1:1  is not a kubeconfig",
+            "kind: Config\nclusters: {a: b}\n", "config:2:11  clusters: expected a list",
+            "apiVersion: apps/v1\nkind: Deployment\n", "config:2:7  is not a kubeconfig: its kind");
     for (Map.Entry<String, String> one : broken.entrySet()) {
       Path file = Files.writeString(folder.resolve("config"), one.getKey());
       KubeconfigFile kubeconfig = new KubeconfigFile(file);
@@ -448,7 +450,7 @@ final class KubeconfigFileTest {
     Path binary = Files.write(folder.resolve("config"), new byte[] {(byte) 0xff, 0, (byte) 0xfe});
     assertThatThrownBy(() -> new KubeconfigFile(binary).check(PLAIN))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("not text in UTF-8");
+        .hasMessageContaining("not UTF-8 text");
   }
 
   // several files in KUBECONFIG
@@ -487,16 +489,16 @@ final class KubeconfigFileTest {
     for (String variable : List.of("~/.kube/config", none + ":~/.kube/config", "~/a:~/b")) {
       assertThatThrownBy(() -> KubeconfigFile.usual(Map.of("KUBECONFIG", variable), folder))
           .isInstanceOf(Failure.Usage.class)
-          .hasMessageContaining("KUBECONFIG has a ~ that no shell replaced");
+          .hasMessageContaining("KUBECONFIG contains ~, which the shell did not expand");
     }
     for (String word : List.of("$HOME", "${HOME}", "~root", "$XDG_CONFIG_HOME", "\"")) {
       assertThatThrownBy(
               () -> KubeconfigFile.usual(Map.of("KUBECONFIG", word + "/.kube/config"), folder))
-          .hasMessageContaining("KUBECONFIG has a " + word + " that no shell replaced");
+          .hasMessageContaining("KUBECONFIG contains " + word + ", which the shell did not expand");
     }
     assertThatThrownBy(
             () -> KubeconfigFile.usual(Map.of("KUBECONFIG", folder + "/$USER/config"), folder))
-        .hasMessageContaining("KUBECONFIG has a $USER that no shell replaced");
+        .hasMessageContaining("KUBECONFIG contains $USER, which the shell did not expand");
     Path odd = folder.resolve("a~b");
     assertThat(KubeconfigFile.usual(Map.of("KUBECONFIG", odd.toString()), folder).path())
         .isEqualTo(odd);
@@ -538,7 +540,7 @@ final class KubeconfigFileTest {
     Manner switching = new Manner(true, false);
     assertThatThrownBy(() -> later.check(switching))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("kubectl takes the current context, minikube, from " + config);
+        .hasMessageContaining("kubectl reads the current context (minikube) from " + config);
     assertThatThrownBy(() -> later.merge(admin(SPEC), switching))
         .isInstanceOf(Failure.Refused.class);
     assertThat(mine).doesNotExist();
@@ -585,7 +587,8 @@ final class KubeconfigFileTest {
             KubeconfigFile.named(mine, told(other, mine)))) {
       assertThatThrownBy(() -> file.merge(admin(SPEC), PLAIN))
           .isInstanceOf(Failure.Refused.class)
-          .hasMessageContaining("other:4:3  users demo-admin: an entry of this name is there");
+          .hasMessageContaining(
+              "other:4:3  users demo-admin: an entry with this name already exists");
       assertThat(mine).hasContent("");
     }
     Files.writeString(mine, merged);
@@ -603,7 +606,7 @@ final class KubeconfigFileTest {
     assertThatThrownBy(() -> usual(mine, other).merge(admin(SPEC), PLAIN))
         .isInstanceOf(Failure.Refused.class)
         .hasMessageContaining("other:")
-        .hasMessageContaining("it is of another cluster that is called demo too");
+        .hasMessageContaining("the entry belongs to a different cluster that is also named demo");
     usual(mine, other).merge(admin(SPEC), new Manner(false, true));
     assertThat(Files.readString(mine)).contains("Q0E=");
     assertThat(Files.readString(other)).contains("T1RIRVI=");

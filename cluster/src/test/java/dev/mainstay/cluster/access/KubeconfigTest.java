@@ -3,6 +3,7 @@ package dev.mainstay.cluster.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Golden;
@@ -69,7 +70,7 @@ final class KubeconfigTest {
 
   @Test
   void aKubeconfigHasEveryMasterAndTheEndpoint() throws Exception {
-    hosts.cut("m1", new Failure.Unreachable("m1 is off", "", true));
+    hosts.cut("m1", new Failure.Unreachable(FakeError.HOST_DOWN, "m1 is off", "", true));
     hosts.answer("access/admin-conf", new Output(0, ADMIN_CONF, ""));
     Credentials administrator = new ExportKubeconfig(hosts).administrator(SPEC);
     assertThat(administrator.toString()).doesNotContain("S0VZ");
@@ -89,7 +90,7 @@ final class KubeconfigTest {
 
   @Test
   void aKubeconfigNeedsOneMaster() {
-    hosts.cut("m1", new Failure.Unreachable("m1 is off", "", true));
+    hosts.cut("m1", new Failure.Unreachable(FakeError.HOST_DOWN, "m1 is off", "", true));
     hosts.answer("access/admin-conf", new Output(1, "", "cat: no such file"));
     assertThatThrownBy(() -> new ExportKubeconfig(hosts).administrator(SPEC))
         .isInstanceOf(Failure.Failed.class)
@@ -103,7 +104,7 @@ final class KubeconfigTest {
         "access/admin-conf",
         ran -> {
           if (ran.node().equals("m1")) {
-            throw new Failure.Failed("m1: not done within 5 s", "");
+            throw new Failure.Failed(FakeError.COMMAND_TIMEOUT, "m1: not done within 5 s", "");
           }
           return new Output(0, ran.node().equals("m2") ? "apiVersion: v1\n" : ADMIN_CONF, "");
         });
@@ -114,7 +115,7 @@ final class KubeconfigTest {
   @Test
   void aClusterWithNoMasterInReachIsUnreachable() {
     for (String master : List.of("m1", "m2")) {
-      hosts.cut(master, new Failure.Unreachable(master + " is off", "", true));
+      hosts.cut(master, new Failure.Unreachable(FakeError.HOST_DOWN, master + " is off", "", true));
     }
     assertThatThrownBy(() -> new ExportKubeconfig(hosts).administrator(SPEC))
         .isInstanceOf(Failure.Unreachable.class);

@@ -47,7 +47,8 @@ final class SignUserScriptIT extends ScriptSandbox {
   @Test
   void deletesARequestThatTheSignerRejected() throws Exception {
     Result refused = sandbox(signing("refused Failed: no such signer"));
-    assertThat(refused.err()).isEqualTo("the cluster's signer says Failed: no such signer\n");
+    assertThat(refused.err())
+        .isEqualTo("the cluster refused to sign the certificate: Failed: no such signer\n");
     assertThat(refused.out())
         .startsWith("exit 1\n")
         .endsWith("delete certificatesigningrequest mainstay-1 --ignore-not-found --wait=false\n");

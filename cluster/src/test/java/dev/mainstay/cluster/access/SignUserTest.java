@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
@@ -142,7 +143,7 @@ final class SignUserTest {
 
   @Test
   void anyMasterThatAnswersSigns() throws Exception {
-    hosts.cut("m1", new Failure.Unreachable("m1 is off", "", true));
+    hosts.cut("m1", new Failure.Unreachable(FakeError.HOST_DOWN, "m1 is off", "", true));
     hosts.answer(
         "access/sign-user",
         ran -> ran.node().equals("m2") ? new Output(1, "", "refused") : signed(ran));
@@ -153,19 +154,20 @@ final class SignUserTest {
 
   @Test
   void saysWhatEachMasterSaidWhenNoneSigns() {
-    hosts.cut("m1", new Failure.Unreachable("m1 is off", "", true));
+    hosts.cut("m1", new Failure.Unreachable(FakeError.HOST_DOWN, "m1 is off", "", true));
     hosts.answer("access/sign-user", new Output(1, "", "the connection to the server was refused"));
     assertThatThrownBy(() -> sign.sign(SPEC, WISH))
         .isInstanceOf(Failure.Failed.class)
         .hasMessageContaining("m1 is off")
-        .hasMessageContaining("m2 (10.77.0.12): signing for alice failed: the connection")
+        .hasMessageContaining(
+            "m2 (10.77.0.12): signing a certificate for alice failed: the connection")
         .hasMessageContaining("m3 (10.77.0.13)");
   }
 
   @Test
   void aClusterWithNoHostInReachIsUnreachable() {
     for (String master : List.of("m1", "m2", "m3")) {
-      hosts.cut(master, new Failure.Unreachable(master + " is off", "", true));
+      hosts.cut(master, new Failure.Unreachable(FakeError.HOST_DOWN, master + " is off", "", true));
     }
     assertThatThrownBy(() -> sign.sign(SPEC, WISH)).isInstanceOf(Failure.Unreachable.class);
   }
@@ -185,7 +187,7 @@ final class SignUserTest {
                                 .request(ALICE)
                                 .getBytes(StandardCharsets.US_ASCII)))));
     hosts.answer("access/sign-user", other);
-    assertThatThrownBy(() -> sign.sign(SPEC, WISH)).hasMessageContaining("of another key");
+    assertThatThrownBy(() -> sign.sign(SPEC, WISH)).hasMessageContaining("for a different key");
   }
 
   @Test
@@ -193,7 +195,7 @@ final class SignUserTest {
     for (String other : List.of("CN=bob", "CN=alice,O=developers", "CN=alice,CN=bob")) {
       hosts.answer("access/sign-user", ran -> signed(ran, _ -> new X500Name(other)));
       assertThatThrownBy(() -> sign.sign(SPEC, WISH))
-          .hasMessageContaining("of another key or name");
+          .hasMessageContaining("for a different key or name");
     }
   }
 
@@ -229,7 +231,7 @@ final class SignUserTest {
   void lifesThatTheClusterDoesNotSignForAreUsage() {
     assertThatThrownBy(() -> new SignUser.Wish(ALICE, Duration.ofMinutes(9)))
         .isInstanceOf(Failure.Usage.class)
-        .hasMessage("--for 9m is too short: Kubernetes signs for 10m at the least");
+        .hasMessage("--for 9m is too short: the minimum that Kubernetes allows is 10m");
     assertThatThrownBy(() -> new SignUser.Wish(ALICE, Duration.ofDays(366)))
         .isInstanceOf(Failure.Usage.class)
         .hasMessageContaining("--for 8784h is too long");
@@ -245,12 +247,13 @@ final class SignUserTest {
   @Test
   void namesThatNoPersonHasAreUsage() {
     assertThat(refusal("")).hasMessageContaining("is empty");
-    assertThat(refusal("alice\n")).hasMessageContaining("blank");
+    assertThat(refusal("alice\n")).hasMessageContaining("whitespace");
     assertThat(refusal("a".repeat(65))).hasMessageContaining("longer than the 64");
     assertThat(refusal("alice", " ")).hasMessageContaining("--group \" \" is empty");
-    assertThat(refusal("system:kube-scheduler")).hasMessageContaining("own components");
+    assertThat(refusal("system:kube-scheduler"))
+        .hasMessageContaining("reserved for Kubernetes components");
     Failure.Usage masters = refusal("alice", "developers", "system:masters");
-    assertThat(masters).hasMessageContaining("admission refuses");
+    assertThat(masters).hasMessageContaining("Kubernetes refuses to sign");
     assertThat(masters.advice()).contains("--group kubeadm:cluster-admins");
     assertThat(UserIdentity.of("alice@example.com", List.of("a", "b", "a")).groups())
         .containsExactly("a", "b");

@@ -74,24 +74,25 @@ final class RecallDescriptionTest {
     String half = (NODE + HOSTS + DESCRIPTION).substring(0, NODE.length() + 9);
     assertThatThrownBy(() -> recall(half))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("10.77.0.11: its answer broke off");
+        .hasMessageContaining("10.77.0.11: the response is truncated");
     // also where what is there makes sense: the rest may be what is wanted
     assertThatThrownBy(() -> recall(NODE + HOSTS))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("its answer broke off");
+        .hasMessageContaining("the response is truncated");
   }
 
   @Test
   void aLineThatDoesNotDecodeIsShown() {
     assertThatThrownBy(() -> recall("hosts of mine\n" + NODE + "end\n"))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("10.77.0.11: what it says of its hosts is no base64: of mine");
+        .hasMessageContaining(
+            "10.77.0.11: the \"hosts\" part of the response is not valid base64: of mine");
   }
 
   @Test
   void aHostOfNoClusterIsSaidToBeNone() {
     assertThatThrownBy(() -> recall(HOSTS + "end\n"))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("is not a node of a cluster that Mainstay made");
+        .hasMessageContaining("is not a node of a cluster that Mainstay created");
   }
 }

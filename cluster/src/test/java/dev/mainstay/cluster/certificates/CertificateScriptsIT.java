@@ -79,7 +79,7 @@ final class CertificateScriptsIT extends ScriptSandbox {
                         script("certificates/renew-certificates"), sha256("config"), config));
     assertThat(result.out()).isEqualTo("1\n");
     assertThat(result.err())
-        .contains("files of an authority have changed", "/var/lib/mainstay/backup/certificates-2");
+        .contains("the CA files changed unexpectedly", "/var/lib/mainstay/backup/certificates-2");
   }
 
   @Test
@@ -95,7 +95,7 @@ final class CertificateScriptsIT extends ScriptSandbox {
             """
                 .formatted(script("certificates/renew-kubelet"), sha256("bm90aGluZwo="), nothing));
     assertThat(result.out()).isEqualTo("1\npair\n");
-    assertThat(result.err()).isEqualTo("there is no certificate in what arrived\n");
+    assertThat(result.err()).isEqualTo("the received data contains no certificate\n");
   }
 
   @Test

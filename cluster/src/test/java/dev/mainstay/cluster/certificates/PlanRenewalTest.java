@@ -109,7 +109,8 @@ final class PlanRenewalTest {
         .containsExactly("certificates/renew/m1", "certificates/renew/m2", "certificates/renew/m3");
     assertThat(renewal(renewal, "m1").names()).containsExactly(KubeadmCertificate.APISERVER);
     assertThat(renewal(renewal, "m1").forMoreNames()).isTrue();
-    assertThat(steps(renewal).getFirst().what()).isEqualTo("renew apiserver, for k8s.example.com");
+    assertThat(steps(renewal).getFirst().what())
+        .isEqualTo("renew apiserver, with the names k8s.example.com");
     assertThat(steps(renewal).getFirst().reason()).isEqualTo(StepReason.CERTIFICATE_LACKS_NAMES);
   }
 
@@ -165,7 +166,7 @@ final class PlanRenewalTest {
     assertThat(gate(due, "m1")).isEmpty();
     assertThat(renewal(due, "m1").afterwards())
         .isEqualTo(RenewCertificates.Afterwards.WAITS_FOR_QUORUM);
-    assertThat(steps(due).getFirst().what()).contains("quorum is gone");
+    assertThat(steps(due).getFirst().what()).contains("have already broken the quorum");
     assertThat(gate(due, "m2")).isEmpty();
     assertThat(renewal(due, "m2").afterwards()).isEqualTo(RenewCertificates.Afterwards.SERVES);
     assertThat(gate(due, "m3")).containsExactly("m1", "m2");
@@ -258,7 +259,8 @@ final class PlanRenewalTest {
     assertThat(due.problems()).hasSize(3).allMatch(Problem::isError);
     assertThat(due.problems().getFirst().what())
         .isEqualTo(
-            "certificates are due, and /etc/kubernetes/pki/ca.key is not here (an external CA)");
+            "certificates are due for renewal, but the CA key /etc/kubernetes/pki/ca.key is not on"
+                + " this master (external CA)");
   }
 
   @Test
@@ -271,6 +273,6 @@ final class PlanRenewalTest {
         .noneMatch(name -> name.authority() == KubeadmCertificate.Authority.ETCD);
     assertThat(due.problems())
         .singleElement()
-        .satisfies(problem -> assertThat(problem.advice()).contains("never replaces an authority"));
+        .satisfies(problem -> assertThat(problem.advice()).contains("never replaces a CA"));
   }
 }

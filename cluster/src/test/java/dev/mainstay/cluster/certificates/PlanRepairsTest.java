@@ -55,7 +55,10 @@ final class PlanRepairsTest {
     assertThat(CertificateHealth.problems("w1", worker, FakeCertificates.NOW))
         .containsExactly(
             Problem.error(
-                "w1", HostCertificates.KUBELET_CLIENT + " is empty", "run mainstay certs renew"));
+                CertificateError.CERTIFICATE_FILE_DAMAGED,
+                "w1",
+                HostCertificates.KUBELET_CLIENT + " is empty",
+                "Run `mainstay certs renew`."));
     assertThat(steps()).extracting(Step::id).containsExactly("certificates/kubelet/w1");
   }
 

@@ -73,8 +73,8 @@ final class RenewMasterTest {
     assertThat(wrong(FakeCertificates.with(after, file, renamed)))
         .containsExactly(
             file
-                + " is for CN=apiserver [DNS:other] by CN=kubernetes, was for CN=apiserver"
-                + " [DNS:m1.demo.internal, IP:127.0.0.1] by CN=kubernetes");
+                + " is now issued for CN=apiserver [DNS:other] by CN=kubernetes, but was issued for"
+                + " CN=apiserver [DNS:m1.demo.internal, IP:127.0.0.1] by CN=kubernetes");
     assertThat(wrong(FakeCertificates.with(after, file, renamed), "m1.demo.internal"::equals))
         .as("a name that the file no longer has")
         .isEmpty();
@@ -82,19 +82,19 @@ final class RenewMasterTest {
             wrong(
                 FakeCertificates.with(
                     after, file, FakeCertificates.leaf("apiserver", Duration.ofSeconds(-1)))))
-        .contains(file + " has ended already; does the host's clock go right?")
-        .contains("port 6443 does not serve " + file);
+        .contains(file + " has already expired; check the host's clock")
+        .contains("port 6443 does not present " + file);
     assertThat(wrong(FakeCertificates.outdated(after, "kube-scheduler")))
-        .containsExactly("kube-scheduler still runs with an older certificate");
+        .containsExactly("kube-scheduler is still using an older certificate");
     String authority = KubeadmCertificate.Authority.CLUSTER.certificate();
     assertThat(wrong(FakeCertificates.with(after, authority, good)))
-        .containsExactly(authority + " is another one than before");
+        .containsExactly(authority + " has changed");
     Map<String, Certificate> less = new HashMap<>(after.onDisk());
     less.remove(KubeadmCertificate.ADMIN.file());
     assertThat(
             wrong(
                 new HostCertificates(less, after.served(), true, after.authorityKeys(), Set.of())))
-        .containsExactly(KubeadmCertificate.ADMIN.file() + " is gone");
+        .containsExactly(KubeadmCertificate.ADMIN.file() + " is missing");
   }
 
   @Test

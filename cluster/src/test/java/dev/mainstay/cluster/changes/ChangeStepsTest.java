@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.AddonAction;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.lock.LockError;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
@@ -221,7 +223,7 @@ final class ChangeStepsTest {
 
   @Test
   void whoLosesTheLockBetweenTwoScriptsOfAStepRunsNoOther() throws Exception {
-    Failure gone = new Failure.Locked("the lock is gone", "again");
+    Failure gone = new Failure.Locked(LockError.CLUSTER_LOCK_LOST, "the lock is gone", "again");
     StopSignal stop =
         new StopSignal(() ->
             hosts.scripts().contains("m1 plan/remove-member")
@@ -248,7 +250,8 @@ final class ChangeStepsTest {
     hosts.answer("plan/ready", new Output(75, "", "its API is not ready\n"));
     StepResult result = only(run(new AddonAction.ApplyNetwork(List.of("kind: Namespace"))));
     assertThat(result.detail())
-        .contains("no finished master answers at its API", "m1: its API is not ready");
+        .contains(
+            "the API server is not ready on any provisioned master", "m1: its API is not ready");
     assertThat(hosts.scripts()).containsExactly("m1 plan/ready");
   }
 
@@ -303,7 +306,7 @@ final class ChangeStepsTest {
 
   @Test
   void aNewClusterWaitsForAllItsHosts() {
-    hosts.cut("w1", new Failure.Unreachable("w1 is off", "", true));
+    hosts.cut("w1", new Failure.Unreachable(FakeError.HOST_DOWN, "w1 is off", "", true));
     hosts.answer("observe/observe", new Output(0, "", ""));
     assertThatThrownBy(() ->
             new PlanChanges(hosts, CLOCK, () -> Fixture.FRESH_ID, Map.of())
@@ -314,7 +317,9 @@ final class ChangeStepsTest {
 
   @Test
   void anotherMachineStopsEveryPlan() throws IOException {
-    hosts.cut("m1", new Failure.Unreachable("m1: another machine answers", "", false));
+    hosts.cut(
+        "m1",
+        new Failure.Unreachable(FakeError.HOST_DOWN, "m1: another machine answers", "", false));
     assertThatThrownBy(() ->
             new PlanChanges(hosts, CLOCK, () -> Fixture.FRESH_ID, Map.of())
                 .plan(SPEC, NO_BUNDLE, PlanChanges.Wishes.NONE))

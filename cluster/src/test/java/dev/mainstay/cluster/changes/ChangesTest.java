@@ -43,8 +43,8 @@ final class ChangesTest extends PlannerCase {
     assertThatThrownBy(() -> all().only(List.of("hosts", "masters/join")))
         .isInstanceOf(Failure.Refused.class)
         .hasMessage(
-            "--only hosts, masters/join: masters/join/m2 waits for masters/init/m1/finish, which"
-                + " would be left out");
+            "--only hosts, masters/join: step masters/join/m2 depends on masters/init/m1/finish,"
+                + " which would be skipped");
   }
 
   @Test

@@ -59,12 +59,12 @@ final class PlannerRefusalTest extends PlannerCase {
     assertThatThrownBy(() -> plan(SPEC, Optional.of(recovered), allFinished()))
         .as("as the survivor sees it")
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageStartingWith("m2, m3: the etcd there is of another cluster");
+        .hasMessageStartingWith("m2, m3: this master belongs to a different etcd cluster");
     assertThatThrownBy(() -> plan(SPEC, Optional.of(old), allFinished()))
         .as("as those see it who were away")
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageStartingWith("m1: the etcd there is of another cluster")
-        .hasMessageContaining("has the newer data");
+        .hasMessageStartingWith("m1: this master has newer etcd data")
+        .hasMessageContaining("the other masters came back with old data");
     assertThat(plan(SPEC, Optional.of(api), allFinished()).isEmpty()).isTrue();
     ClusterFacts facts =
         Fixture.facts(
@@ -83,7 +83,7 @@ final class PlannerRefusalTest extends PlannerCase {
             () -> Plans.planner(SPEC, facts.leaving(hosts, List.of(recoveredOne)), bundle).plan())
         .as("--replace m1 would take the newer data away")
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageStartingWith("m1: the etcd there is of another cluster");
+        .hasMessageStartingWith("m1: this master has newer etcd data");
   }
 
   @Test
@@ -103,7 +103,7 @@ final class PlannerRefusalTest extends PlannerCase {
     List<ClusterApi.KubeNode> nodes = new ArrayList<>(api.nodes());
     nodes.add(new ClusterApi.KubeNode("gpu-1", true, "v1.36.3", "10.77.0.99", "", "", false));
     refuses(
-        "gpu-1 is a node of the cluster that Mainstay did not make",
+        "gpu-1 is a node that Mainstay did not create",
         Optional.of(
             new ClusterApi(
                 nodes,
@@ -131,7 +131,7 @@ final class PlannerRefusalTest extends PlannerCase {
       assertThatThrownBy(() -> plan(spec, api, host("m1", Stage.PROVISIONED)))
           .isInstanceOf(Failure.Refused.class)
           .hasMessage(
-              "m1 is a node of the cluster in the domain demo.internal; the file says"
+              "m1 is a node in the domain demo.internal, but the cluster file specifies"
                   + " k8s.internal");
     }
   }
@@ -200,7 +200,7 @@ final class PlannerRefusalTest extends PlannerCase {
             "{\"resources\": [{\"providers\": [{\"secretbox\": {}}]}]}")) {
       assertThatThrownBy(() -> plan(withFlag(encryption, path, keyFirst), api, hosts))
           .isInstanceOf(Failure.Refused.class)
-          .hasMessageContaining("could not read what the first one encrypts");
+          .hasMessageContaining("could not read what the first master encrypts");
     }
     assertThat(
             ids(

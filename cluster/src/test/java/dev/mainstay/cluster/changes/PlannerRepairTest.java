@@ -98,7 +98,7 @@ final class PlannerRepairTest extends PlannerCase {
             api.dns());
     Plan<Action> plan = Plans.planner(SPEC, facts(without, Stage.PROVISIONED), bundle).plan();
     assertThat(step(plan, "cluster/settings/kubeadm-config").what())
-        .isEqualTo("make coredns anew, which somebody deleted");
+        .isEqualTo("recreate the missing add-ons: coredns");
   }
 
   private static RoundTrips far(int millis) {
@@ -114,7 +114,8 @@ final class PlannerRepairTest extends PlannerCase {
     Step<Action> step = plan.steps().getFirst();
     assertThat(step.what())
         .isEqualTo(
-            "repair /etc/mainstay/haproxy.cfg, for a round trip of up to 150 ms to the masters");
+            "repair /etc/mainstay/haproxy.cfg, tuned for round trips of up to 150 ms to the"
+                + " masters");
     assertThat(step.disrupts()).isEqualTo(Disruption.NONE);
     HostFile config = ((HostAction.Configure) step.action()).drift().files().getFirst();
     w1.files.put(config.path(), config.sha256());
@@ -216,7 +217,7 @@ final class PlannerRepairTest extends PlannerCase {
   @Test
   void aMissingHostsBlockIsRepaired() {
     assertThat(after(host -> host.hostsFile = "127.0.0.1 localhost\n"))
-        .containsExactly("repair the hosts block", "none");
+        .containsExactly("repair Mainstay's block in /etc/hosts", "none");
   }
 
   @Test
@@ -231,7 +232,7 @@ final class PlannerRepairTest extends PlannerCase {
             List.of(),
             List.of());
     assertThat(change(m1).steps().getFirst().what())
-        .isEqualTo("repair the kernel's net.ipv4.ip_forward = 0");
+        .isEqualTo("repair the kernel parameter net.ipv4.ip_forward = 0");
   }
 
   @Test
@@ -240,7 +241,8 @@ final class PlannerRepairTest extends PlannerCase {
     m1.settings =
         new HostSettings(
             "/etc/resolv.conf", Optional.empty(), false, Map.of(), List.of(), List.of());
-    assertThat(change(m1).steps().getFirst().what()).isEqualTo("repair the hosts block");
+    assertThat(change(m1).steps().getFirst().what())
+        .isEqualTo("repair Mainstay's block in /etc/hosts");
   }
 
   @Test
@@ -263,7 +265,7 @@ final class PlannerRepairTest extends PlannerCase {
 
   @Test
   void whatWasWrittenAndNotActedUponIsRepaired() {
-    assertThat(after(host -> host.unsettled = true).getFirst()).contains("an earlier run");
+    assertThat(after(host -> host.unsettled = true).getFirst()).contains("an interrupted run");
   }
 
   @Test
@@ -329,7 +331,8 @@ final class PlannerRepairTest extends PlannerCase {
     Plan<Action> plan = plan(SPEC, Optional.of(unwell()), allFinished());
     assertThat(ids(plan)).containsExactly("cluster/verify");
     assertThat(plan.steps().getFirst().reason()).isEqualTo(StepReason.CLUSTER_NOT_WELL);
-    assertThat(plan.steps().getFirst().what()).startsWith("wait until it is well; now: ");
+    assertThat(plan.steps().getFirst().what())
+        .startsWith("wait until the cluster is healthy; current problems: ");
   }
 
   @Test
@@ -475,15 +478,15 @@ final class PlannerRepairTest extends PlannerCase {
     Plan<Action> plan = plan(changed, Optional.of(Fixture.api(SPEC, bundle)), allFinishedWith(""));
     assertThat(step(plan, "masters/amend/m1").what())
         .isEqualTo(
-            "kube-apiserver runs with other settings than the file has: audit-log-path, v: restart"
-                + " kube-apiserver, kubelet");
+            "restart kube-apiserver, kubelet (kube-apiserver has settings that differ from the"
+                + " cluster file: audit-log-path, v)");
     assertThat(waits(plan, "masters/amend/m3", "masters/amend/m2")).isTrue();
     assertThat(waits(plan, "cluster/settings/kubeadm-config", "masters/amend/m3")).isTrue();
     assertThat(waits(plan, "cluster/addons/description", "cluster/settings/kubeadm-config"))
         .isTrue();
     Plan<Action> back =
         plan(SPEC, Optional.of(Fixture.api(changed, bundle)), allFinishedWith(", --v=4"));
-    assertThat(step(back, "masters/amend/m2").what()).contains("than the file has: v:");
+    assertThat(step(back, "masters/amend/m2").what()).contains("differ from the cluster file: v)");
     assertThat(
             has(
                 plan(SPEC, Optional.of(Fixture.api(SPEC, bundle)), allFinishedWith(", --v=4")),

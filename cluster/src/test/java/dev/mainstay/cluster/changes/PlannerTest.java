@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
@@ -345,7 +346,9 @@ final class PlannerTest extends PlannerCase {
                 host("m1", Stage.PROVISIONED).facts(),
                 new NodeName("m3"),
                 host("m3", Stage.EMPTY).facts()),
-            Map.of(new NodeName("m2"), new Failure.Unreachable("m2 is off", "", true)),
+            Map.of(
+                new NodeName("m2"),
+                new Failure.Unreachable(FakeError.HOST_DOWN, "m2 is off", "", true)),
             Optional.of(Fixture.api(SPEC, bundle)));
     Plan<Action> plan = Plans.planner(SPEC, facts, bundle).plan();
     assertThat(plan.steps()).noneMatch(step -> step.node().equals("m2"));
@@ -364,7 +367,7 @@ final class PlannerTest extends PlannerCase {
             List<Stage> masters = List.of(first, second, third);
             if (masters.stream().allMatch(stage -> stage.compareTo(Stage.JOINED) < 0)
                 && worker.compareTo(Stage.JOINED) >= 0) {
-              refuses("no master that can be reached is", Optional.empty(), hosts);
+              refuses("none of the reachable masters does", Optional.empty(), hosts);
             } else {
               checkWalk(found(hosts), masters);
             }

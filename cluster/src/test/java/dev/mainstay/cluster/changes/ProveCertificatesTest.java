@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.CertificateAction;
 import dev.mainstay.cluster.changes.ProveCertificates.Fingerprint;
 import dev.mainstay.cluster.changes.ProveCertificates.Proof;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
@@ -180,7 +181,7 @@ final class ProveCertificatesTest {
 
   @Test
   void aNodeThatCannotBeAskedIsNamedAndNotTakenForProven() throws Exception {
-    hosts.cut("m2", new Failure.Unreachable("m2 is off", "", true));
+    hosts.cut("m2", new Failure.Unreachable(FakeError.HOST_DOWN, "m2 is off", "", true));
     Proof proof = proof();
     assertThat(proof.silent()).containsExactly("m2");
     assertThat(proof.fingerprints()).extracting(Fingerprint::node).containsOnly("m1");

@@ -69,9 +69,19 @@ final class RebuildTest extends PlannerCase {
   @Test
   void thereAreNeverTwoOfItNorAnotherOne(@TempDir Path other) throws IOException {
     FakeHost[] empty = {host("m1"), host("m2"), host("m3")};
-    refuses("m2 is a master", SPEC, backup, host("m1"), host("m2", Stage.PROVISIONED), host("m3"));
-    refuses("m3 is a master, or cannot be reached", SPEC, backup, host("m1"), host("m2"));
-    refuses("of cluster demo, the file of other", Fixture.named("other", SPEC), backup, empty);
+    refuses(
+        "m2 is already a master",
+        SPEC,
+        backup,
+        host("m1"),
+        host("m2", Stage.PROVISIONED),
+        host("m3"));
+    refuses("m3 is already a master or is unreachable", SPEC, backup, host("m1"), host("m2"));
+    refuses(
+        "the cluster demo, but the cluster file is for other",
+        Fixture.named("other", SPEC),
+        backup,
+        empty);
     refuses("network.services", SPEC, ClusterBackups.in(other, "10.200.0.0/16"), empty);
     FakeHost worker = host("w1", Stage.PROVISIONED);
     worker.identity =
@@ -79,6 +89,12 @@ final class RebuildTest extends PlannerCase {
             new dev.mainstay.cluster.hosts.NodeIdentity(
                 Fixture.FRESH_ID, its.cluster(), its.node(), its.role(), its.machineId()));
     refuses(
-        "w1 belongs to another cluster", SPEC, backup, host("m1"), host("m2"), host("m3"), worker);
+        "w1 belongs to a different cluster",
+        SPEC,
+        backup,
+        host("m1"),
+        host("m2"),
+        host("m3"),
+        worker);
   }
 }

@@ -114,7 +114,7 @@ final class ReviewPlanTest extends PlannerCase {
         .singleElement()
         .extracting(Step::what)
         .asString()
-        .startsWith("import registry.k8s.io/kube-apiserver:v1.36.3, which");
+        .startsWith("import registry.k8s.io/kube-apiserver:v1.36.3 for the static pods");
   }
 
   @Test

@@ -50,7 +50,7 @@ final class AbortConditionTest {
     assertThat(lookout.danger()).isEmpty();
     saw(Optional.of(Fixture.unhealthy(well, "m2", "m3")));
     assertThat(lookout.danger().map(Failure::getMessage))
-        .contains("etcd has lost its majority: more is gone than what was struck");
+        .contains("etcd lost its quorum, so more has failed than the drill's target");
   }
 
   @Test
@@ -59,6 +59,7 @@ final class AbortConditionTest {
     saw(Optional.empty());
     saw(Optional.of(well));
     assertThat(lookout.danger().map(Failure::getMessage))
-        .contains("m1, which was not struck, no longer answers at its API");
+        .contains(
+            "the API server on m1 stopped responding, although it was not the target of the drill");
   }
 }

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.lock.LockError;
 import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
@@ -176,9 +177,9 @@ final class DrillTurnTest {
         .containsExactly("m2 drill/strike", "m2 drill/heal");
     assertThat(said)
         .containsExactly(
-            "m2: its kubelet, static pods and local proxy end at once",
-            "m2: healed",
-            "all is well");
+            "m2: the kubelet, the static pods and the local proxy are killed",
+            "m2: fault reverted",
+            "the cluster is healthy");
   }
 
   @Test
@@ -187,7 +188,8 @@ final class DrillTurnTest {
     lasts = Duration.ofHours(1);
     Round round = turn().orElseThrow();
     assertThat(round.recovery().orElseThrow()).isLessThan(Duration.ofMinutes(1));
-    assertThat(said).containsExactly("m2: " + Fault.PROXY_RESTART.meaning(), "all is well");
+    assertThat(said)
+        .containsExactly("m2: " + Fault.PROXY_RESTART.meaning(), "the cluster is healthy");
   }
 
   @Test
@@ -211,7 +213,7 @@ final class DrillTurnTest {
 
   @Test
   void withoutTheLockOfTheClusterNobodyIsStruck() {
-    Failure lost = new Failure.Locked("the lock was lost", "");
+    Failure lost = new Failure.Locked(LockError.CLUSTER_LOCK_LOST, "the lock was lost", "");
     stop = new StopSignal(() -> Optional.of(lost));
     assertThatThrownBy(this::turn).isSameAs(lost);
     assertNothingIsBroken();
@@ -222,7 +224,7 @@ final class DrillTurnTest {
     hosts.answer("observe/cluster", new Output(0, cluster(2), ""));
     assertThatThrownBy(this::turn)
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("1 would be healthy without it, and 2 are needed");
+        .hasMessageContaining("only 1 of 3 etcd members would stay healthy, but a quorum needs 2");
     assertNothingIsBroken();
   }
 
@@ -231,7 +233,7 @@ final class DrillTurnTest {
     hosts.answer("observe/cluster", new Output(1, "", ""));
     assertThatThrownBy(this::turn)
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("m1 no longer answers");
+        .hasMessageContaining("the API server on m1 stopped responding");
     assertNothingIsBroken();
   }
 
@@ -261,7 +263,7 @@ final class DrillTurnTest {
     assertThat(reasons(round))
         .singleElement()
         .asString()
-        .contains("could not be healed from here", "the connection is gone");
+        .contains("could not be reverted from this machine", "the connection is gone");
     assertThat(round.moments().healed()).isEmpty();
     assertThat(round.recovery()).isEmpty();
   }
@@ -275,7 +277,7 @@ final class DrillTurnTest {
           return new Output(75, "", "no answer through the local proxy");
         });
     Round round = turn().orElseThrow();
-    assertThat(reasons(round)).containsExactly("interrupted");
+    assertThat(reasons(round)).containsExactly("the drill was interrupted");
     assertThat(round.moments().healed()).isPresent();
     assertThat(round.recovery()).isEmpty();
   }

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.remote.HostFile;
@@ -54,7 +55,7 @@ final class FaultInjectionTest {
 
   @Test
   void whoCouldNotLogInHasNothingToHeal() throws Exception {
-    hosts.cut("m2", new Failure.Unreachable("m2 is off", "", true));
+    hosts.cut("m2", new Failure.Unreachable(FakeError.HOST_DOWN, "m2 is off", "", true));
     assertThatThrownBy(strike::strike).hasMessage("m2 is off");
     strike.heal(Duration.ZERO);
     assertThat(hosts.ran).isEmpty();
@@ -93,7 +94,7 @@ final class FaultInjectionTest {
     strike.strike();
     assertThatThrownBy(() -> strike.heal(Duration.ZERO))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("m2: what was broken (master-down) could not be healed from here")
+        .hasMessageContaining("m2: the fault master-down could not be reverted from this machine")
         .hasMessageContaining("no way");
     // 50 s and what the timer takes, at a second each
     assertThat(heals()).isBetween(60L, 70L);

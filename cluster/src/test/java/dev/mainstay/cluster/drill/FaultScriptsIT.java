@@ -203,8 +203,8 @@ final class FaultScriptsIT extends ScriptSandbox {
     assertThat(result.out()).isEqualTo("exit 1\ndrill.lock\nstep.lock\n");
     assertThat(result.err())
         .isEqualTo(
-            "etcd's leader is another member by now; nothing was broken, run the same command"
-                + " again\n");
+            "mainstay-error: host-changed-during-run\n"
+                + "another member has become the etcd leader; no fault was injected\n");
     assertThat(
             sandbox(
                     VICTIM

@@ -154,7 +154,7 @@ final class PlanDrillTest {
             PlanDrill.ensureAffordable(
                 THREE, severed, api, Fault.MASTER_DOWN, Fixture.node(THREE, "m1")))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("these do not reach each other: m2 and m3");
+        .hasMessageContaining("these cannot reach each other: m2 and m3");
     PlanDrill.ensureAffordable(THREE, severed, api, Fault.MASTER_DOWN, Fixture.node(THREE, "m2"));
   }
 
@@ -171,7 +171,8 @@ final class PlanDrillTest {
     Look look = look(THREE, facts(THREE, Fixture.api(THREE, bundle)), healths);
     assertThatThrownBy(() -> drill(THREE, look, Fault.MASTER_DOWN, "m2"))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("w1: its local proxy marks m1, m3 as down, though they serve");
+        .hasMessageContaining(
+            "w1: the local proxy marks m1, m3 as down, although they are healthy");
   }
 
   @Test
@@ -184,7 +185,7 @@ final class PlanDrillTest {
     assertThatThrownBy(() ->
             drill(THREE, new ClusterFacts(hosts, Map.of(), facts.api()), Fault.MASTER_DOWN, "m2"))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("w2: its local proxy does not run");
+        .hasMessageContaining("w2: the local proxy is not running");
   }
 
   @Test
@@ -205,7 +206,7 @@ final class PlanDrillTest {
     ClusterSpec spec = Fixture.spec(nodes, ComponentSettings.NONE);
     assertThatThrownBy(() -> drill(spec, Fault.MASTER_BLACK_HOLE, "m2"))
         .isInstanceOf(Failure.Usage.class)
-        .hasMessageContaining("m2 is the jump host of others");
+        .hasMessageContaining("m2 is the jump host of other nodes");
     assertThat(targets(drill(spec, Fault.MASTER_BLACK_HOLE, "m1"))).containsExactly("m1");
     assertThat(targets(drill(spec, Fault.MASTER_DOWN, "m2"))).containsExactly("m2");
   }
@@ -221,11 +222,10 @@ final class PlanDrillTest {
   void aClusterOfOneMasterCannotAffordToLoseIt() {
     assertThatThrownBy(() -> drill(ONE, Fault.MASTER_BLACK_HOLE, "m1"))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining(
-            "of etcd's 1 members 0 would be healthy without it, and 1 are needed");
+        .hasMessageContaining("only 0 of 1 etcd members would stay healthy, but a quorum needs 1");
     assertThatThrownBy(() -> drill(ONE, Fault.MASTER_FROZEN, "m1"))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("no other master's API is ready");
+        .hasMessageContaining("no other API server is ready");
     assertThat(targets(drill(ONE, Fault.PROXY_RESTART, "w1"))).containsExactly("w1");
   }
 
@@ -234,7 +234,7 @@ final class PlanDrillTest {
     ClusterApi sick = Fixture.unhealthy(Fixture.api(THREE, bundle), "m3");
     assertThatThrownBy(() -> drill(THREE, facts(THREE, sick), Fault.PROXY_RESTART, "w1"))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("not healthy")
+        .hasMessageContaining("the etcd member is unhealthy")
         .hasMessageContaining("m3");
   }
 
@@ -248,7 +248,7 @@ final class PlanDrillTest {
     assertThatThrownBy(() ->
             drill(THREE, new ClusterFacts(hosts, Map.of(), facts.api()), Fault.PROXY_RESTART, "w1"))
         .isInstanceOf(Failure.Locked.class)
-        .hasMessageContaining("m2 is in a drill");
+        .hasMessageContaining("m2 still has a fault that a drill injected");
   }
 
   @Test
@@ -258,6 +258,6 @@ final class PlanDrillTest {
         .hasMessageContaining("w1 is a worker");
     assertThatThrownBy(() -> drill(THREE, Fault.MASTER_DOWN, "m9"))
         .isInstanceOf(Failure.Usage.class)
-        .hasMessageContaining("the file has no node m9");
+        .hasMessageContaining("the cluster file has no node named m9");
   }
 }

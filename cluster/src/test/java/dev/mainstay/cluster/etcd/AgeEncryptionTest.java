@@ -83,7 +83,7 @@ final class AgeEncryptionTest {
   void saysWhatIsNoRecipientAndNoIdentity() throws Exception {
     assertThatThrownBy(() -> AgeEncryption.check(List.of("age1nonsense")))
         .isInstanceOf(Failure.Usage.class)
-        .hasMessageContaining("\"age1nonsense\" is not a recipient of age");
+        .hasMessageContaining("\"age1nonsense\" is not a valid age recipient");
     Path none = Files.writeString(folder.resolve("none"), "# nothing\n");
     assertThatThrownBy(() -> AgeEncryption.identities(none)).isInstanceOf(Failure.Usage.class);
     Path other =

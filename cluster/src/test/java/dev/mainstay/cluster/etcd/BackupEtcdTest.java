@@ -135,8 +135,8 @@ final class BackupEtcdTest {
         new Output(0, header(bytes, NOW) + bytes.substring(0, bytes.length() - 1), ""));
     assertThatThrownBy(() -> backup(NOW, OptionalInt.empty()))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("there is no backup")
-        .hasMessageContaining("did not arrive whole");
+        .hasMessageContaining("no backup was made")
+        .hasMessageContaining("is incomplete or corrupt");
     assertThat(files()).isEmpty();
   }
 

@@ -72,7 +72,7 @@ final class BackupFileTest {
         }) {
       assertThatThrownBy(() -> file(torn, Optional.empty()).check())
           .isInstanceOf(Failure.Failed.class)
-          .hasMessageContaining("is no backup: it is torn or damaged");
+          .hasMessageContaining("is not a usable backup: it is truncated or damaged");
     }
     byte[] flipped = bytes.clone();
     flipped[150_000] ^= 1;
@@ -85,7 +85,7 @@ final class BackupFileTest {
     byte[] bytes = snapshot(1000);
     assertThatThrownBy(() -> file(bytes, Optional.of(record(snapshot(999)))).check())
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("it is not the snapshot that was verified");
+        .hasMessageContaining("but its record specifies");
   }
 
   @Test

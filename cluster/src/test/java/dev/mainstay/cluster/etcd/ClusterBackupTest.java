@@ -38,6 +38,6 @@ final class ClusterBackupTest {
     Files.delete(BackupFile.keysOf(file));
     assertThatThrownBy(() -> ClusterBackup.open(file, identity))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("the keys of the cluster are not beside the backup");
+        .hasMessageContaining("the restore needs the cluster's CA keys");
   }
 }

@@ -39,7 +39,7 @@ final class DefragmentEtcdTest {
   void refusesWhereOneMoreSilentMemberCostsTheQuorum() {
     assertThatThrownBy(() -> DefragmentEtcd.plan(new FakeEtcd(3).dead("m3").view()))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("2 of 3 members of etcd are healthy");
+        .hasMessageContaining("2 of 3 etcd members are healthy");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.lock.LockError;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -34,7 +35,8 @@ final class EtcdStepsTest {
     hosts.answer(
         "etcd/stop",
         ran -> {
-          lost.set(Optional.of(new Failure.Locked("the lock is gone", "")));
+          lost.set(
+              Optional.of(new Failure.Locked(LockError.CLUSTER_LOCK_LOST, "the lock is gone", "")));
           return new Output(0, "", "");
         });
     var m1 = Fixture.node(spec, "m1");

@@ -35,7 +35,7 @@ final class ListMembersTest {
         .extracting(Object::toString)
         .singleElement()
         .asString()
-        .startsWith("m2  its etcd and that of m3 do not reach each other");
+        .startsWith("m2  the etcd members on this master and on m3 cannot reach each other");
     // and without a quorum this is why
     assertThat(
             ListMembers.of(
@@ -47,7 +47,7 @@ final class ListMembersTest {
                         .view())
                 .problems())
         .extracting(Problem::what)
-        .contains("its etcd and that of m3 do not reach each other");
+        .contains("the etcd members on this master and on m3 cannot reach each other");
   }
 
   @Test
@@ -87,7 +87,7 @@ final class ListMembersTest {
     assertThat(ListMembers.of(etcd.view()).problems())
         .hasSize(3)
         .allMatch(problem ->
-            problem.toString().contains("restore-1 did not come to its end here")
+            problem.toString().contains("restore-1 has not finished on this master")
                 && problem.toString().contains("mainstay etcd undo"));
   }
 

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
@@ -32,8 +33,8 @@ final class MastersLeftTest {
     hosts.cut(
         node,
         otherMachine
-            ? Failure.Unreachable.provenOther(node, "another key", "")
-            : new Failure.Unreachable(node + " is silent", "", true));
+            ? Failure.Unreachable.provenOther(FakeError.OTHER_MACHINE, node, "another key", "")
+            : new Failure.Unreachable(FakeError.HOST_DOWN, node + " is silent", "", true));
   }
 
   private void refuses(String message, String advice) {
@@ -68,7 +69,7 @@ final class MastersLeftTest {
     at("");
     assertThat(left.look(SPEC)).isEqualTo(MastersLeft.Left.NONE);
     hosts.answer("plan/answers", new Output(0, "", ""));
-    refuses("w1 still finds a ready API", "write those into it");
+    refuses("w1 can still reach a ready API server", "Put those addresses in the cluster file");
     // that of a run which broke off
     at("started");
     assertThat(left.look(SPEC)).isEqualTo(MastersLeft.Left.NONE);
@@ -78,9 +79,9 @@ final class MastersLeftTest {
   void whoeverMayBeOneIsNamed() {
     at("");
     lost("m2", false);
-    refuses("m2 is silent", "take the lines of masters without a new machine out of the file");
+    refuses("m2 is silent", "delete the masters that have no new machine from the cluster file");
     lost("m1", true);
     lost("m3", true);
-    refuses("another key", "add --replace m1 --replace m3 to the command");
+    refuses("another key", "add `--replace m1 --replace m3` to the command");
   }
 }

@@ -55,16 +55,17 @@ final class PeersTest {
     assertThat(severed(THREE, "m2-m3").problems(THREE, 2))
         .containsExactly(
             Problem.error(
+                EtcdError.ETCD_PEERS_DISCONNECTED,
                 "m2",
-                "its etcd and that of m3 do not reach each other",
-                "let m2 and m3 reach each other by name at TCP port 2380, both ways (etcd's log"
-                    + " there says what fails); until then the loss of another can take the"
-                    + " majority"));
+                "the etcd members on this master and on m3 cannot reach each other",
+                "Allow m2 and m3 to reach each other by name on TCP port 2380, in both directions."
+                    + " The etcd log on either master shows the error. Until then, losing another"
+                    + " member can break the quorum."));
     assertThat(severed(FIVE, "m2-m3").problems(FIVE, 3))
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.advice()).endsWith("says what fails)");
+          assertThat(problem.advice()).endsWith("shows the error.");
         });
     assertThat(severed(THREE).problems(THREE, 2)).isEmpty();
   }

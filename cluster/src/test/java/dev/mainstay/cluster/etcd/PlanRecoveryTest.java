@@ -56,7 +56,7 @@ final class PlanRecoveryTest {
   @Test
   void refusesWhileAQuorumIsAlive() {
     refused(new FakeEtcd(3).dead("m3"))
-        .hasMessageContaining("etcd has a quorum: m1, m2 take part in it; of 3 members 2 have to");
+        .hasMessageContaining("etcd has a quorum (healthy: m1, m2; members: 3; required: 2)");
   }
 
   @Test
@@ -69,7 +69,8 @@ final class PlanRecoveryTest {
             Map.of());
     assertThatThrownBy(() -> new PlanRecovery(less, Set.of(), List.of(), List.of(), "x").plan())
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("m2.demo.internal is a member of etcd and no master of the file");
+        .hasMessageContaining(
+            "m2.demo.internal is an etcd member but is not a master in the cluster file");
   }
 
   @Test
@@ -78,7 +79,7 @@ final class PlanRecoveryTest {
     List<NodeSpec> workers = etcd.spec().workers();
     assertThatThrownBy(() -> new PlanRecovery(etcd.view(), Set.of(), workers, workers, "x").plan())
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("w1 still finds a ready API");
+        .hasMessageContaining("w1 can still reach a ready API server");
   }
 
   @Test
@@ -103,7 +104,8 @@ final class PlanRecoveryTest {
   void refusesWhileEnoughMastersHaveTheirData() {
     refused(new FakeEtcd(3).dead("m1").silent("m2", 10).alone("m3", 1234))
         .hasMessageContaining(
-            "of 3 members 2 make a quorum, and 2 can be reached and have their data: m2, m3");
+            "2 of 3 members are reachable and still have their data (m2, m3), and a quorum needs"
+                + " only 2");
   }
 
   @Test
@@ -162,7 +164,7 @@ final class PlanRecoveryTest {
   @Test
   void refusesWithoutASurvivor() {
     refused(new FakeEtcd(3).dead("m1").dead("m2").empty("m3"))
-        .hasMessageContaining("no master that can be reached has data of etcd");
+        .hasMessageContaining("no reachable master has any etcd data");
   }
 
   @Test
@@ -212,8 +214,9 @@ final class PlanRecoveryTest {
             "etcd/finish/m5",
             "workers/answer/w1");
     assertThat(String.join("\n", RecoverEtcd.explain(etcd.view(), plan(etcd))))
-        .contains("only what is left is done", "The Nodes of m1, m2, m3 go")
-        .doesNotContain("What may be lost", "a quorum cannot come back");
+        .contains(
+            "only the remaining steps will run", "The Node objects of m1, m2, m3 will be deleted")
+        .doesNotContain("will be lost", "quorum cannot come back");
   }
 
   @Test
@@ -231,7 +234,7 @@ final class PlanRecoveryTest {
     assertThat(RecoverEtcd.explain(etcd.view(), planned))
         .singleElement()
         .asString()
-        .contains("m3 was rebuilt already");
+        .contains("m3 has already been rebuilt");
   }
 
   @Test
@@ -257,12 +260,12 @@ final class PlanRecoveryTest {
     assertThat(planned.plan().steps().get(1).after()).containsExactly("etcd/set-aside/m3");
     assertThat(String.join("\n", RecoverEtcd.explain(etcd.view(), planned)))
         .contains(
-            "m3 was rebuilt by an earlier recovery and is given up",
-            "switch it off for good",
-            "it must never serve beside m2");
+            "m3 was rebuilt by an earlier recovery and will be given up",
+            "power it off permanently",
+            "It must never run at the same time as m2");
     // and of two that were begun the other one goes on
     etcd.silent("m2", 1230).recovering("m2", "recover-new", Step.SWAPPED);
-    refused(etcd).hasMessageContaining("recoveries of several masters are not at their end");
+    refused(etcd).hasMessageContaining("several masters have an unfinished recovery");
     assertThat(plan(etcd, "m3").survivor()).isEqualTo(etcd.node("m2"));
     assertThat(plan(etcd, "m3").goesOn()).isTrue();
   }
@@ -276,7 +279,7 @@ final class PlanRecoveryTest {
                 .inAnotherCluster("m3")
                 .recovering("m3", "recover-old", Step.STARTED),
             "m3")
-        .hasMessageContaining("m3: etcd serves there since an earlier recovery");
+        .hasMessageContaining("m3 has been running etcd since an earlier recovery");
   }
 
   @Test
@@ -292,7 +295,8 @@ final class PlanRecoveryTest {
             .at("m2", "restore-x", "5".repeat(64), Step.SWAPPED);
     refused(etcd)
         .isInstanceOfSatisfying(
-            Failure.Refused.class, refused -> assertThat(refused.advice()).endsWith("--lost m2"));
+            Failure.Refused.class,
+            refused -> assertThat(refused.advice()).endsWith("pass `--lost m2` to this command."));
     PlanRecovery.Planned planned = plan(etcd, "m2");
     assertThat(planned.survivor()).isEqualTo(etcd.node("m1"));
     assertThat(planned.others()).containsExactly(etcd.node("m2"));
@@ -313,7 +317,7 @@ final class PlanRecoveryTest {
                 .dead("m2")
                 .silent("m3", 1234)
                 .at("m3", "restore-x", "5".repeat(64), Step.SWAPPED))
-        .hasMessageContaining("a restore, restore-x, is not at its end");
+        .hasMessageContaining("the restore restore-x has not finished");
   }
 
   @Test
@@ -335,7 +339,7 @@ final class PlanRecoveryTest {
   @Test
   void refusesWhileAMasterAnswersButCannotBeObserved() {
     FakeEtcd etcd = new FakeEtcd(3).dead("m1").locked("m2").alone("m3", 1234);
-    refused(etcd).hasMessageContaining("m2 answers but cannot be observed");
+    refused(etcd).hasMessageContaining("m2 may have the newest data, but it cannot be inspected");
     assertThat(plan(etcd, "m2").survivor()).isEqualTo(etcd.node("m3"));
   }
 
@@ -343,7 +347,7 @@ final class PlanRecoveryTest {
   void refusesWhenTheNewestDataIsNotKnown() {
     FakeEtcd etcd =
         new FakeEtcd(5).dead("m1").dead("m2").dead("m3").starting("m4").alone("m5", 1240);
-    refused(etcd).hasMessageContaining("how far the data reaches is not known of m4");
+    refused(etcd).hasMessageContaining("the revision of the data on m4 is unknown");
     assertThat(plan(etcd, "m4").survivor()).isEqualTo(etcd.node("m5"));
     // where there is only one there is nothing to choose
     assertThat(plan(new FakeEtcd(3).dead("m1").dead("m2").starting("m3")).revision()).isZero();

@@ -200,7 +200,8 @@ final class PlanRestoreTest {
     EtcdView less = new EtcdView(Fixture.spec(2, 1), all.facts(), java.util.Map.of());
     assertThatThrownBy(() -> new PlanRestore(less, less.spec().workers(), SHA, 900, "x").plan())
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("m3.demo.internal is a member of etcd and no master of the file");
+        .hasMessageContaining(
+            "m3.demo.internal is an etcd member but is not a master in the cluster file");
   }
 
   @Test
@@ -270,7 +271,8 @@ final class PlanRestoreTest {
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused -> assertThat(refused.advice()).contains("mainstay apply --replace m3"))
-        .hasMessageContaining("m1 does not take part in restore restore-old, which m3 is in");
+        .hasMessageContaining(
+            "m1 is not part of the restore restore-old that is in progress on m3");
   }
 
   @Test
@@ -299,10 +301,10 @@ final class PlanRestoreTest {
     FakeEtcd etcd = new FakeEtcd(1).at("m1", "restore-old", "6".repeat(64), Step.STOPPED);
     assertThatThrownBy(() -> plan(etcd))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("the restore of another snapshot, restore-old, is not at its end");
+        .hasMessageContaining("the restore restore-old of a different snapshot");
     assertThatThrownBy(() -> plan(new FakeEtcd(1).recovering("m1", "recover-1", Step.SWAPPED)))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("a recovery, recover-1, is not at its end");
+        .hasMessageContaining("the recovery recover-1 has not finished");
   }
 
   @Test
@@ -310,6 +312,6 @@ final class PlanRestoreTest {
     FakeEtcd etcd = new FakeEtcd(3).at("m1", "restore-old", SHA, Step.SWAPPED);
     assertThatThrownBy(() -> plan(etcd))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("does not take part in restore restore-old");
+        .hasMessageContaining("is not part of the restore restore-old");
   }
 }

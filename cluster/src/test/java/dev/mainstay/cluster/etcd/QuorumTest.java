@@ -37,23 +37,22 @@ final class QuorumTest {
     assertThat(refusal("+++--", 4)).isEmpty();
     assertThat(refusal("++-", 1))
         .isEqualTo(
-            "without m1 etcd would have 2 members, of which 1 are healthy (m2); 2 are needed");
+            "without m1, etcd would have 2 members with 1 healthy (m2), but a quorum needs 2");
     assertThat(refusal("+++--", 1))
         .isEqualTo(
-            "without m1 etcd would have 4 members, of which 2 are healthy (m2, m3); 3 are needed");
+            "without m1, etcd would have 4 members with 2 healthy (m2, m3), but a quorum needs 3");
   }
 
   @Test
   void aChangeNeedsAQuorumBeforeIt() {
     assertThat(refusal("+--", 3))
-        .isEqualTo(
-            "etcd has no quorum: 1 of 3 members are healthy (m1), 2 are needed for any change");
+        .isEqualTo("etcd has no quorum: 1 of 3 members are healthy (m1), but any change needs 2");
     assertThat(refusal("---", 1)).startsWith("etcd has no quorum: 0 of 3 members are healthy,");
   }
 
   @Test
   void theOnlyHealthyCopyStays() {
-    assertThat(refusal("+", 1)).isEqualTo("m1 holds the only healthy copy of etcd's data");
+    assertThat(refusal("+", 1)).isEqualTo("m1 has the only healthy copy of the etcd data");
     assertThat(refusal("+-", 1)).startsWith("etcd has no quorum");
   }
 

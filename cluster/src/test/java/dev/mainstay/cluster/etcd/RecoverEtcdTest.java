@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
@@ -29,8 +30,8 @@ final class RecoverEtcdTest {
             0,
             "stage provisioned\ncluster-id " + Fixture.ID + "\ndata 1\nfile-revision 900\nend ok\n",
             ""));
-    hosts.cut("m2", new Failure.Unreachable("m2: no route to host", "", true));
-    hosts.cut("m3", new Failure.Unreachable("m3: no route to host", "", true));
+    hosts.cut("m2", new Failure.Unreachable(FakeError.HOST_DOWN, "m2: no route to host", "", true));
+    hosts.cut("m3", new Failure.Unreachable(FakeError.HOST_DOWN, "m3: no route to host", "", true));
   }
 
   private RecoverEtcd.Recovery plan(String... lost) throws InterruptedException {
@@ -52,14 +53,21 @@ final class RecoverEtcdTest {
   void refusesWhileAMasterLivesThatOnlyTheSurvivorReaches() {
     hosts.answer(
         "etcd/others",
-        new Output(6, "", "alive, though the control machine does not reach it: m2 (port 2379)\n"));
+        new Output(
+            6,
+            "",
+            "mainstay-error: master-still-running\n"
+                + "a master that this machine cannot reach is still running: m2 (port 2379)\n"));
     assertThatThrownBy(this::plan)
         .isInstanceOfSatisfying(
             Failure.Refused.class,
-            refused -> assertThat(refused.advice()).contains("make it reachable", "--lost NAME"))
+            refused ->
+                assertThat(refused.advice())
+                    .contains("Restore access to that master", "--lost NAME"))
         .hasMessageContaining("m1 (10.77.0.11): ")
         .hasMessageContaining(
-            "alive, though the control machine does not reach it: m2 (port 2379)");
+            "was refused: a master that this machine cannot reach is still running: m2 (port"
+                + " 2379)");
     assertThat(hosts.scripts()).doesNotContain("m1 etcd/rebuild");
   }
 

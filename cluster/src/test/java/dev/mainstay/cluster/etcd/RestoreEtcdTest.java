@@ -78,8 +78,7 @@ final class RestoreEtcdTest {
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->
-                assertThat(refused.advice())
-                    .contains("lay its record beside it, " + file + ".json"));
+                assertThat(refused.advice()).contains("Copy the record to " + file + ".json"));
     Files.writeString(BackupFile.recordOf(file), BackupFileTest.record(SNAPSHOT).text());
     assertThat(plan(file).goesOn()).isFalse();
   }
@@ -101,11 +100,11 @@ final class RestoreEtcdTest {
     Path file = file();
     Files.writeString(BackupFile.recordOf(file), BackupFileTest.record(SNAPSHOT).text());
     List<String> told = new ArrayList<>();
-    restore.run(plan(file), List.of(), new StopSignal(), told::add);
+    restore.run(plan(file), List.of(), new StopSignal(), line -> told.add(line.toString()));
     assertThat(hosts.scripts()).contains("m1 etcd/prepare").doesNotContain("m1 etcd/stop");
     assertThat(told.getFirst())
-        .startsWith("warning: of what was there before there is no verified snapshot")
-        .contains("members disagree at revision 21");
+        .startsWith("warning: no verified snapshot of the previous data could be taken")
+        .contains("the etcd members have different data at revision 21");
   }
 
   @Test
@@ -133,6 +132,6 @@ final class RestoreEtcdTest {
     assertThatThrownBy(() -> plan(torn))
         .isInstanceOfSatisfying(
             Failure.Refused.class,
-            refused -> assertThat(refused.advice()).contains("take another one"));
+            refused -> assertThat(refused.advice()).contains("Use another backup"));
   }
 }

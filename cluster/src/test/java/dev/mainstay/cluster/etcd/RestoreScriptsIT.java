@@ -60,7 +60,7 @@ final class RestoreScriptsIT extends ScriptSandbox {
                 + script("etcd/swap")
                 + " r1; echo \"exit $?\"; cat /var/lib/etcd/member/data\n");
     assertThat(runs.out()).isEqualTo("exit 1\nold\n");
-    assertThat(runs.err()).contains("etcd runs; nothing was moved");
+    assertThat(runs.err()).contains("etcd is still running; no data was moved");
     Result early =
         sandbox(
             STOPPED_ETCD
@@ -70,7 +70,8 @@ final class RestoreScriptsIT extends ScriptSandbox {
                 + script("etcd/start")
                 + " r1; echo \"exit $?\"; cat /var/lib/etcd/member/data /run/calls\n");
     assertThat(early.out()).isEqualTo("exit 1\nexit 1\nold\n");
-    assertThat(early.err()).contains("was not stopped yet", "does not have its restored data yet");
+    assertThat(early.err())
+        .contains("has not been stopped yet", "has not switched to the restored data yet");
   }
 
   @Test
@@ -90,7 +91,7 @@ final class RestoreScriptsIT extends ScriptSandbox {
         sandbox(
             STOPPED_ETCD + "echo 'r1 abc started' > /var/lib/mainstay/etcd-restore/state\n" + undo);
     assertThat(started.out()).startsWith("exit 1\n");
-    assertThat(started.err()).contains("was started on its restored data");
+    assertThat(started.err()).contains("has already started on the restored data");
   }
 
   /** A master that was started on the data of restore r1; its old data is set aside. */
@@ -253,7 +254,9 @@ final class RestoreScriptsIT extends ScriptSandbox {
   private static final String M3 = " m3.demo.internal 192.0.2.4";
   private static final String SILENT =
       " m4.demo.internal 192.0.2.4 m5.demo.internal 192.0.2.5 m6.demo.internal 192.0.2.6";
-  private static final String ALIVE = "alive, though the control machine does not reach it: ";
+  private static final String ALIVE =
+      "mainstay-error: master-still-running\n"
+          + "a master that this machine cannot reach is still running: ";
 
   @Test
   void findsALiveMasterByAnyOfItsPortsAndAddresses() throws Exception {

@@ -11,7 +11,7 @@ final class ChangedFileTest {
   void manyChangesAreCounted() {
     assertThat(new ChangedFile("/f", List.of("a"), List.of("b", "c", "d", "e")))
         .hasToString(
-            "/f was changed by hand: removed \"a\", added \"b\", added \"c\" and 2 more lines");
+            "/f was edited manually: removed \"a\", added \"b\", added \"c\" and 2 more lines");
     assertThat(new ChangedFile("/f", List.of(), List.of("b", "c", "d", "e")).toString())
         .endsWith("and 1 more line");
   }

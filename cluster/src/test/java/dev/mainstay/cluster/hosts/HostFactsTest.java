@@ -234,6 +234,6 @@ public final class HostFactsTest {
             0);
     assertThat(facts.changedByHand(Fixture.spec(1, 0)))
         .extracting(Problem::what)
-        .containsExactly("/etc/kubernetes/manifests/kube-scheduler.yaml was changed by hand");
+        .containsExactly("/etc/kubernetes/manifests/kube-scheduler.yaml was edited manually");
   }
 }

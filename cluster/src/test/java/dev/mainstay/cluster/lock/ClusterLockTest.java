@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -176,9 +177,9 @@ final class ClusterLockTest {
               Failure.Locked.class,
               lost -> {
                 assertThat(lost.exitCode()).isEqualTo(7);
-                assertThat(lost.advice()).contains("run the same command again");
+                assertThat(lost.advice()).contains("Run the same command again");
               })
-          .hasMessageContaining("this machine slept");
+          .hasMessageContaining("lost the cluster lock");
       masters.all(spec, After.ANSWERS);
       assertThat(lock.lost()).as("it never comes back").isPresent();
     }
@@ -257,7 +258,8 @@ final class ClusterLockTest {
 
   @Test
   void aMasterThatCannotBeReachedLeavesItToTheOthers() throws Exception {
-    masters.broken.put(new NodeName("m1"), new Failure.Unreachable("m1: gone", "", true));
+    masters.broken.put(
+        new NodeName("m1"), new Failure.Unreachable(FakeError.HOST_DOWN, "m1: gone", "", true));
     try (ClusterLock lock = take()) {
       assertThat(masters.taken).hasSize(2);
       assertThat(lock.lost()).isEmpty();
@@ -267,11 +269,13 @@ final class ClusterLockTest {
   @Test
   void whereNoMasterCanBeReachedEachSaysWhy() {
     for (String name : List.of("m1", "m2", "m3")) {
-      masters.broken.put(new NodeName(name), new Failure.Unreachable(name + ": gone", "", true));
+      masters.broken.put(
+          new NodeName(name),
+          new Failure.Unreachable(FakeError.HOST_DOWN, name + ": gone", "", true));
     }
     assertThatThrownBy(this::take)
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessage("m1: gone\nm2: gone\nm3: gone");
+        .hasMessage("m1: gone [host-down]\nm2: gone [host-down]\nm3: gone [host-down]");
   }
 
   @Test

@@ -55,7 +55,7 @@ final class MoveWorkerIT extends ScriptSandbox {
                 "Error from server (InternalError): Internal error occurred: failed calling webhook"
                     + " \"policy.example\": failed to call webhook"))
         .contains(
-            "webhook policy.example does not answer, and without it kube-system gets no new pods",
+            "webhook policy.example does not respond and blocks new pods in kube-system",
             "crictl stop -t 2 container")
         .doesNotContain("delete");
   }

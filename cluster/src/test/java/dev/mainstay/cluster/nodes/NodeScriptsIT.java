@@ -88,7 +88,8 @@ final class NodeScriptsIT extends ScriptSandbox {
             kubectl /api/v1/nodes?limit=1
             exit 75
             """);
-    assertThat(result.err()).contains("no longer empty (stage joined)");
+    assertThat(result.err())
+        .contains("another run has started to set up this host (stage: joined)");
   }
 
   @Test
@@ -165,7 +166,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             """
                 .formatted(fed("nodes/init", CONFIGURATION, "{}", "-")));
     assertThat(result.out()).isEqualTo("exit 1\nstarted\n");
-    assertThat(result.err()).contains("the container runtime does not answer");
+    assertThat(result.err()).contains("the container runtime does not respond");
   }
 
   @Test
@@ -206,7 +207,8 @@ final class NodeScriptsIT extends ScriptSandbox {
             "exit 1\nstarted\n600\n600\n/etc/mainstay/kubeadm:\n\n/run/mainstay:\nstep.lock\n");
     assertThat(result.err())
         .isEqualTo(
-            "error execution phase control-plane-join/etcd: etcdserver: unhealthy cluster\n");
+            "mainstay-error: kubeadm-failed\n"
+                + "error execution phase control-plane-join/etcd: etcdserver: unhealthy cluster\n");
   }
 
   @Test
@@ -422,7 +424,8 @@ final class NodeScriptsIT extends ScriptSandbox {
     assertThat(result.err())
         .isEqualTo(
             """
-            kube-apiserver ends by itself. Its last lines:
+            mainstay-error: kubeadm-failed
+            kube-apiserver keeps exiting. Its last log lines:
             I0101 begins
             kube-apiserver/1: no such file
             error: timed out waiting for the condition

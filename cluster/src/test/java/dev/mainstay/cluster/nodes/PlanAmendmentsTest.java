@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
@@ -83,7 +84,8 @@ final class PlanAmendmentsTest {
     Map<NodeName, Failure> unreachable = new HashMap<>();
     hosts.forEach((name, host) -> {
       if (List.of(silent).contains(name)) {
-        unreachable.put(new NodeName(name), new Failure.Unreachable(name, "", true));
+        unreachable.put(
+            new NodeName(name), new Failure.Unreachable(FakeError.HOST_DOWN, name, "", true));
       } else {
         seen.put(new NodeName(name), host.facts());
       }
@@ -115,7 +117,9 @@ final class PlanAmendmentsTest {
     Step<Action> last = step(plan, "masters/amend/m1");
     assertThat(last.after()).containsExactly("masters/amend/m3");
     assertThat(last.what())
-        .startsWith("kube-scheduler runs with other settings than the file has: profiling");
+        .startsWith(
+            "restart kube-scheduler, kubelet (kube-scheduler has settings that differ from the"
+                + " cluster file: profiling");
     assertThat(((NodeAction.AmendMaster) last.action()).containers())
         .containsExactly("kube-scheduler");
   }
@@ -296,7 +300,7 @@ final class PlanAmendmentsTest {
         .put("etcd", StaticPodTest.ETCD.replace("    - --initial-cluster-state=existing\n", ""));
     Step<Action> amend = step(alive(BEFORE), "masters/amend/m1");
     assertThat(amend.reason()).isEqualTo(StepReason.STATIC_POD_DIFFERS);
-    assertThat(amend.what()).contains("would have it begin an empty cluster if its data were lost");
+    assertThat(amend.what()).contains("would start an empty cluster if the data were lost");
     NodeAction.AmendMaster amendment = (NodeAction.AmendMaster) amend.action();
     assertThat(amendment.containers()).containsExactly("etcd", "kube-apiserver");
     assertThat(amendment.manifests())
@@ -446,7 +450,7 @@ final class PlanAmendmentsTest {
     hosts.put("m3", clone);
     assertThatThrownBy(() -> alive(BEFORE))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessageContaining("its machine id is another, that of the cluster's m3 is id-of-m3")
-        .hasMessageContaining("its host key is SHA256:m3");
+        .hasMessageContaining("its machine ID is another, but the node m3 has id-of-m3")
+        .hasMessageContaining("host key: SHA256:m3");
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
@@ -215,8 +216,8 @@ final class PlanRemovalsTest {
     ClusterApi api = Fixture.unhealthy(Fixture.api(THREE, bundle), "m2");
     assertThatThrownBy(() -> plan(TWO, facts(THREE, TWO, api)))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("m3 is not taken out, to protect quorum: without m3")
-        .hasMessageContaining("2 members, of which 1 are healthy (m1.demo.internal); 2 are needed");
+        .hasMessageContaining("m3 cannot be removed without risking the etcd quorum: without m3")
+        .hasMessageContaining("2 members with 1 healthy (m1.demo.internal), but a quorum needs 2");
     // the arithmetic goes on from one to the next
     ClusterSpec one = without(THREE, "m2", "m3");
     assertThat(ids(plan(one, facts(THREE, one))))
@@ -233,10 +234,11 @@ final class PlanRemovalsTest {
     assertThatThrownBy(() -> plan(rest, facts.leaving(hosts, facts.removals())))
         .isInstanceOf(Failure.Refused.class)
         .hasMessage(
-            "m1 is not taken out, to protect quorum: none of the rest would reach a majority: m2:"
-                + " its etcd and that of m3 do not reach each other")
+            "m1 cannot be removed, because the remaining etcd members could not form a quorum: m2:"
+                + " the etcd members on this master and on m3 cannot reach each other")
         .satisfies(refused ->
-            assertThat(((Failure) refused).advice()).contains("let m2 and m3 reach each other"));
+            assertThat(((Failure) refused).advice())
+                .contains("Allow m2 and m3 to reach each other"));
     // one way round is enough for etcd
     hosts.put(new NodeName("m3"), missing("m3"));
     assertThat(ids(plan(rest, facts.leaving(hosts, facts.removals()))))
@@ -339,7 +341,9 @@ final class PlanRemovalsTest {
             Fixture.node(THREE, "m3"),
             Cause.REMOVED,
             Optional.empty(),
-            Optional.of(Failure.Unreachable.provenOther("m3", "another machine answers", "")),
+            Optional.of(
+                Failure.Unreachable.provenOther(
+                    FakeError.OTHER_MACHINE, "m3", "another machine answers", "")),
             true,
             Set.of("3"));
     ClusterApi api = Fixture.api(THREE, bundle);
@@ -347,7 +351,8 @@ final class PlanRemovalsTest {
     ClusterFacts facts = new ClusterFacts(finished(TWO), Map.of(), Optional.of(api));
     assertThatThrownBy(() -> FindRemovals.refuseTheLiving(TWO, facts, removal))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessageContaining("m3 is to be removed, is still healthy, and cannot be reached");
+        .hasMessageContaining(
+            "m3 cannot be removed, because it is still running but Mainstay cannot reach it");
     ClusterFacts dead =
         new ClusterFacts(finished(TWO), Map.of(), Optional.of(Fixture.unhealthy(api, "m3")));
     FindRemovals.refuseTheLiving(TWO, dead, removal);
@@ -465,7 +470,10 @@ final class PlanRemovalsTest {
     List<Problem> notes = new ArrayList<>();
     FakeHost well = FakeHost.of(THREE, "m2").at(Stage.PROVISIONED, THREE, bundle);
     assertThat(replacing(THREE, well, Fixture.api(THREE, bundle), notes)).isEmpty();
-    assertThat(notes).singleElement().asString().contains("m2", "is not replaced", "well");
+    assertThat(notes)
+        .singleElement()
+        .asString()
+        .contains("m2", "will not be replaced", "it is healthy");
   }
 
   // removals that were given up
@@ -511,7 +519,7 @@ final class PlanRemovalsTest {
             api, api.members().stream().filter(member -> !member.name().startsWith("m3")).toList());
     assertThatThrownBy(() -> plan(THREE, new ClusterFacts(hosts, Map.of(), Optional.of(gone))))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("its etcd member is gone already")
+        .hasMessageContaining("has already removed its etcd member")
         .extracting(failure -> ((Failure) failure).advice())
         .asString()
         .contains("apply --replace m3", "apply --remove m3");

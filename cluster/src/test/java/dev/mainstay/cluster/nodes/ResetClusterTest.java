@@ -59,13 +59,15 @@ final class ResetClusterTest {
     other.identity = Optional.of(identity(Fixture.ID, "prod", "w1"));
     assertThatThrownBy(() -> steps(finished("m1"), other))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessage("the host of w1 (10.77.0.21) is w1 of cluster prod");
+        .hasMessage(
+            "the host at the address of w1 (10.77.0.21) is actually the node w1 of cluster prod");
     other.identity = Optional.of(identity(Fixture.ID, "demo", "w7"));
     assertThatThrownBy(() -> steps(finished("m1"), other))
-        .hasMessage("the host of w1 (10.77.0.21) is w7 of cluster demo");
+        .hasMessage(
+            "the host at the address of w1 (10.77.0.21) is actually the node w7 of cluster demo");
     other.identity = Optional.of(identity(Fixture.FRESH_ID, "demo", "w1"));
     assertThatThrownBy(() -> steps(finished("m1"), other))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessage("the hosts belong to 2 clusters of the same name: m1; w1");
+        .hasMessage("the hosts belong to 2 different clusters with the same name: m1; w1");
   }
 }

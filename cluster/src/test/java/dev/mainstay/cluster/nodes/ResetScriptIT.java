@@ -61,7 +61,7 @@ final class ResetScriptIT extends ScriptSandbox {
                 .formatted(reset("-")));
     assertThat(result.out()).startsWith("exit 1\ntheirs\n").endsWith("exit 0\ntheirs\n");
     assertThat(result.out()).doesNotContain("systemctl disable");
-    assertThat(result.err()).contains("/var/lib/mainstay/etcd-backups: what is mounted there");
+    assertThat(result.err()).contains("/var/lib/mainstay/etcd-backups is a mount point");
     // a separate disk for /var/lib/mainstay is emptied
     Result disk =
         sandbox(
@@ -81,7 +81,7 @@ final class ResetScriptIT extends ScriptSandbox {
         reset + "; echo \"exit $?\"; cat /etc/hosts; ls -d /etc/mainstay; cat /run/calls\n";
     Result changed = sandbox("echo 10.6.6.6 new > /etc/hosts\n" + ends);
     assertThat(changed.out()).isEqualTo("exit 75\n10.6.6.6 new\n/etc/mainstay\n");
-    assertThat(changed.err()).contains("/etc/hosts was changed by somebody else meanwhile");
+    assertThat(changed.err()).contains("another program changed /etc/hosts during the run");
     assertThat(sandbox("cat %s > /etc/hosts\n".formatted(input(seen)) + ends).out())
         .startsWith("exit 0\n10.5.5.5 theirs\n")
         .doesNotContain("/etc/mainstay\n");
@@ -110,7 +110,7 @@ final class ResetScriptIT extends ScriptSandbox {
             """
                 .formatted(reset("ours")));
     assertThat(result.out()).isEqualTo("exit 75\n/etc/mainstay\n/var/lib/mainstay\n");
-    assertThat(result.err()).contains("another cluster");
+    assertThat(result.err()).contains("added this host to a different cluster");
   }
 
   @Test
@@ -217,7 +217,7 @@ final class ResetScriptIT extends ScriptSandbox {
     // containerd does not answer
     Result silent = sandbox(reset.replace("case $* in", "exit 1; case $* in"));
     assertThat(silent.out()).isEqualTo("exit 0\ncontainerd\n");
-    assertThat(silent.err()).contains("containerd does not answer");
+    assertThat(silent.err()).contains("containerd does not respond");
     // a second reset remembers it after the first one removed ctr
     assertThat(
             sandbox(

@@ -64,7 +64,7 @@ final class ClusterHealthTest {
   void namesNodesThatAreMissingOrNotReady() {
     nodes.set(1, new ClusterApi.KubeNode("m2.demo.internal", false, "v1.36.3", "", "", "", false));
     nodes.removeLast();
-    assertThat(lacks(ALL)).containsExactly("m2: is not Ready", "w1: is not a node of the cluster");
+    assertThat(lacks(ALL)).containsExactly("m2: is not Ready", "w1: is not registered as a node");
   }
 
   @Test
@@ -74,10 +74,11 @@ final class ClusterHealthTest {
     ClusterFacts facts = Fixture.facts(List.of(booting.facts()), Optional.empty());
     endpoints.remove("10.77.0.11");
     ClusterApi api = new ClusterApi(nodes, workloads, members, endpoints, "", DNS);
-    assertThat(phrases(ClusterHealth.lacks(SPEC, facts, api))).contains("m1: its API is not ready");
+    assertThat(phrases(ClusterHealth.lacks(SPEC, facts, api)))
+        .contains("m1: the API server is not ready");
     assertThat(phrases(ClusterHealth.lacks(SPEC, facts, api, Set.of(new NodeName("m1")))))
-        .contains("m1: default/kubernetes does not lead to it")
-        .doesNotContain("m1: its API is not ready");
+        .contains("m1: is missing from the endpoints of the Service default/kubernetes")
+        .doesNotContain("m1: the API server is not ready");
   }
 
   @Test
@@ -97,8 +98,8 @@ final class ClusterHealthTest {
     members.removeFirst();
     assertThat(lacks(ALL))
         .containsExactly(
-            "m2.demo.internal: its etcd member is still a learner",
-            "m3.demo.internal: its etcd member is not healthy",
+            "m2.demo.internal: the etcd member is still a learner",
+            "m3.demo.internal: the etcd member is unhealthy",
             "m1: has no etcd member");
   }
 
@@ -110,14 +111,15 @@ final class ClusterHealthTest {
             "1", "m1.demo.internal", List.of("https://10.77.0.11:2380"), false, true, true));
     assertThat(lacks(ALL))
         .containsExactly(
-            "m1.demo.internal: its etcd member is known by address: [https://10.77.0.11:2380]");
+            "m1.demo.internal: the etcd member is registered by address instead of by name:"
+                + " [https://10.77.0.11:2380]");
   }
 
   @Test
   void namesAMemberThatWasNeverStartedByItsId() {
     members.add(
         new ClusterApi.Member("77", "", List.of("https://10.77.0.14:2380"), false, false, false));
-    assertThat(lacks(ALL)).contains("member 77: its etcd member is not healthy");
+    assertThat(lacks(ALL)).contains("member 77: the etcd member is unhealthy");
   }
 
   @Test

@@ -438,9 +438,9 @@ final class ObserveScriptIT extends ScriptSandbox {
     assertThat(host.settings().changed())
         .extracting(ChangedFile::toString)
         .containsExactly(
-            "/etc/kubernetes/manifests/kube-scheduler.yaml was changed by hand: removed \"--v=2\","
+            "/etc/kubernetes/manifests/kube-scheduler.yaml was edited manually: removed \"--v=2\","
                 + " added \"--v=4\"",
-            "/var/lib/kubelet/config.yaml was changed by hand");
+            "/var/lib/kubelet/config.yaml was edited manually");
   }
 
   @Test

@@ -51,8 +51,8 @@ final class PodRoutesTest {
     assertThat(missing("10.244.4.0/24"))
         .singleElement()
         .asString()
-        .startsWith("m1: has no route to the pods of w1.demo.internal. ")
-        .endsWith("spec.nodeName=m1.demo.internal");
+        .startsWith("m1: has no route to the pods of w1.demo.internal; ")
+        .endsWith("spec.nodeName=m1.demo.internal`");
   }
 
   @Test
@@ -62,7 +62,7 @@ final class PodRoutesTest {
             Fixture.api(SPEC, Fixture.bundle(folder)), List.of(node("m1", "", "10.244.0.0/24")));
     assertThat(PodRoutes.missing(SPEC, api, Map.of(new NodeName("m1"), List.of())))
         .extracting(ClusterHealth.Lack::toString)
-        .containsExactly("m1: flannel has not begun on it");
+        .containsExactly("m1: flannel has not started on this node");
   }
 
   @Test

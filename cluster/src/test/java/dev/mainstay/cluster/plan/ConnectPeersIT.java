@@ -35,7 +35,7 @@ final class ConnectPeersIT extends ScriptSandbox {
     assertThat(sandbox(run.replace("@STATE@", "0")).out())
         .isEqualTo(
             """
-            etcd had given up m2.demo.internal
+            etcd had lost its connection to m2.demo.internal
             exit 0
             ss -K dport = 2380
             ss -K sport = 2380

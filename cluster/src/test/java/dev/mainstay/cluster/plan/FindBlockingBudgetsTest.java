@@ -37,12 +37,13 @@ final class FindBlockingBudgetsTest {
     assertThat(problems(POD, budget("web", WEB, 0, 1, 1, 1)))
         .containsExactly(
             Problem.warning(
+                PlanError.DRAIN_BLOCKED_BY_BUDGET,
                 "w1",
-                "its drain cannot finish: the PodDisruptionBudget shop/web allows no eviction (1 of"
-                    + " 1 pods are healthy, 1 are required). Affected pods: shop/web-1",
-                "add a replica, or relax the budget"));
+                "the node cannot be drained: the PodDisruptionBudget shop/web allows no eviction (1"
+                    + " of 1 pods are healthy, 1 are required). Affected pods: shop/web-1",
+                "Add a replica, or relax the PodDisruptionBudget."));
     assertThat(problems(POD, budget("web", WEB, 0, 2, 2, 3)).getFirst().advice())
-        .startsWith("make its other pods healthy");
+        .startsWith("Repair the unhealthy pods");
   }
 
   @Test

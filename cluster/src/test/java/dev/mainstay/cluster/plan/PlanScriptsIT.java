@@ -23,7 +23,7 @@ final class PlanScriptsIT extends ScriptSandbox {
         """;
     Result master = sandbox(asks.formatted("admin.conf", script("plan/answers")));
     assertThat(master.out()).isEqualTo("exit 0\nexit 75\n");
-    assertThat(master.err()).isEqualTo("its apiserver is not ready\n");
+    assertThat(master.err()).isEqualTo("the API server is not ready\n");
     assertThat(sandbox(asks.formatted("kubelet.conf", script("plan/answers"))).out())
         .isEqualTo("exit 0\nexit 0\n");
   }
@@ -56,7 +56,7 @@ final class PlanScriptsIT extends ScriptSandbox {
                 """
                     .formatted(script("plan/members-healthy")));
     assertThat(result.out()).isEqualTo("exit 75\nexit 0\n");
-    assertThat(result.err()).isEqualTo("a learner waits for its promotion\n");
+    assertThat(result.err()).isEqualTo("an etcd learner has not been promoted yet\n");
   }
 
   @Test
@@ -91,7 +91,7 @@ final class PlanScriptsIT extends ScriptSandbox {
             exit 0
             """);
     assertThat(result.err())
-        .contains("this host is at stage provisioned by now and was at started: another run");
+        .contains("another run has moved this host from stage started to stage provisioned");
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CheckDisksTest {
@@ -17,10 +18,11 @@ final class CheckDisksTest {
     assertThat(CheckDisks.problem(MASTER, "synced 900\n")).isEmpty();
     assertThat(CheckDisks.problem(MASTER, "dd: not found\n")).isEmpty();
     assertThat(CheckDisks.problem(MASTER, "synced 31400\n").map(Problem::what))
-        .hasValue("a write takes 31 ms until it is on the disk, and etcd waits for each");
+        .hasValue("the disk is too slow for etcd: syncing a write takes 31 ms");
   }
 
   @Test
+  @Tag("root") // it writes to /var/lib
   void measuresThisMachinesDisk() throws Exception {
     Process bash =
         new ProcessBuilder("/bin/bash", "-c", Scripts.script("provision/sync-time")).start();

@@ -25,7 +25,8 @@ final class CheckMtuTest {
             "link-mtu 1500\npath-limit 10.77.0.11 1400 1500\n");
     assertThat(problems.getFirst().what())
         .isEqualTo(
-            "packets of 1500 bytes to w1 are dropped; the largest that passes has 1420 bytes");
+            "packets of 1500 bytes to w1 are dropped; the largest packet that gets through is 1420"
+                + " bytes");
     assertThat(problems)
         .hasSize(2)
         .allMatch(

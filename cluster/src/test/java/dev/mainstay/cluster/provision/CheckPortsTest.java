@@ -51,10 +51,10 @@ final class CheckPortsTest {
     assertThat(problems)
         .extracting(Problem::where, Problem::what)
         .containsExactly(
-            tuple("m1 (%s)".formatted(m1), "w1, w2 cannot reach its TCP ports 6443, 7444"),
+            tuple("m1 (%s)".formatted(m1), "w1, w2 cannot reach TCP ports 6443, 7444 on this host"),
             tuple(
                 "m1 (%s)".formatted(m1),
-                "m2 cannot reach its TCP ports 6443, 7444 and UDP port 8472"));
+                "m2 cannot reach TCP ports 6443, 7444 and UDP port 8472 on this host"));
   }
 
   private static CheckPorts.Said closed(String from, String to, int port) {
@@ -77,10 +77,10 @@ final class CheckPortsTest {
     assertThat(problems)
         .extracting(Problem::what, Problem::isError)
         .containsExactly(
-            tuple("w2 cannot reach its TCP port 6443", true),
-            tuple("w1 cannot reach its TCP port 6443", false),
-            tuple("m1 cannot reach its TCP port 10250", false),
-            tuple("m2 cannot reach its TCP port 10250", true));
+            tuple("w2 cannot reach TCP port 6443 on this host", true),
+            tuple("w1 cannot reach TCP port 6443 on this host", false),
+            tuple("m1 cannot reach TCP port 10250 on this host", false),
+            tuple("m2 cannot reach TCP port 10250 on this host", true));
   }
 
   @Test
@@ -106,7 +106,8 @@ final class CheckPortsTest {
             new CheckPorts.Said(node("m2"), "unreached udp/2001:db8::22/8472\n"));
     assertThat(CheckPorts.closedToSecondFamily(facts, node("w1"), said).map(Problem::what))
         .hasValue(
-            "m1 cannot reach its UDP port 8472 at 2001:db8::21, which pods of that IP family need");
+            "m1 cannot reach UDP port 8472 on this host at 2001:db8::21, which pods of that IP"
+                + " family need");
     assertThat(CheckPorts.closedToSecondFamily(facts, node("w1"), said.subList(1, 2))).isEmpty();
     assertThat(CheckPorts.closedToSecondFamily(facts, node("w2"), said)).isEmpty();
   }

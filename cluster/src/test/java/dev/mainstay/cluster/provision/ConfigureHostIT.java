@@ -74,7 +74,7 @@ final class ConfigureHostIT extends ScriptSandbox {
             "%s; echo \"exit $?\"; cat /etc/hosts"
                 .formatted(fed("provision/configure", input, sha256("what was seen\n"), "-")));
     assertThat(result.out()).isEqualTo("exit 75\n127.0.0.1 localhost\n");
-    assertThat(result.err()).contains("changed by somebody else meanwhile");
+    assertThat(result.err()).contains("another program changed /etc/hosts");
   }
 
   @Test
@@ -89,7 +89,7 @@ final class ConfigureHostIT extends ScriptSandbox {
             """
                 .formatted(fed("provision/configure", input, "x", "-")));
     assertThat(result.out()).isEqualTo("exit 65\nhaproxy.cfg\ngood\n");
-    assertThat(result.err()).contains("HAProxy refuses its new configuration");
+    assertThat(result.err()).contains("HAProxy rejects its new configuration");
   }
 
   @Test

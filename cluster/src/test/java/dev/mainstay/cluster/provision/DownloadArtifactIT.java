@@ -43,6 +43,6 @@ final class DownloadArtifactIT extends ScriptSandbox {
                     .startsWith("http://127.0.0.1:8000/a.gz: ")
                     .containsIgnoringCase("connect"),
             line -> assertThat(line).contains("404"),
-            line -> assertThat(line).contains(":8002/a.gz arrived with sha256"));
+            line -> assertThat(line).contains(":8002/a.gz arrived with SHA-256"));
   }
 }

@@ -58,7 +58,7 @@ final class PathMtuIT extends ScriptSandbox {
                         "127.0.0.1")));
     assertThat(result.out()).isEqualTo("exit 75\n");
     assertThat(result.err())
-        .contains("kubelet did not arrive whole: the transfer from 127.0.0.1 stalled");
+        .contains("kubelet did not arrive completely: the transfer from 127.0.0.1 stalled");
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(25));
   }
 }

@@ -75,7 +75,7 @@ final class PreflightTest {
             Preflight.check(dual, Fixture.facts(List.of(host.facts()), Optional.empty())).stream()
                 .map(Problem::what)
                 .toList();
-    assertThat(problems.get()).singleElement().asString().startsWith("has no IPv6 address, and");
+    assertThat(problems.get()).singleElement().asString().startsWith("has no IPv6 address, but");
     host.local.add("2001:db8::11");
     host.second.put("10.77.0.11", "-");
     assertThat(problems.get()).singleElement().asString().contains("on the node's interface");
@@ -91,7 +91,7 @@ final class PreflightTest {
   @Test
   void findsSwap() {
     assertThat(master(host -> host.swaps = List.of("/dev/sda5", "/swapfile")))
-        .containsExactly("swap is on: /dev/sda5, /swapfile");
+        .containsExactly("swap is enabled: /dev/sda5, /swapfile");
   }
 
   @Test
@@ -104,7 +104,7 @@ final class PreflightTest {
     assertThat(check(node))
         .hasSize(2)
         .noneMatch(Problem::isError)
-        .anySatisfy(problem -> assertThat(problem.what()).isEqualTo("swap is on: /swapfile"));
+        .anySatisfy(problem -> assertThat(problem.what()).isEqualTo("swap is enabled: /swapfile"));
   }
 
   @Test
@@ -112,9 +112,9 @@ final class PreflightTest {
     assertThat(master(host -> host.clockAhead = Duration.ofSeconds(5))).isEmpty();
     assertThat(master(host -> host.clockAhead = Duration.ofSeconds(-5))).isEmpty();
     assertThat(master(host -> host.clockAhead = Duration.ofMillis(6100)))
-        .containsExactly("its clock is ahead by 6 s of this machine's");
+        .containsExactly("the host's clock is 6 s ahead of this machine's clock");
     assertThat(master(host -> host.clockAhead = Duration.ofSeconds(-90)))
-        .containsExactly("its clock is behind by 90 s of this machine's");
+        .containsExactly("the host's clock is 90 s behind this machine's clock");
   }
 
   @Test
@@ -142,7 +142,7 @@ final class PreflightTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.advice()).contains("etcd's members are made for up to 100 ms");
+          assertThat(problem.advice()).contains("Above 100 ms, etcd");
         });
     FakeHost w1 = FakeHost.of(SPEC, "w1");
     w1.roundTrips = far;
@@ -159,9 +159,9 @@ final class PreflightTest {
               host.listeners.put(10250, "?");
             }))
         .containsExactly(
-            "port 6443 is taken by nginx",
-            "port 7443 is taken by haproxy",
-            "port 10250 is taken by ?");
+            "port 6443 is already in use by nginx",
+            "port 7443 is already in use by haproxy",
+            "port 10250 is already in use by ?");
   }
 
   private static HostSettings settings(
@@ -182,8 +182,8 @@ final class PreflightTest {
                         new HostSettings.Mount("/var/lib/kubelet", "/var", 9000, true, false),
                         new HostSettings.Mount("/var/lib/containerd", "/var", 9000, true, false))))
         .containsExactly(
-            "599 MiB are free on /usr for /usr/local/bin, 600 are needed",
-            "/var is mounted noexec, and programs in /var/lib/containerd have to run");
+            "/usr has 599 MiB free, but a node needs 600 MiB there for /usr/local/bin",
+            "/var is mounted noexec, but the binaries in /var/lib/containerd must be executable");
   }
 
   @Test
@@ -196,7 +196,8 @@ final class PreflightTest {
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
           assertThat(problem.what())
-              .isEqualTo("does not have that address itself. Its addresses are 10.0.0.5");
+              .isEqualTo(
+                  "this address is not configured on the host; the host's addresses are 10.0.0.5");
         });
   }
 
@@ -212,7 +213,8 @@ final class PreflightTest {
                         new HostSettings.Mount("/var/lib/etcd", "/data", 1200, false, false),
                         new HostSettings.Mount("/usr/local/bin", "/usr", 600, false, false))))
         .containsExactly(
-            "1200 MiB are free on /data for /var/lib/kubelet, /var/lib/etcd, 1280 are needed");
+            "/data has 1200 MiB free, but a node needs 1280 MiB there for /var/lib/kubelet,"
+                + " /var/lib/etcd");
   }
 
   @Test
@@ -232,13 +234,13 @@ final class PreflightTest {
         .noneMatch(Problem::isError)
         .extracting(Problem::what)
         .containsExactlyInAnyOrder(
-            "its firewall drops forwarded packets (chain inet firewalld filter_FORWARD)",
-            "its firewall drops packets that no rule lets in (chain ip filter INPUT)",
-            "it has no default route, without which it does not reach Services itself",
-            "nm-cloud-setup gives it routes that pods' packets get lost on",
-            "fapolicyd lets only programs run that it knows",
-            "unattended-upgrades reboots it by itself",
-            "/var/lib/containerd is on ZFS, on which containers need ZFS 2.2 or newer");
+            "the firewall drops forwarded packets (chain inet firewalld filter_FORWARD)",
+            "the firewall drops incoming packets by default (chain ip filter INPUT)",
+            "the host has no default route, so it cannot reach Service addresses",
+            "nm-cloud-setup adds routes that break pod traffic",
+            "fapolicyd allows only trusted binaries to run",
+            "unattended-upgrades reboots the host automatically",
+            "/var/lib/containerd is on ZFS, and containers need ZFS 2.2 or later");
   }
 
   @Test
@@ -254,8 +256,8 @@ final class PreflightTest {
         .satisfies(problem -> {
           assertThat(problem.what())
               .isEqualTo(
-                  "a rule of its firewall turns away all forwarded packets that no rule before it"
-                      + " lets in (chain ip filter FORWARD)");
+                  "a firewall rule rejects all forwarded packets that no earlier rule accepts"
+                      + " (chain ip filter FORWARD)");
           assertThat(problem.advice())
               .contains(
                   "iptables -I FORWARD -s 10.244.0.0/16 -j ACCEPT; iptables -I FORWARD -d"
@@ -279,7 +281,7 @@ final class PreflightTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.what()).isEqualTo("14 % of the disk with /var/lib are free");
+          assertThat(problem.what()).isEqualTo("only 14% of the disk that holds /var/lib is free");
         });
   }
 
@@ -292,12 +294,12 @@ final class PreflightTest {
         .noneMatch(Problem::isError)
         .extracting(Problem::what)
         .containsExactly(
-            "swap is off, and /etc/fstab and dev-vg\\x2d0.swap turn it on at the next boot",
-            "its only nameserver is its own, 127.0.0.1, which pods cannot reach");
+            "swap is off, but /etc/fstab and dev-vg\\x2d0.swap enable it at the next boot",
+            "the only nameserver is the host itself (127.0.0.1), which pods cannot reach");
     assertThat(check(m1).getFirst().advice())
         .isEqualTo(
-            "take its line out of /etc/fstab, systemctl mask 'dev-vg\\x2d0.swap': kubelet does not"
-                + " start with swap");
+            "The kubelet does not start while swap is enabled. To keep it off, remove the swap"
+                + " entry from /etc/fstab and run `systemctl mask 'dev-vg\\x2d0.swap'`.");
   }
 
   @Test
@@ -307,7 +309,7 @@ final class PreflightTest {
     m1.settings = settings(Optional.empty(), List.of("dev-zram0.swap"));
     assertThat(check(m1))
         .extracting(Problem::advice)
-        .containsExactly("swapoff -a, systemctl mask dev-zram0.swap");
+        .containsExactly("Run `swapoff -a` and run `systemctl mask dev-zram0.swap`.");
   }
 
   @Test
@@ -350,7 +352,7 @@ final class PreflightTest {
                   host.listeners.put(2379, "etcd");
                   host.listeners.put(10250, "kubelet");
                 }))
-        .containsExactly("port 10250 is taken by kubelet");
+        .containsExactly("port 10250 is already in use by kubelet");
   }
 
   @Test
@@ -361,7 +363,7 @@ final class PreflightTest {
               host.listeners.put(7443, "haproxy");
               host.listeners.put(7444, "nginx");
             }))
-        .containsExactly("port 7444 is taken by nginx");
+        .containsExactly("port 7444 is already in use by nginx");
   }
 
   @Test
@@ -385,22 +387,22 @@ final class PreflightTest {
   @Test
   void findsTooLittleMemory() {
     assertThat(master(host -> host.memoryMib = 1699))
-        .containsExactly("has 1699 MiB of memory, a master needs 1700");
+        .containsExactly("has 1699 MiB of memory, but a master needs 1700 MiB");
     assertThat(on("w1", host -> host.memoryMib = 700)).isEmpty();
     assertThat(on("w1", host -> host.memoryMib = 699))
-        .containsExactly("has 699 MiB of memory, a worker needs 700");
+        .containsExactly("has 699 MiB of memory, but a worker needs 700 MiB");
   }
 
   @Test
   void findsTooFewProcessors() {
-    assertThat(master(host -> host.cpus = 1)).containsExactly("has 1 processor, a master needs 2");
+    assertThat(master(host -> host.cpus = 1)).containsExactly("has 1 CPU, but a master needs 2");
     assertThat(on("w1", host -> host.cpus = 1)).isEmpty();
   }
 
   @Test
   void findsTooLittleDisk() {
     assertThat(master(host -> host.diskFreeMib = 4095))
-        .containsExactly("4095 MiB are free under /var/lib, 4096 are needed");
+        .containsExactly("/var/lib has 4095 MiB free, but a node needs 4096 MiB");
     // what was delivered has taken its room already
     assertThat(
             master(host -> {
@@ -417,7 +419,7 @@ final class PreflightTest {
     List<Problem> problems = check(FakeHost.of(SPEC, "m1"), worker);
     assertThat(problems).hasSize(1);
     assertThat(problems.getFirst().where()).isEqualTo("w1 (10.77.0.21)");
-    assertThat(problems.getFirst().what()).isEqualTo("has the same machine id as m1: id-of-m1");
+    assertThat(problems.getFirst().what()).isEqualTo("has the same machine ID as m1: id-of-m1");
   }
 
   private static List<String> problems(Map<String, Object> kubelet, FakeHost... hosts) {
@@ -445,8 +447,10 @@ final class PreflightTest {
     FakeHost w1 = FakeHost.of(SPEC, "w1");
     assertThat(problems(Map.of("resolvConf", "/etc/resolv.own"), m1, w1))
         .containsExactly(
-            "m1 /etc/ssl/certs/oidc.pem is not there, which kube-apiserver's oidc-ca-file names",
-            "w1 /etc/resolv.own is not there, and kubelet is to take pods' nameservers from it");
+            "m1 /etc/ssl/certs/oidc.pem does not exist, but the kube-apiserver flag oidc-ca-file"
+                + " refers to it",
+            "w1 /etc/resolv.own does not exist, but the cluster file tells the kubelet to read"
+                + " nameservers from it");
   }
 
   @Test
@@ -455,7 +459,7 @@ final class PreflightTest {
     w1.swaps = List.of("/swapfile");
     assertThat(problems(Map.of("failSwapOn", false), w1)).isEmpty();
     assertThat(problems(Map.of("failSwapOn", true), w1))
-        .containsExactly("w1 swap is on: /swapfile");
+        .containsExactly("w1 swap is enabled: /swapfile");
   }
 
   @Test
@@ -469,7 +473,9 @@ final class PreflightTest {
         .satisfies(problem -> {
           assertThat(problem.isError()).isTrue();
           assertThat(problem.what())
-              .isEqualTo("it knows no nameserver that pods can reach, and other hosts have one");
+              .isEqualTo(
+                  "the host has no nameserver that pods can reach, although other hosts have a"
+                      + " usable one");
         });
   }
 
@@ -477,7 +483,7 @@ final class PreflightTest {
   void anEtcdOfSomebodysDoesAWorkerNoHarm() {
     assertThat(on("w1", host -> host.traces.add("/var/lib/etcd/member"))).isEmpty();
     assertThat(master(host -> host.traces.add("/var/lib/etcd/member")))
-        .containsExactly("carries leftovers of another cluster: /var/lib/etcd/member");
+        .containsExactly("has leftover files from another cluster: /var/lib/etcd/member");
   }
 
   @Test
@@ -487,7 +493,8 @@ final class PreflightTest {
     assertThat(check(FakeHost.of(SPEC, "m1"), worker))
         .singleElement()
         .extracting(Problem::what, Problem::advice)
-        .containsExactly("has the same hostname as m1: m1", "hostnamectl set-hostname w1");
+        .containsExactly(
+            "has the same hostname as m1: m1", "Run `hostnamectl set-hostname w1` on the host.");
   }
 
   @Test
@@ -498,7 +505,10 @@ final class PreflightTest {
               host.architecture = "riscv64";
               host.init = "runit";
             }))
-        .containsExactly("has no ss, tar", "is a machine of type riscv64", "was started by runit");
+        .containsExactly(
+            "required programs are missing: ss, tar",
+            "the architecture riscv64 is not supported",
+            "the init system is runit, not systemd");
   }
 
   @Test
@@ -510,10 +520,10 @@ final class PreflightTest {
               host.clusterEndpoint = "https://10.0.0.1:6443";
             }))
         .containsExactly(
-            "carries leftovers of another cluster (https://10.0.0.1:6443):"
+            "has leftover files from another cluster (https://10.0.0.1:6443):"
                 + " /etc/kubernetes/admin.conf, /etc/kubernetes/kubelet.conf");
     assertThat(on("w1", host -> host.traces.add("/var/lib/k0s")))
-        .containsExactly("carries leftovers of another cluster: /var/lib/k0s");
+        .containsExactly("has leftover files from another cluster: /var/lib/k0s");
   }
 
   @Test
@@ -524,7 +534,7 @@ final class PreflightTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.what()).isEqualTo("its packages want a reboot of the host");
+          assertThat(problem.what()).isEqualTo("package updates require a reboot of the host");
         });
   }
 
@@ -538,10 +548,9 @@ final class PreflightTest {
               host.listeners.put(6443, "kube-apiserver");
             }))
         .containsExactly(
-            "is a node of another cluster, which is running (https://10.0.0.1:6443; 5 nodes,"
-                + " v1.34.2)");
+            "is a node of another running cluster (https://10.0.0.1:6443; 5 nodes, v1.34.2)");
     assertThat(on("w1", host -> host.foreignNode = Optional.of("")))
-        .containsExactly("is a node of another cluster, which is running");
+        .containsExactly("is a node of another running cluster");
   }
 
   @Test
@@ -549,17 +558,17 @@ final class PreflightTest {
     assertThat(
             master(host ->
                 host.identity = Optional.of(new NodeIdentity("x", "prod", "m7", "worker", ""))))
-        .containsExactly("is already worker m7 of cluster prod");
+        .containsExactly("is already the worker m7 of the cluster prod");
     assertThat(
             master(host ->
                 host.identity =
                     Optional.of(new NodeIdentity(Fixture.ID, "demo", "m2", "master", ""))))
-        .containsExactly("is already master m2 of cluster demo");
+        .containsExactly("is already the master m2 of the cluster demo");
     assertThat(
             master(host ->
                 host.identity =
                     Optional.of(new NodeIdentity(Fixture.ID, "demo", "m1", "worker", ""))))
-        .containsExactly("is already worker m1 of cluster demo");
+        .containsExactly("is already the worker m1 of the cluster demo");
   }
 
   @Test

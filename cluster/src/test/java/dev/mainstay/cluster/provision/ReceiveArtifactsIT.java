@@ -84,7 +84,8 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
                     rest,
                     sha256("second")));
     assertThat(result.out()).isEqualTo("exit 75\n%s\nexit 0\nonesecond".formatted(sha256("one")));
-    assertThat(result.err()).startsWith("b did not arrive whole");
+    assertThat(result.err())
+        .startsWith("mainstay-error: transfer-incomplete\nb did not arrive completely");
   }
 
   @Test
@@ -100,7 +101,7 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
     assertThat(result.out()).isEqualTo("exit 65\n/var/lib/mainstay/artifacts:\nindex\n");
     assertThat(result.err())
         .isEqualTo(
-            "a arrived with sha256 %s, expected %s\n".formatted(sha256("two"), sha256("one")));
+            "a arrived with SHA-256 %s instead of %s\n".formatted(sha256("two"), sha256("one")));
   }
 
   @Test
@@ -117,7 +118,7 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
             """
                 .formatted(script("provision/receive"), whole, cut));
     assertThat(result.out()).isEqualTo("exit 0\nexit 75\none");
-    assertThat(result.err()).contains("the list of artifacts did not arrive whole");
+    assertThat(result.err()).contains("the list of artifacts did not arrive completely");
   }
 
   @Test
@@ -181,7 +182,9 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
         .as(result.err())
         .isEqualTo("kept for others\nindex\nexit 75\nexit 0\nonesecond");
     assertThat(result.err())
-        .startsWith("a did not arrive whole: the transfer from 127.0.0.1 stalled or was closed");
+        .startsWith(
+            "mainstay-error: peer-transfer-stalled\n"
+                + "a did not arrive completely: the transfer from 127.0.0.1 stalled or was closed");
   }
 
   @Test
@@ -198,7 +201,7 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
                     input(header("send", "one", "a", 3) + "\nplain 3\none"),
                     fed("provision/fetch", "word", "127.0.0.1")));
     assertThat(result.out()).isEqualTo("artifacts\ninstalled\nexit 1\n");
-    assertThat(result.err()).isEqualTo("TCP port 7446 of 127.0.0.1 does not answer\n");
+    assertThat(result.err()).isEqualTo("TCP port 7446 on 127.0.0.1 does not respond\n");
   }
 
   @Test

@@ -33,7 +33,7 @@ final class PreludeIT extends ScriptSandbox {
           .describedAs(name)
           .isEqualTo(
               "exit 75\n/etc/mainstay:\n\n/run/mainstay:\n\n/var/lib:\n127.0.0.1 localhost\n");
-      assertThat(result.err()).contains("the input did not arrive whole; nothing was changed");
+      assertThat(result.err()).contains("the input did not arrive completely; nothing was changed");
     }
   }
 

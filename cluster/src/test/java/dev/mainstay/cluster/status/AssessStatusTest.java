@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.status.ClusterStatus.State;
 import dev.mainstay.model.ClusterSpec;
@@ -117,8 +120,8 @@ final class AssessStatusTest {
         .filteredOn(Problem::isError)
         .extracting(Problem::what)
         .contains(
-            "has disk pressure: kubelet takes no new pods there, and ends some",
-            "0 of 2 pods are ready (m1 has disk pressure, and takes no new ones)");
+            "has disk pressure: the kubelet rejects new pods and may evict running ones",
+            "0 of 2 pods are ready (m1 has disk pressure and rejects new pods)");
   }
 
   @Test
@@ -133,7 +136,7 @@ final class AssessStatusTest {
           assertThat(problem.where()).isEqualTo("w1");
           assertThat(problem.what())
               .startsWith(
-                  "pod web/b has the address 10.88.0.2, which is not in the pods' network"
+                  "pod web/b has the address 10.88.0.2, which is outside the pod network"
                       + " 10.244.0.0/16");
         });
   }
@@ -164,7 +167,8 @@ final class AssessStatusTest {
         .satisfies(problem -> {
           assertThat(problem.isError()).isTrue();
           assertThat(problem.where()).isEqualTo("m2");
-          assertThat(problem.what()).isEqualTo("its etcd and that of m3 do not reach each other");
+          assertThat(problem.what())
+              .isEqualTo("the etcd members on this master and on m3 cannot reach each other");
         });
   }
 
@@ -175,7 +179,8 @@ final class AssessStatusTest {
     assertThat(status.problems())
         .extracting(Problem::what)
         .contains(
-            "its etcd and that of m3 do not reach each other", "no master answers at its API");
+            "the etcd members on this master and on m3 cannot reach each other",
+            "no API server responds");
   }
 
   @Test
@@ -186,9 +191,10 @@ final class AssessStatusTest {
     assertThat(status().problems())
         .containsExactly(
             Problem.warning(
+                HostError.DRILL_IN_PROGRESS,
                 "w1",
-                "is in a drill: what does not run there was stopped on purpose",
-                "wait: it heals itself within minutes"));
+                "a drill has deliberately stopped components on this node",
+                "Wait a few minutes. The fault is reverted automatically."));
   }
 
   @Test
@@ -198,10 +204,11 @@ final class AssessStatusTest {
     assertThat(status().problems())
         .containsExactly(
             Problem.error(
+                ObservationError.MACHINE_ID_CHANGED,
                 "w1",
-                "another machine answers at 10.77.0.21 than the cluster's w1",
-                "mend the address in the file; or, if this one is to take its place: mainstay apply"
-                    + " --replace w1"));
+                "the machine at 10.77.0.21 is not the one that joined the cluster as w1",
+                "If the address is wrong, correct it in the cluster file. If this machine is meant"
+                    + " to replace the node, run `mainstay apply --replace w1`."));
   }
 
   /** It was replaced while it was off, and came back. */
@@ -218,16 +225,18 @@ final class AssessStatusTest {
     assertThat(status(doubled).problems())
         .containsExactly(
             Problem.error(
+                ObservationError.DUPLICATE_NODE_MACHINE,
                 "w1",
-                "another machine runs as w1 as well: one at 10.77.0.99, with the machine id old;"
-                    + " that of 10.77.0.21 is id-of-w1",
-                "if the file's address is the right one: power the other one off and wipe it, as"
-                    + " both run the same pods; then mainstay apply. Else mend the file"));
+                "a second machine is running as w1: the one at 10.77.0.99 has the machine ID old,"
+                    + " and the one at 10.77.0.21 has id-of-w1",
+                "Both machines run the same pods. If the address in the cluster file is correct,"
+                    + " power off and wipe the other machine, then run `mainstay apply`. Otherwise"
+                    + " correct the cluster file."));
     ClusterFacts facts =
         Fixture.facts(List.of(master.facts(), worker.facts()), Optional.of(doubled));
     assertThatThrownBy(() -> Plans.planner(SPEC, facts, Fixture.bundle(folder)).plan())
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageStartingWith("w1: another machine runs as w1 as well: one at 10.77.0.99");
+        .hasMessageStartingWith("w1: a second machine is running as w1: the one at 10.77.0.99");
   }
 
   @Test
@@ -249,7 +258,7 @@ final class AssessStatusTest {
         .filteredOn(problem -> problem.where().equals("m1"))
         .singleElement()
         .satisfies(problem -> {
-          assertThat(problem.what()).startsWith("the etcd there is of another cluster");
+          assertThat(problem.what()).startsWith("this master belongs to a different etcd cluster");
           assertThat(problem.advice()).contains("mainstay etcd members", "--replace NAME");
         });
   }
@@ -260,8 +269,9 @@ final class AssessStatusTest {
     ClusterFacts facts = Fixture.facts(List.of(master.facts(), worker.facts()), Optional.empty());
     assertThat(AssessStatus.status(SPEC, facts, Map.of(), Map.of(), Instant.EPOCH).problems())
         .extracting(Problem::what)
-        .contains("the data of its members differ (alarm CORRUPT), and it answers nobody")
-        .doesNotContain("no master answers at its API");
+        .contains(
+            "the members have inconsistent data (CORRUPT alarm), so etcd rejects all requests")
+        .doesNotContain("no API server responds");
   }
 
   @Test
@@ -280,17 +290,24 @@ final class AssessStatusTest {
         .last()
         .isEqualTo(
             Problem.error(
+                StatusError.TOO_FEW_MASTERS_REACHABLE,
                 "demo",
-                "no master answers at its API: of 3 masters 1 can be reached, and etcd needs 2",
-                "bring masters back. If so many are gone for good: mainstay etcd members, then"
-                    + " mainstay etcd recover"));
+                "no API server responds: only 1 of 3 masters can be reached, and etcd needs 2 for a"
+                    + " quorum",
+                "Bring the masters back. If they are permanently lost, check `mainstay etcd"
+                    + " members`, then run `mainstay etcd recover`."));
   }
 
   @Test
   void aNodeWithoutItsKubeletIsDegradedBeforeItsNodeIsNotReady() {
     worker.units.put("kubelet", "inactive enabled");
     assertThat(status().problems())
-        .containsExactly(Problem.error("w1", "kubelet does not run", "run mainstay apply"));
+        .containsExactly(
+            Problem.error(
+                StatusError.UNIT_NOT_RUNNING,
+                "w1",
+                "kubelet is not running",
+                "Run `mainstay apply` to repair it."));
     assertThat(status().state()).isEqualTo(State.DEGRADED);
   }
 
@@ -301,13 +318,15 @@ final class AssessStatusTest {
     assertThat(status().problems())
         .containsExactly(
             Problem.warning(
+                StatusError.CONFIGURATION_DRIFT,
                 "m1",
-                EtcdBackupFiles.TIMER_UNIT + " does not run or does not start at boot",
-                "run mainstay apply"),
+                EtcdBackupFiles.TIMER_UNIT + " is not running or is not enabled at boot",
+                "Run `mainstay apply` to repair it."),
             Problem.warning(
+                StatusError.CONFIGURATION_DRIFT,
                 "w1",
-                "kubelet.service does not run or does not start at boot",
-                "run mainstay apply"));
+                "kubelet.service is not running or is not enabled at boot",
+                "Run `mainstay apply` to repair it."));
     assertThat(status().state()).isEqualTo(State.HEALTHY);
   }
 
@@ -318,8 +337,8 @@ final class AssessStatusTest {
     assertThat(status().problems())
         .extracting(Problem::what)
         .containsExactly(
-            ProxyConfig.PATH + " is missing, old or was changed",
-            ProxyConfig.AUTHORITY + " is missing or was changed");
+            ProxyConfig.PATH + " is missing, outdated or modified",
+            ProxyConfig.AUTHORITY + " is missing or modified");
     master.modes.put(ProxyConfig.PATH, "644");
     master.files.put(ProxyConfig.AUTHORITY, "ca");
     assertThat(status().problems()).isEmpty();
@@ -334,25 +353,27 @@ final class AssessStatusTest {
     assertThat(status(Fixture.withDnsOn(api, List.of(m1, m1))).problems())
         .containsExactly(
             Problem.warning(
+                StatusError.DNS_ON_ONE_NODE,
                 "coredns",
-                "all its pods are on m1.demo.internal: if that node fails, DNS fails with it",
-                "run mainstay apply"));
+                "all CoreDNS pods run on m1.demo.internal, so cluster DNS fails if that node fails",
+                "Run `mainstay apply` to repair it."));
   }
 
   @Test
   void whoCannotBeReachedMayHaveACluster() {
     String name = SPEC.name().value();
-    Failure gone = new Failure.Unreachable("w1 (10.77.0.21): no route to host", "", true);
+    Failure gone =
+        new Failure.Unreachable(FakeError.HOST_DOWN, "w1 (10.77.0.21): no route to host", "", true);
     ClusterFacts nobody =
         new ClusterFacts(Map.of(), Map.of(new NodeName("w1"), gone), Optional.empty());
     assertThat(AssessStatus.status(SPEC, nobody, Map.of(), Map.of(), Instant.EPOCH).problems())
         .last()
         .isEqualTo(
             Problem.error(
+                StatusError.CLUSTER_STATE_UNKNOWN,
                 name,
-                "1 of 2 hosts cannot be reached, so that it is not known whether there is a"
-                    + " cluster",
-                "is this machine in their network?"));
+                "1 of 2 hosts are unreachable, so Mainstay cannot tell whether the cluster exists",
+                "Check that this machine can reach the network of the hosts."));
     assertThat(
             AssessStatus.status(
                     SPEC,
@@ -363,6 +384,11 @@ final class AssessStatusTest {
                     Map.of(),
                     Instant.EPOCH)
                 .problems())
-        .containsExactly(Problem.error(name, "there is no cluster yet", "run mainstay apply"));
+        .containsExactly(
+            Problem.error(
+                StatusError.CLUSTER_NOT_CREATED,
+                name,
+                "the cluster does not exist yet",
+                "Run `mainstay apply` to create it."));
   }
 }

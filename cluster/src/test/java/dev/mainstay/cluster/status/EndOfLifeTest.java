@@ -33,7 +33,8 @@ final class EndOfLifeTest {
       assertThat(
               EndOfLife.warning(
                   new KubernetesVersion(1, minor, 0), Instant.parse("2040-01-01T00:00:00Z")))
-          .hasValueSatisfying(warning -> assertThat(warning.advice()).contains("newer Mainstay"));
+          .hasValueSatisfying(
+              warning -> assertThat(warning.advice()).contains("newer release of Mainstay"));
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.certificates.HostCertificatesTest;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.HostFactsTest;
@@ -122,7 +123,7 @@ final class HostHealthTest {
     assertThat(status.state()).isEqualTo(ClusterStatus.State.DOWN);
     assertThat(status.problems())
         .extracting(Problem::what)
-        .contains("its local proxy does not run", "no master answers at its API");
+        .contains("the local proxy is not running", "no API server responds");
     ClusterStatus.NodeStatus node = status.nodes().getFirst();
     assertThat(node.reachable()).isTrue();
     assertThat(node.hostsBlock()).isEqualTo("missing");
@@ -134,13 +135,13 @@ final class HostHealthTest {
   void certificatesThatEndSoonAreAWarningAndEndedOnesAnError() throws Exception {
     assertThat(show(Duration.ofDays(29)).problems())
         .anySatisfy(problem -> {
-          assertThat(problem.what()).isEqualTo("a certificate ends " + LEAF_ENDS + ": /x.conf");
+          assertThat(problem.what()).isEqualTo("the certificate /x.conf expires at " + LEAF_ENDS);
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.advice()).isEqualTo("run mainstay certs renew");
+          assertThat(problem.advice()).isEqualTo("Run `mainstay certs renew`.");
         });
     assertThat(show(Duration.ofDays(-1)).problems())
         .anySatisfy(problem -> {
-          assertThat(problem.what()).isEqualTo("a certificate ended " + LEAF_ENDS + ": /x.conf");
+          assertThat(problem.what()).isEqualTo("the certificate /x.conf expired at " + LEAF_ENDS);
           assertThat(problem.isError()).isTrue();
         });
     assertThat(show(Duration.ofDays(31)).problems())
@@ -149,10 +150,11 @@ final class HostHealthTest {
 
   @Test
   void aHostThatDoesNotAnswerIsAProblemAndStillANode() throws Exception {
-    hosts.cut("m1", new Failure.Unreachable("m1 is off", "switch it on", true));
+    hosts.cut(
+        "m1", new Failure.Unreachable(FakeError.HOST_DOWN, "m1 is off", "switch it on", true));
     ClusterStatus status = show(Duration.ofDays(300));
     assertThat(status.problems().getFirst())
-        .isEqualTo(Problem.error("m1", "m1 is off", "switch it on"));
+        .isEqualTo(Problem.error(FakeError.HOST_DOWN, "m1", "m1 is off", "switch it on"));
     assertThat(status.nodes().getFirst().reachable()).isFalse();
     assertThat(status.nodes().getFirst().hostsBlock()).isEqualTo("unknown");
     assertThat(status.state()).isEqualTo(ClusterStatus.State.DOWN);
@@ -184,7 +186,10 @@ final class HostHealthTest {
     assertThat(without.problems())
         .contains(
             Problem.error(
-                "w1", "no answer within 2 s", "is the host on, and not too busy to answer?"));
+                StatusError.HOST_RESPONSE_TIMEOUT,
+                "w1",
+                "did not respond within 2 s",
+                "Check that the host is running and is not overloaded."));
     answers.countDown();
     assertThat(show.show(two, Duration.ofMinutes(1)).nodes())
         .extracting(ClusterStatus.NodeStatus::reachable)
@@ -212,11 +217,16 @@ final class HostHealthTest {
     assertThat(status.nodes().getFirst().kubelet()).isEqualTo("v1.36.3");
     assertThat(status.problems())
         .contains(
-            Problem.warning("m1", "hosts block is missing", "run mainstay apply"),
+            Problem.warning(
+                StatusError.HOSTS_BLOCK_OUTDATED,
+                "m1",
+                "Mainstay's block in /etc/hosts is missing",
+                "Run `mainstay apply` to repair it."),
             Problem.error(
+                StatusError.COMPONENT_UNHEALTHY,
                 "m2.demo.internal",
-                "its etcd member is still a learner",
-                "run mainstay apply, or wait a moment"));
+                "the etcd member is still a learner",
+                "Wait a moment. If the problem persists, run `mainstay apply`."));
   }
 
   @Test

@@ -32,21 +32,23 @@ final class OwnBackupHealthTest {
     assertThat(said("backup 1 176401").orElse(""))
         .contains(
             "m1",
-            "it backs up its etcd no more; the last good one is 49h old, one is due every 24h",
+            "scheduled etcd backups have stopped; the last successful backup is 49h old, but one is"
+                + " due every 24h",
             "journalctl -u mainstay-etcd-backup");
     assertThat(said("backup 0 1800").orElse(""))
-        .contains("it failed to back up its etcd; the last good one is 30m old");
-    assertThat(said("backup 0 -").orElse("")).contains("failed to back up its etcd; it has none");
+        .contains("the scheduled etcd backup failed; the last successful backup is 30m old");
+    assertThat(said("backup 0 -").orElse(""))
+        .contains("backup failed; there is no successful backup");
   }
 
   @Test
   void aBackupOfATimeToComeIsNamed() {
     assertThat(said("backup 1 -30")).isEmpty();
     assertThat(said("backup 1 -7300").orElse(""))
-        .contains("m1", "the last good backup of its etcd is dated 2h ahead of its clock, which");
+        .contains("m1", "the last successful etcd backup is dated 2h in the future, so");
     assertThat(said("backup 0 -7300").orElse(""))
         .contains(
-            "it failed to back up its etcd; the last good backup of its etcd is dated 2h ahe");
+            "the scheduled etcd backup failed; the last successful etcd backup is dated 2h in the");
   }
 
   @Test

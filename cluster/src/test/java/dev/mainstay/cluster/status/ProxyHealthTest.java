@@ -69,11 +69,12 @@ final class ProxyHealthTest {
     assertThat(problems())
         .containsExactly(
             Problem.warning(
+                StatusError.PROXY_HEALTH_CHECK_BLOCKED,
                 "w1",
-                "its local proxy sees no healthy master, and sends connections to all, also dead"
-                    + " ones",
-                "allow TCP from w1 (10.77.0.21) to port 7444 of m1, m2, m3, without NAT: the"
-                    + " proxy's health checks use it"));
+                "the local proxy sees no healthy master, so it forwards connections to all masters,"
+                    + " including failed ones",
+                "Allow TCP from w1 (10.77.0.21) to port 7444 on m1, m2, m3, without NAT. The proxy"
+                    + " uses that port for health checks."));
   }
 
   @Test
@@ -95,8 +96,8 @@ final class ProxyHealthTest {
     assertThat(problems())
         .extracting(Problem::where, Problem::what)
         .containsExactly(
-            tuple("w1", "its local proxy marks m2 as down, though it serves"),
-            tuple("w2", "its local proxy marks m1, m2 as down, though they serve"));
+            tuple("w1", "the local proxy marks m2 as down, although it is healthy"),
+            tuple("w2", "the local proxy marks m1, m2 as down, although they are healthy"));
   }
 
   @Test
@@ -127,7 +128,7 @@ final class ProxyHealthTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.what()).contains("sees no healthy master");
-          assertThat(problem.advice()).contains("port 7444 of m3, without");
+          assertThat(problem.advice()).contains("port 7444 on m3, without");
         });
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.AddonAction;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
@@ -102,7 +103,8 @@ final class PlanUpgradeTest {
     assertThat(waits(plan, "workers/upgrade/w1", "masters/upgrade/m1")).isTrue();
     assertThat(waits(plan, "workers/upgrade/w2", "workers/upgrade/w1")).isTrue();
     assertThat(waits(plan, "masters/upgrade/m2", "masters/upgrade/snapshot/m1")).isTrue();
-    assertThat(step(plan, "masters/upgrade/m2").what()).startsWith("1.35.4 to 1.36.3: ");
+    assertThat(step(plan, "masters/upgrade/m2").what())
+        .startsWith("upgrade from 1.35.4 to 1.36.3: ");
   }
 
   @Test
@@ -246,11 +248,13 @@ final class PlanUpgradeTest {
     ClusterFacts facts =
         new ClusterFacts(
             seen,
-            Map.of(new NodeName("m2"), new Failure.Unreachable("m2 is off", "", true)),
+            Map.of(
+                new NodeName("m2"),
+                new Failure.Unreachable(FakeError.HOST_DOWN, "m2 is off", "", true)),
             Optional.of(Fixture.api(SPEC, bundle)));
     assertThatThrownBy(() -> Plans.planner(SPEC, facts, bundle).plan())
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("m2 cannot be reached");
+        .hasMessageContaining("cannot reach m2");
   }
 
   @Test
@@ -261,20 +265,23 @@ final class PlanUpgradeTest {
     ClusterFacts facts =
         new ClusterFacts(
             seen,
-            Map.of(new NodeName("m3"), new Failure.Unreachable("m3 is off", "", true)),
+            Map.of(
+                new NodeName("m3"),
+                new Failure.Unreachable(FakeError.HOST_DOWN, "m3 is off", "", true)),
             Optional.of(Fixture.api(SPEC, bundle)));
     assertThat(ids(Plans.planner(SPEC, facts, bundle).plan())).contains("workers/upgrade/w1");
     // but not while that master has the old version
     ClusterSpec next = SPEC.with(KubernetesVersion.parse("1.36.4").orElseThrow());
     assertThatThrownBy(() -> Plans.planner(next, facts, bundle).plan())
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("m3 cannot be reached");
+        .hasMessageContaining("cannot reach m3");
   }
 
   @Test
   void aMasterThatTakesPodsIsEmptiedLikeAWorker() {
     List<FakeHost> hosts = hosts(List.of("m1", "m2", "m3"));
-    assertThat(step(plan(SPEC, hosts), "masters/upgrade/m2").what()).doesNotContain("drain it");
+    assertThat(step(plan(SPEC, hosts), "masters/upgrade/m2").what())
+        .doesNotContain("drain the node");
     ClusterApi untainted = untainted(Fixture.api(SPEC, bundle));
     assertThat(emptiesM2(hosts, untainted)).isTrue();
     // its owner cordoned it, or an earlier run: the pods are there still
@@ -298,7 +305,7 @@ final class PlanUpgradeTest {
             Plans.planner(SPEC, Fixture.facts(hosts, Optional.of(api)), bundle).plan(),
             "workers/upgrade/w1")
         .what()
-        .contains("drain it");
+        .contains("drain the node");
   }
 
   /** The same, where the nodes with such names take no pods. */
@@ -340,7 +347,7 @@ final class PlanUpgradeTest {
         Fixture.facts(hosts.stream().map(FakeHost::facts).toList(), Optional.of(api));
     return step(Plans.planner(SPEC, facts, bundle).plan(), "masters/upgrade/m2")
         .what()
-        .contains("drain it");
+        .contains("drain the node");
   }
 
   @Test
@@ -363,7 +370,7 @@ final class PlanUpgradeTest {
     assertThatThrownBy(
             () -> Plans.planner(SPEC, seen.leaving(left, List.of(rebuilt)), bundle).plan())
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageStartingWith("m3 is to be replaced, and an upgrade would restart");
+        .hasMessageStartingWith("m3 is being replaced, so etcd would lose its quorum");
   }
 
   @Test
@@ -486,7 +493,7 @@ final class PlanUpgradeTest {
                 bundle)
             .plan();
     assertThat(step(plan, "masters/upgrade/m1").what())
-        .endsWith("the API is down meanwhile; then upgrade CoreDNS and kube-proxy");
+        .endsWith("the API is unavailable during this step; then upgrade CoreDNS and kube-proxy");
     assertThat(waits(plan, "masters/snapshot/m1", "masters/upgrade/m1")).isTrue();
     assertThat(waits(plan, "masters/join/m2", "masters/snapshot/m1")).isTrue();
   }
@@ -613,10 +620,10 @@ final class PlanUpgradeTest {
     ClusterApi api = Fixture.api(small, bundle);
     Plan<Action> stays =
         Plans.planner(small, Fixture.facts(hosts, Optional.of(api)), bundle).plan();
-    assertThat(step(stays, "workers/upgrade/w1").what()).doesNotContain("drain it");
+    assertThat(step(stays, "workers/upgrade/w1").what()).doesNotContain("drain the node");
     Plan<Action> leaves =
         Plans.planner(small, Fixture.facts(hosts, Optional.of(untainted(api))), bundle).plan();
-    assertThat(step(leaves, "workers/upgrade/w1").what()).contains("drain it");
+    assertThat(step(leaves, "workers/upgrade/w1").what()).contains("drain the node");
     // and CoreDNS goes back to it
     assertThat(waits(leaves, "cluster/addons/dns-spread", "workers/upgrade/w1")).isTrue();
   }

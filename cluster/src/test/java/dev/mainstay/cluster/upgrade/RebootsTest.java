@@ -61,7 +61,7 @@ final class RebootsTest {
 
   @Test
   void aNamedHostHasToBeANodeThatAnswers() {
-    assertThatThrownBy(() -> reboots(false, "m3")).hasMessageContaining("cannot be reached");
-    assertThatThrownBy(() -> reboots(false, "w2")).hasMessageContaining("is no node yet");
+    assertThatThrownBy(() -> reboots(false, "m3")).hasMessageContaining("the host is unreachable");
+    assertThatThrownBy(() -> reboots(false, "w2")).hasMessageContaining("is not a node yet");
   }
 }

@@ -12,6 +12,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.nio.file.Path;
@@ -62,11 +63,11 @@ final class UpgradePathTest {
     m1.diskFreeMib = 900;
     assertThat(lackingRoom(wanted, m1, bundle, 0))
         .extracting(Problem::what)
-        .containsExactly("900 MiB are free under /var/lib, 2048 are needed to upgrade it");
+        .containsExactly("/var/lib has 900 MiB free, but the upgrade needs 2048 MiB");
     assertThat(lackingRoom(wanted, m1, bundle, 2))
         .singleElement()
         .asString()
-        .contains("4096 are needed");
+        .contains("needs 4096 MiB");
     assertThat(lackingRoom(SPEC, m1, bundle, 0)).isEmpty();
     bundle.manifest().artifacts().forEach(artifact -> m1.artifacts.add(artifact.sha256()));
     assertThat(lackingRoom(wanted, m1, bundle, 0)).as("it has taken its room already").isEmpty();
@@ -154,11 +155,11 @@ final class UpgradePathTest {
     assertThatThrownBy(() -> next("1.36.3", "v1.36.3", "v1.37.2"))
         .isInstanceOf(Failure.Refused.class)
         .hasMessage(
-            "w1 runs Kubernetes 1.37.2, the file says 1.36.3: Kubernetes does not go back a"
-                + " version");
+            "w1 runs Kubernetes 1.37.2, but the cluster file specifies 1.36.3, and downgrades are"
+                + " not supported");
     assertThatThrownBy(() -> next("1.37.2", "v1.35.4"))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("from Kubernetes 1.35.4 to 1.37.2 the way leads through 1.36");
+        .hasMessageContaining("from Kubernetes 1.35.4 to 1.37.2 must go through 1.36");
   }
 
   @Test
@@ -209,7 +210,7 @@ final class UpgradePathTest {
     FakeHost m1 = FakeHost.of(SPEC, "m1");
     m1.kubelet = "v1.37.2";
     assertThat(UpgradePath.adviceIfAhead(m1.facts(), version("1.36.3")))
-        .contains("write kubernetes: 1.37.2 into the file");
+        .contains(Message.of("Set `kubernetes: 1.37.2` in the cluster file."));
     assertThat(UpgradePath.adviceIfAhead(m1.facts(), version("1.37.3"))).isEmpty();
   }
 }

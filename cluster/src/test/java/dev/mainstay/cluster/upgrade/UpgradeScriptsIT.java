@@ -64,11 +64,12 @@ final class UpgradeScriptsIT extends ScriptSandbox {
     assertThat(result.err())
         .startsWith(
             """
+            mainstay-error: upgrade-verification-failed
             /etc/kubernetes/kubelet.conf has changed
             /etc/kubernetes/pki/ca.crt has changed
-            etcd is not known by its name
+            etcd is not registered by name
             etcd does not mount /etc/hosts
-            etcd lacks --initial-cluster-state=existing
+            etcd is missing --initial-cluster-state=existing
             kube-apiserver is not probed on 127.0.0.1
             this node runs v1.35.4\
             """);
@@ -113,8 +114,7 @@ final class UpgradeScriptsIT extends ScriptSandbox {
     Result result = prepareWith("etcd:3.5.21-0 etcd:3.8.0-0 etcd:3.6.9-0 etcd:3.7.0-0");
     assertThat(result.out())
         .isEqualTo("exit 1\nexit 1\nexit 0\nimage: etcd:3.6.9-0\nexit 0\nimage: etcd:3.7.0-0\n");
-    assertThat(result.err())
-        .contains("etcd 3.8, which does not open the data of this master's etcd 3.6");
+    assertThat(result.err()).contains("etcd 3.8, which cannot read the data of etcd 3.6");
   }
 
   @Test
