@@ -17,11 +17,14 @@ import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -48,6 +51,21 @@ import java.util.stream.Stream;
 public final class PlanRenewal {
   static final String KUBELETS = "certificates/kubelet";
   static final String MASTERS = "certificates/renew";
+
+  /** The title of each phase by its path, in the order of the plan. */
+  public static final Map<String, String> TITLES = titles();
+
+  private static Map<String, String> titles() {
+    Map<String, String> titles = new LinkedHashMap<>();
+    titles.put(PlanRepairs.PHASE, "repair damaged certificates, keys and kubeconfigs");
+    titles.put(KUBELETS, "renew kubelet certificates");
+    titles.put(MASTERS, "renew certificates, one master at a time");
+    return Collections.unmodifiableMap(titles);
+  }
+
+  private static Phase<Action> phase(String path, List<Step<Action>> steps) {
+    return new Phase<>(path, Objects.requireNonNull(TITLES.get(path)), steps);
+  }
 
   /** Whether to renew only the certificates that are due, or all of them. */
   enum Extent {
@@ -161,10 +179,7 @@ public final class PlanRenewal {
     }
     return new Renewal(
         List.of(
-            new Phase<>(
-                PlanRepairs.PHASE, "repair damaged certificates, keys and kubeconfigs", repaired),
-            new Phase<>(KUBELETS, "renew kubelet certificates", kubelets),
-            new Phase<>(MASTERS, "renew certificates, one master at a time", masters)),
+            phase(PlanRepairs.PHASE, repaired), phase(KUBELETS, kubelets), phase(MASTERS, masters)),
         problems,
         (!masters.isEmpty() && members().stream().anyMatch(this::isCutOff))
             || members().stream().anyMatch(this::isKubeletCutOff));

@@ -58,33 +58,7 @@ import java.util.function.Supplier;
 /** Inspects the hosts and plans the changes that make them match the cluster file. */
 public final class PlanChanges {
   /** The paths of all phases that a plan may have. */
-  public static final Set<String> PHASES =
-      Set.of(
-          "certificates/kubelet",
-          "certificates/renew",
-          "certificates/repair",
-          "certificates/serving",
-          "cluster/addons",
-          "cluster/settings",
-          "cluster/verify",
-          "hosts/configure",
-          "hosts/deliver",
-          "hosts/images",
-          "masters/amend",
-          "masters/init",
-          "masters/join",
-          "masters/upgrade",
-          "nodes/drain",
-          "nodes/kubelet",
-          "nodes/reboot",
-          "nodes/register",
-          "nodes/remove",
-          "nodes/return",
-          "workers/configure",
-          "workers/forget",
-          "workers/join",
-          "workers/move",
-          "workers/upgrade");
+  public static final Set<String> PHASES = PlanOrder.paths();
 
   /**
    * The planning options that are not part of the cluster file.

@@ -52,7 +52,10 @@ import java.util.Set;
  * two-member cluster.
  */
 public final class PlanRemovals {
-  private static final String DRAIN = "nodes/drain";
+  public static final String DRAIN = "nodes/drain";
+  public static final String RETURN = "nodes/return";
+  public static final String REMOVE = "nodes/remove";
+
   private static final String RETIRE = "masters/retire";
   private static final String MEMBER = "masters/remove";
   private static final String RESET = "nodes/reset";
@@ -356,7 +359,7 @@ public final class PlanRemovals {
       if (!leaving.contains(node.name()) && (drained || retired)) {
         steps.add(
             new Step<>(
-                "nodes/return/" + node.name(),
+                RETURN + "/" + node.name(),
                 node.name().value(),
                 StepReason.REMOVAL_ABANDONED,
                 (retired ? "restart the static pods and " : "") + "uncordon the node",

@@ -1,13 +1,14 @@
 package dev.mainstay.cluster.plan;
 
 import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 /** Mutable: a plan under construction, with its steps grouped by phase path. */
 public final class PlanDraft {
   private final Map<String, List<Step<Action>>> phases = new HashMap<>();
+  private final Map<String, String> titles = new LinkedHashMap<>();
   private final Set<String> ids = new HashSet<>();
 
   /** The id of the step that {@code phase} has for {@code node}. */
@@ -35,9 +37,9 @@ public final class PlanDraft {
     steps.forEach(step -> add(phase, step));
   }
 
-  /** Makes steps known that stand in the plan without having been added here. */
-  public void know(Collection<String> others) {
-    ids.addAll(others);
+  /** Shows the phase {@code path} after those that are already shown. */
+  public void show(String path, String title) {
+    titles.put(path, title);
   }
 
   /** The steps of {@code phase} so far, in their order; may be empty. */
@@ -70,8 +72,14 @@ public final class PlanDraft {
     return ids.contains(id);
   }
 
-  /** {@code phase} with its steps. */
-  public Phase<Action> phase(String path, String title) {
-    return new Phase<>(path, title, steps(path));
+  /** The finished plan. */
+  public Plan<Action> plan() {
+    if (!titles.keySet().containsAll(phases.keySet())) {
+      throw new IllegalStateException("not all of these phases are shown: " + phases.keySet());
+    }
+    return new Plan<>(
+        titles.entrySet().stream()
+            .map(phase -> new Phase<>(phase.getKey(), phase.getValue(), steps(phase.getKey())))
+            .toList());
   }
 }
