@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * Dependencies between modules and packages point only downward, and adapters hide their libraries.
  */
 final class ArchitectureTest {
-  private static final JavaClasses CLASSES =
+  static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("dev.mainstay");

@@ -1,14 +1,16 @@
 package dev.mainstay.cli;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The parts of ./check that decide whether a run is green and what it runs. */
 final class CheckScriptTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -18,16 +20,21 @@ final class CheckScriptTest {
   private record Result(int exit, String output) {}
 
   private static Result bash(String script, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("bash", "-c", ". dev/reports.sh; " + script, "check"));
+    List<String> command =
+        new ArrayList<>(List.of("bash", "-c", ". dev/reports.sh; " + script, "check"));
     command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true).start();
+    Process process =
+        new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Result(process.waitFor(), output);
   }
 
   private void report(String name, int tests, int failures, int skipped) throws IOException {
-    Files.writeString(Files.createDirectories(tree.resolve("m/target/failsafe-reports")).resolve("TEST-" + name + ".xml"),
-        "<testsuite version=\"3\" name=\"dev.%s\" time=\"130.5\" tests=\"%d\" errors=\"0\" skipped=\"%d\" failures=\"%d\">\n".formatted(name, tests, skipped, failures));
+    Files.writeString(
+        Files.createDirectories(tree.resolve("m/target/failsafe-reports"))
+            .resolve("TEST-" + name + ".xml"),
+        "<testsuite version=\"3\" name=\"dev.%s\" time=\"130.5\" tests=\"%d\" errors=\"0\" skipped=\"%d\" failures=\"%d\">\n"
+            .formatted(name, tests, skipped, failures));
   }
 
   private Result summary(String buildFailure) throws Exception {
@@ -48,7 +55,8 @@ final class CheckScriptTest {
   void aSkippedTestFailsTheRunAndIsNamed() throws Exception {
     report("ATest", 3, 0, 0);
     report("UpgradeE2E", 4, 1, 2);
-    assertThat(summary("").output()).endsWith("skipped tests count as failed: UpgradeE2E\n4 passed, 3 failed\n");
+    assertThat(summary("").output())
+        .endsWith("skipped tests count as failed: UpgradeE2E\n4 passed, 3 failed\n");
 
     report("UpgradeE2E", 4, 0, 1);
     assertThat(summary("").exit()).isOne();
@@ -57,14 +65,19 @@ final class CheckScriptTest {
   @Test
   void longTestsAreChosenByName() throws Exception {
     assertThat(bash("long_test_classes Etcd MoveE2E").output()).isEqualTo("EtcdE2E,MoveE2E\n");
-    assertThat(bash("./check --long Etdc")).isEqualTo(new Result(2, "There is no long test \"Etdc\". Run ./check --long --list to see them.\n"));
+    assertThat(bash("./check --long Etdc"))
+        .isEqualTo(
+            new Result(
+                2, "There is no long test \"Etdc\". Run ./check --long --list to see them.\n"));
   }
 
   @Test
   void onlyTheTimeOfALongTestThatPassedIsRecorded() throws Exception {
     report("EtcdE2E", 2, 0, 0);
     report("MoveE2E", 2, 1, 0);
-    Path list = Files.writeString(tree.resolve("list"), "# comment\nEtcd\t9\tone thing\nMove\t9\tanother\n");
+    Path list =
+        Files.writeString(
+            tree.resolve("list"), "# comment\nEtcd\t9\tone thing\nMove\t9\tanother\n");
 
     bash("cd \"$1\"; LONG_TESTS=list; record_long_times", tree.toString());
 
@@ -73,8 +86,13 @@ final class CheckScriptTest {
 
   @Test
   void everyClassWithALongTestIsListed() throws Exception {
-    String tagged = bash("grep -rl --include='*E2E.java' '@Tag(\"long\")' */src/test | sed 's|.*/||; s|E2E.java||'").output();
+    String tagged =
+        bash("grep -rl --include='*E2E.java' '@Tag(\"long\")' */src/test | sed 's|.*/||;"
+                + " s|E2E.java||'")
+            .output();
 
-    assertThat(bash("./check --long --list").output().lines().map(line -> line.split(" ", 2)[0])).isNotEmpty().containsExactlyInAnyOrderElementsOf(tagged.lines().toList());
+    assertThat(bash("./check --long --list").output().lines().map(line -> line.split(" ", 2)[0]))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(tagged.lines().toList());
   }
 }

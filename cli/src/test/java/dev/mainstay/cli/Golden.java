@@ -14,8 +14,12 @@ public final class Golden {
   private Golden() {}
 
   public static void check(String name, CharSequence text) {
+    check(FOLDER.resolve(name), text);
+  }
+
+  /** The same for a generated page of the manual. */
+  public static void check(Path file, CharSequence text) {
     String actual = text.toString();
-    Path file = FOLDER.resolve(name);
     try {
       if ("update".equals(System.getProperty("golden"))) {
         Files.createDirectories(file.getParent());

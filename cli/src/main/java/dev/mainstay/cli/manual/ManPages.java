@@ -68,7 +68,7 @@ public final class ManPages {
     return command.getCommandSpec().qualifiedName("-");
   }
 
-  private static List<CommandLine> shown(CommandLine command) {
+  static List<CommandLine> shown(CommandLine command) {
     return command.getSubcommands().values().stream()
         .filter(sub -> !sub.getCommandSpec().usageMessage().hidden())
         .toList();
@@ -127,7 +127,7 @@ public final class ManPages {
     return lines.stream().collect(Collectors.joining("\n", "", "\n"));
   }
 
-  private static String name(ArgSpec argument) {
+  static String name(ArgSpec argument) {
     if (!(argument instanceof OptionSpec option)) {
       return argument.paramLabel();
     }
