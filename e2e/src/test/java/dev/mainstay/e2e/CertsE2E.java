@@ -212,11 +212,11 @@ final class CertsE2E {
     JsonNode status = CLUSTER.status();
     assertThat(status.path("state").asString("")).isEqualTo("down");
     assertThat(status.path("problems").toString())
-        .contains("a certificate ended", "run mainstay certs renew");
+        .contains("[certificate-expired]", "Run `mainstay certs renew");
     validity("");
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.out())
-        .contains("m1: renew kubelet's client certificate", "nobody is waited for")
+        .contains("m1: renew the kubelet's client certificate", "without waiting for the other masters")
         .doesNotContain("NETWORK_DIFFERS");
     List<String> containers = containers();
     Result recovered = CLUSTER.mainstay("apply", "--yes", "-o", "json");

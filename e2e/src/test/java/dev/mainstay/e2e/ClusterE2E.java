@@ -346,7 +346,7 @@ final class ClusterE2E {
         "w1", "echo '# changed' >> /etc/mainstay/haproxy.cfg; sed -i '/m2.shared/d' /etc/hosts");
     Result other = CLUSTER.mainstay("apply", "--yes", "--only", "masters");
     assertThat(other.exit()).as(other.toString()).isZero();
-    assertThat(other.out()).contains("nothing to do in masters");
+    assertThat(other.out()).contains("Nothing to do in masters");
     Result part = CLUSTER.mainstay("apply", "--yes", "--only", "hosts", "--only", "workers");
     assertThat(part.exit()).as(part.toString()).isZero();
     assertThat(part.err()).contains("hosts/configure/w1  changed").doesNotContain("cluster/verify");

@@ -69,7 +69,7 @@ final class DrillE2E {
                   .containsSubsequence(
                       SharedCluster.NAME + " is degraded\n", SharedCluster.NAME + " is healthy\n")
                   .containsSubsequence(
-                      " w1: its proxy: m1 m3, DOWN m2\n", " w1: its proxy: m1 m2 m3\n"));
+                      " w1: proxy backends: m1 m3, DOWN m2\n", " w1: proxy backends: m1 m2 m3\n"));
     } finally {
       watch.kill();
     }
@@ -110,7 +110,7 @@ final class DrillE2E {
     drill.kill();
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(7);
-    assertThat(plan.err()).contains("m3 is in a drill", "mainstay-drill-heal.timer");
+    assertThat(plan.err()).contains("m3 still has a fault that a drill injected", "mainstay-drill-heal.timer");
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> CLUSTER.tryOn("m3", "test -e " + FAULT).exit() != 0);
@@ -151,12 +151,12 @@ final class DrillE2E {
         .until(() -> CLUSTER.status().path("etcd").path("healthy").asInt() == 2);
     Result refused = CLUSTER.mainstay("drill", "master-down", "m2", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
-    assertThat(refused.err()).contains("a drill begins with a healthy cluster", "m1");
+    assertThat(refused.err()).contains("[drill-cluster-unhealthy]", "m1");
     CLUSTER.on("m1", "pkill -CONT -x etcd");
     CLUSTER.isHealthy(Duration.ofMinutes(2));
     Result typo = CLUSTER.mainstay("drill", "master-donw", "m2");
     assertThat(typo.exit()).isEqualTo(2);
-    assertThat(typo.err()).contains("did you mean master-down?");
+    assertThat(typo.err()).contains("Did you mean master-down?");
   }
 
   @Test
@@ -189,8 +189,8 @@ final class DrillE2E {
                   == 0);
       Result drill = CLUSTER.mainstay("drill", "master-down", "m1", "--yes");
       assertThat(drill.exit()).as(drill.toString()).isEqualTo(6);
-      assertThat(drill.err()).contains("m2: its etcd and that of m3 do not reach each other");
-      assertThat(CLUSTER.mainstay("etcd", "members").out()).contains("0 more can be lost");
+      assertThat(drill.err()).contains("m2: the etcd members on this master and on m3 cannot reach each other");
+      assertThat(CLUSTER.mainstay("etcd", "members").out()).contains("can tolerate the loss of 0 more");
     } finally {
       for (String port : List.of(" --dport 2380", " --sport 2380")) {
         CLUSTER.tryOn("m2", "iptables -w -D" + from + port);
@@ -207,7 +207,7 @@ final class DrillE2E {
           assertThat(status.path("etcd").path("healthy").asInt()).as("%s", status).isEqualTo(3);
           assertThat(status.path("etcd").path("canLose").asInt()).as("%s", status).isZero();
           assertThat(status.path("problems").toString())
-              .contains("its etcd and that of m3 do not reach each other");
+              .contains("the etcd members on this master and on m3 cannot reach each other");
         });
   }
 

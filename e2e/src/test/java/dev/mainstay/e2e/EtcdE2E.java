@@ -92,7 +92,7 @@ final class EtcdE2E {
     threeHealthyMembers();
     Result recover = CLUSTER.mainstay("etcd", "recover", "--yes");
     assertThat(recover.exit()).as(recover.toString()).isEqualTo(6);
-    assertThat(recover.err()).contains("etcd has a quorum: m1, m2, m3 take part in it");
+    assertThat(recover.err()).contains("etcd has a quorum (healthy: m1, m2, m3;", "[recovery-not-needed]");
   }
 
   @Test
@@ -123,8 +123,8 @@ final class EtcdE2E {
     Result verified = CLUSTER.mainstay("etcd", "verify", backup.toString());
     assertThat(verified.exit()).as(verified.toString()).isZero();
     assertThat(verified.out())
-        .contains("restored it into a scratch folder", "are the recorded ones", "of this cluster")
-        .doesNotContain("not proven");
+        .contains("a test restore on", "match the record", "of this cluster")
+        .doesNotContain("not verified");
   }
 
   @Test
@@ -156,8 +156,8 @@ final class EtcdE2E {
         CLUSTER.mainstay("etcd", "verify", encrypted.toString(), "--identity", identity.toString());
     assertThat(verified.exit()).as(verified.toString()).isZero();
     assertThat(verified.out())
-        .contains("restored it into a scratch folder")
-        .doesNotContain("not proven");
+        .contains("a test restore on")
+        .doesNotContain("not verified");
     Result blindRestore = CLUSTER.mainstay("etcd", "restore", encrypted.toString(), "--yes");
     assertThat(blindRestore.exit()).as(blindRestore.toString()).isNotZero();
     assertThat(value("m1", "before")).isEqualTo("old");
@@ -206,11 +206,11 @@ final class EtcdE2E {
     for (Path broken : List.of(torn, damaged)) {
       Result verify = CLUSTER.mainstay("etcd", "verify", broken.toString());
       assertThat(verify.exit()).as(verify.toString()).isEqualTo(1);
-      assertThat(verify.err()).contains("is no backup");
+      assertThat(verify.err()).contains("[backup-damaged]");
     }
     Result restore = CLUSTER.mainstay("etcd", "restore", torn.toString(), "--yes");
     assertThat(restore.exit()).as(restore.toString()).isEqualTo(6);
-    assertThat(restore.err()).contains("nothing was changed");
+    assertThat(restore.err()).contains("Nothing was changed");
     // asked for, and not given
     Result unconfirmed = CLUSTER.mainstay("etcd", "restore", backup.toString());
     assertThat(unconfirmed.exit()).as(unconfirmed.toString()).isEqualTo(2);
@@ -239,7 +239,7 @@ final class EtcdE2E {
             + " /usr/local/sbin/etcdctl; ! /etc/mainstay/etcd-backup.sh; rm"
             + " /usr/local/sbin/etcdctl");
     assertThat(CLUSTER.status().path("problems").toString())
-        .contains("it failed to back up its etcd; the last good one is 1m old");
+        .contains("the scheduled etcd backup failed; the last successful backup is 1m old");
     CLUSTER.on("m2", "/etc/mainstay/etcd-backup.sh");
     assertThat(CLUSTER.status().path("problems")).isEmpty();
     CLUSTER.on(
@@ -291,7 +291,7 @@ final class EtcdE2E {
     nothingElseIsDoneMeanwhile();
     Result restored = CLUSTER.mainstay(command);
     assertThat(restored.exit()).as(restored.toString()).isZero();
-    assertThat(restored.err()).contains("going on with a restore of this backup");
+    assertThat(restored.err()).contains("Resuming an unfinished restore of this backup");
     isBackAtTheBackup();
     assertThat(certificates()).isEqualTo(certificates);
     // in the backup the worker's Node is the one from before, with another range of addresses
@@ -312,10 +312,10 @@ final class EtcdE2E {
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(6);
     assertThat(plan.err())
-        .contains("a restore or recovery of etcd is not at its end on m1, m2, m3");
+        .contains("an etcd restore or recovery has not finished on m1, m2, m3");
     assertThat(CLUSTER.mainstay("status").out())
-        .contains("a restore or recovery of etcd did not finish on this master");
-    assertThat(CLUSTER.mainstay("etcd", "members").out()).contains("did not come to its end here");
+        .contains("an etcd restore or recovery has not finished on this master");
+    assertThat(CLUSTER.mainstay("etcd", "members").out()).contains("has not finished on this master");
   }
 
   private static void killedWhenMastersAreStopped(String... command) throws IOException {
@@ -370,7 +370,7 @@ final class EtcdE2E {
     Result restore = CLUSTER.mainstay("etcd", "restore", backup.toString(), "--yes");
     CLUSTER.on("m3", "umount /var/lib/etcd/member");
     assertThat(restore.exit()).as(restore.toString()).isEqualTo(1);
-    assertThat(restore.err()).contains("undone: every master runs on the data that it had");
+    assertThat(restore.err()).contains("undone: every master runs on its previous data");
     CLUSTER.isHealthy(Duration.ofMinutes(1));
     assertThat(value("m1", "kept")).isEqualTo("yes");
     threeHealthyMembers();
@@ -442,7 +442,7 @@ final class EtcdE2E {
     CLUSTER.on("m1", "! ls /var/lib/etcd/member/wal");
     Result refused = CLUSTER.mainstay("apply", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
-    assertThat(refused.err()).contains("m1 has lost its etcd's data");
+    assertThat(refused.err()).contains("m1 has lost its etcd data");
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> CLUSTER.status().path("etcd").path("healthy").asInt() == 2);
@@ -473,7 +473,7 @@ final class EtcdE2E {
     assertThat(members.exit()).as(members.toString()).isEqualTo(12);
     Result unconfirmed = CLUSTER.mainstay("etcd", "recover");
     assertThat(unconfirmed.exit()).as(unconfirmed.toString()).isEqualTo(2);
-    assertThat(unconfirmed.err()).contains("Given up for good: m1, m2", "What may be lost");
+    assertThat(unconfirmed.err()).contains("given up permanently: m1, m2", "will be lost");
     Result recovered = CLUSTER.mainstay("etcd", "recover", "--yes", "-o", "json");
     assertThat(recovered.exit()).as(recovered.toString()).isZero();
     for (JsonNode phase : recovered.json().path("phases")) {
@@ -498,16 +498,16 @@ final class EtcdE2E {
     CLUSTER.playground.start(new NodeName("m1"));
     CLUSTER.playground.start(new NodeName("m2"));
     // though the API of m1 answers, too: what was recovered has the newer data
-    planIsRefused("m1, m2: the etcd there is of another cluster");
+    planIsRefused("m1, m2: this master belongs to a different etcd cluster");
     await()
         .atMost(Duration.ofMinutes(2))
         .until(() -> CLUSTER.tryOn("m1", Cluster.etcdctl("endpoint health")).exit() == 0);
-    planIsRefused("m1, m2: the etcd there is of another cluster");
+    planIsRefused("m1, m2: this master belongs to a different etcd cluster");
     Result status = CLUSTER.mainstay("status");
     assertThat(status.exit()).as(status.toString()).isEqualTo(11);
     assertThat(status.out())
-        .contains("m1  the etcd there is of another cluster", "mainstay apply --replace NAME")
-        .doesNotContain("m3  the etcd");
+        .contains("m1  this master belongs to a different etcd cluster", "mainstay apply --replace NAME")
+        .doesNotContain("m3  this master belongs");
     Result members = CLUSTER.mainstay("etcd", "members");
     assertThat(members.out() + members.err())
         .contains("2 different etcd clusters")
@@ -520,7 +520,7 @@ final class EtcdE2E {
     CLUSTER.playground.stop(new NodeName("m2"));
     // as the survivor sees one that has no quorum
     CLUSTER.playground.start(new NodeName("m2"));
-    planIsRefused("m2: the etcd there is of another cluster");
+    planIsRefused("m2: this master belongs to a different etcd cluster");
   }
 
   private static void planIsRefused(String why) {
@@ -580,7 +580,7 @@ final class EtcdE2E {
     Result refused = CLUSTER.mainstay("etcd", "recover", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
     assertThat(refused.err())
-        .contains("m2, m3", "If the data of one is gone for good: --lost NAME");
+        .contains("m2, m3", "permanently lost, pass `--lost NAME`");
     Result recovered = CLUSTER.mainstay("etcd", "recover", "--lost", "m2", "--yes");
     assertThat(recovered.exit()).as(recovered.toString()).isZero();
     assertThat(value("m3", "in-a-file")).isEqualTo("yes");

@@ -89,7 +89,7 @@ final class FaultsE2E {
     dropOnWorker(
         "ip saddr " + CLUSTER.playground.hosts().getFirst().address() + " meta length > 1400");
     assertThat(output(5, "check"))
-        .contains("the largest that passes has 1400 bytes", "network: {mtu: 1400}");
+        .contains("the largest packet that gets through is 1400 bytes", "network: {mtu: 1400}");
     set("network", "{mtu: 1400}");
     output(0, "check");
     CLUSTER.applyTwice();
@@ -125,7 +125,7 @@ final class FaultsE2E {
     assertThat(CLUSTER.kubectl("get --raw /api/v1/nodes/w1.faults.internal/proxy/healthz"))
         .isEqualTo("ok");
     dropOnWorker("tcp dport 10250");
-    assertThat(output(11, "status")).contains("the API server on m1 cannot reach its kubelet");
+    assertThat(output(11, "status")).contains("the API server on m1 cannot reach this node's kubelet");
     CLUSTER.on("w1", "nft delete table inet fault");
   }
 
@@ -217,7 +217,7 @@ final class FaultsE2E {
     try {
       assertThat(output(10, "plan"))
           .contains(
-              "its drain cannot finish: the PodDisruptionBudget default/single allows no eviction");
+              "the node cannot be drained: the PodDisruptionBudget default/single allows no eviction");
     } finally {
       Files.writeString(file, before);
       CLUSTER.kubectl("delete poddisruptionbudget,deployment single");
@@ -275,7 +275,7 @@ final class FaultsE2E {
             "will be lost: spec.template.spec.containers[coredns].resources.limits.memory:"
                 + " 512Mi\n");
     CLUSTER.kubectl(WEBHOOK.formatted("Mutating"));
-    assertThat(output(6, "apply", "--yes")).contains("guard.example.com", "nothing was changed");
+    assertThat(output(6, "apply", "--yes")).contains("guard.example.com", "Nothing was changed");
     CLUSTER.kubectl("delete mutatingwebhookconfiguration guard");
     // what the kubelet does under disk pressure to images that are not pinned
     CLUSTER.on(

@@ -220,7 +220,7 @@ final class GrowE2E {
     assertThat(interrupted.exit()).as(interrupted.toString()).isEqualTo(130);
     assertThat(interrupted.err())
         .contains(
-            "stopping: the running steps end first", "hosts/deliver/m2  changed", "Go on with");
+            "Stopping after the running steps", "hosts/deliver/m2  changed", "To continue, run `");
     assertThat(interrupted.out()).contains("\"hosts/deliver/m2\"");
     assertThat(interrupted.json().path("changes").asInt()).isPositive();
     assertThat(CLUSTER.mainstay("runs", "list").out()).contains("interrupted");
@@ -249,11 +249,11 @@ final class GrowE2E {
       Files.writeString(file, text.replace(worker + "\n", "").replace("workers:\n", ""));
       Result removal = CLUSTER.mainstay("apply", "--yes");
       assertThat(removal.exit()).as(removal.toString()).isEqualTo(6);
-      assertThat(removal.err()).contains("w1: in the cluster and not in the file");
+      assertThat(removal.err()).contains("w1: in the cluster but not in the cluster file");
       Files.writeString(file, text.replace(UpgradeE2E.NEXT, "1.36.3"));
       Result back = CLUSTER.mainstay("plan");
       assertThat(back.exit()).as(back.toString()).isEqualTo(6);
-      assertThat(back.err()).contains("Kubernetes does not go back a version");
+      assertThat(back.err()).contains("[downgrade-not-supported]");
     } finally {
       Files.writeString(file, text);
     }

@@ -78,9 +78,9 @@ final class InterruptedUpgradeE2E {
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(failed.err())
         .contains(
-            "its kube-scheduler is not healthy",
+            "kube-scheduler is unhealthy",
             "/none",
-            "It has its old version again, and serves");
+            "it was rolled back to its old version and is healthy again");
     assertThat(CLUSTER.on("m2", "kubelet --version")).contains("v1.36.3");
     CLUSTER.on("m1", "rm " + patch);
   }
@@ -103,7 +103,7 @@ final class InterruptedUpgradeE2E {
         "echo KUBELET_EXTRA_ARGS=--feature-gates=SidecarContainers=true > /etc/default/kubelet");
     Result failed = CLUSTER.mainstay("apply", "--yes");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
-    assertThat(failed.err()).contains("SidecarContainers", "this worker has its old one again");
+    assertThat(failed.err()).contains("SidecarContainers", "so it was rolled back to its old version");
     assertThat(CLUSTER.kubectl(VERSIONS)).endsWith(UpgradeE2E.NEXT + " v1.36.3 v1.36.3");
     assertThat(CLUSTER.kubectl("get nodes")).doesNotContain("SchedulingDisabled");
     CLUSTER.on("w1", "systemctl is-active kubelet && rm /etc/default/kubelet");

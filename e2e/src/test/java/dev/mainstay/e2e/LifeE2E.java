@@ -98,12 +98,12 @@ final class LifeE2E {
     takeOut("m3");
     Result unnamed = CLUSTER.mainstay("apply", "--yes");
     assertThat(unnamed.exit()).as(unnamed.toString()).isEqualTo(6);
-    assertThat(unnamed.err()).contains("m3: in the cluster and not in the file", "--remove m3");
+    assertThat(unnamed.err()).contains("m3: in the cluster but not in the cluster file", "--remove m3");
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(10);
-    assertThat(plan.out()).contains("nodes that leave", "give the leadership of etcd away");
+    assertThat(plan.out()).contains("nodes to be removed", "transfer the etcd leadership");
     assertThat(CLUSTER.status().path("problems").toString())
-        .contains("is in the cluster and not in the file");
+        .contains("is in the cluster but not in the cluster file");
     Files.writeString(file(), before);
     Result inTheFile = CLUSTER.mainstay("apply", "--yes", "--remove", "m3");
     assertThat(inTheFile.exit()).as(inTheFile.toString()).isEqualTo(2);
@@ -116,7 +116,7 @@ final class LifeE2E {
     Result costly = CLUSTER.mainstay("apply", "--yes", "--remove", "m3");
     assertThat(costly.exit()).as(dead + ": " + costly).isEqualTo(6);
     assertThat(costly.err())
-        .contains("to protect quorum: without m3." + DOMAIN + " etcd would have 2 members");
+        .contains("could not form a quorum: without m3." + DOMAIN + " etcd would have 2 members");
     Files.writeString(file(), before);
   }
 
@@ -225,7 +225,7 @@ final class LifeE2E {
     takeOut("m3");
     Result takenOut = CLUSTER.mainstay("apply", "--yes", "--remove", "m3");
     assertThat(takenOut.exit()).as(takenOut.toString()).isZero();
-    assertThat(takenOut.err()).contains("m3", "leaves without its machine");
+    assertThat(takenOut.err()).contains("m3", "[removed-host-unreachable]");
     isWell(2, 2);
     CLUSTER.playground.start(new NodeName("m3"));
     putIn("masters", line);
@@ -268,7 +268,7 @@ final class LifeE2E {
     putIn("masters", "  " + CLUSTER.playground.line(host).strip());
     Result refused = CLUSTER.mainstay("apply", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(4);
-    assertThat(refused.err()).contains("another machine answers");
+    assertThat(refused.err()).contains("a different machine responds");
     Load load = Load.startAt(CLUSTER, "w1", "m2");
     Result replaced =
         CLUSTER.mainstay(
@@ -286,7 +286,7 @@ final class LifeE2E {
     Result again = CLUSTER.mainstay("apply", "--yes", "--replace", "m1", "-o", "json");
     assertThat(again.exit()).as(again.toString()).isZero();
     assertThat(again.json().path("changes").asInt(-1)).isZero();
-    assertThat(again.err()).contains("is not replaced");
+    assertThat(again.err()).contains("will not be replaced");
   }
 
   @Test
@@ -317,11 +317,11 @@ final class LifeE2E {
         .until(() -> CLUSTER.status().path("etcd").path("healthy").asInt() == 2);
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> CLUSTER.status().toString().contains("has lost its etcd's data"));
+        .until(() -> CLUSTER.status().toString().contains("has lost its etcd data"));
     Result refused = CLUSTER.mainstay("apply", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
     assertThat(refused.err())
-        .contains("m4 has lost its etcd's data", "mainstay apply --replace m4");
+        .contains("m4 has lost its etcd data", "mainstay apply --replace m4");
     Result result = CLUSTER.mainstay("apply", "--yes", "--replace", "m4");
     assertThat(result.exit()).as(result.toString()).isZero();
     isWell(3, 2);
@@ -348,7 +348,7 @@ final class LifeE2E {
             "-f",
             recalled.toString());
     assertThat(worker.exit()).as(worker.toString()).isEqualTo(1);
-    assertThat(worker.err()).contains("only masters can tell", "m2 ");
+    assertThat(worker.err()).contains("[not-a-master]", "m2 ");
     Result init =
         CLUSTER.program.run(
             "init",
@@ -365,7 +365,7 @@ final class LifeE2E {
     Result again =
         CLUSTER.program.run("init", "--from-cluster", address, "-f", recalled.toString());
     assertThat(again.exit()).isEqualTo(1);
-    assertThat(again.err()).contains("exists and is left as it is");
+    assertThat(again.err()).contains("[file-exists]");
   }
 
   // workers
@@ -384,14 +384,14 @@ final class LifeE2E {
     Result lone = CLUSTER.mainstay("apply", "--yes", "--remove", "w2", "--drain-timeout", "6s");
     assertThat(lone.exit()).as(lone.toString()).isEqualTo(1);
     assertThat(lone.err())
-        .contains("its drain will wait for pods without a controller: default/lone")
-        .contains("only you can delete them: default/lone");
+        .contains("the drain will be blocked by pods that have no controller: default/lone")
+        .contains("you must delete them yourself: default/lone");
     kubectl("delete pod lone --grace-period 1");
     Result blocked = CLUSTER.mainstay("apply", "--yes", "--remove", "w2", "--drain-timeout", "6s");
     assertThat(blocked.exit()).as(blocked.toString()).isEqualTo(1);
     assertThat(blocked.err())
-        .contains("w2: pods stay on it after 6 s", "default/held-", "disruption budget")
-        .contains("the node takes no new pods, and is a node still");
+        .contains("w2: the drain timed out after 6 s", "default/held-", "PodDisruptionBudget")
+        .contains("The node is cordoned and still in the cluster");
     assertThat(kubectl("get nodes w2." + DOMAIN)).contains("SchedulingDisabled");
     putIn("workers", line);
     Result back = CLUSTER.mainstay("apply", "--yes");
@@ -420,7 +420,7 @@ final class LifeE2E {
     // what looks alive and cannot be reached is not forgotten
     Result living = CLUSTER.mainstay("apply", "--yes", "--remove", "w3");
     assertThat(living.exit()).as(living.toString()).isEqualTo(4);
-    assertThat(living.err()).contains("is still healthy, and cannot be reached");
+    assertThat(living.err()).contains("[removed-node-still-running]");
     await()
         .atMost(Duration.ofMinutes(2))
         .until(() -> kubectl("get nodes w3." + DOMAIN).contains("NotReady"));
@@ -455,14 +455,14 @@ final class LifeE2E {
     await()
         .atMost(Duration.ofMinutes(3))
         .until(
-            () -> CLUSTER.mainstay("status").out().contains("another machine runs as w3 as well"));
+            () -> CLUSTER.mainstay("status").out().contains("a second machine is running as w3"));
     await()
         .atMost(Duration.ofMinutes(3))
         .untilAsserted(() -> {
           Result refused = CLUSTER.mainstay("plan");
           assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
           assertThat(refused.err())
-              .contains("another machine runs as w3 as well", "power the other one off");
+              .contains("a second machine is running as w3", "power off and wipe the other machine");
         });
     // its network's pod says where it is, and the other's says so no more. It fails while the API
     // has the other's address, and kubelet would wait up to five minutes before it starts it again

@@ -215,7 +215,7 @@ final class MoveE2E {
     move(inNetwork(64));
     Result applied = CLUSTER.mainstay("apply", "--yes", "-o", "json");
     assertThat(applied.exit()).as(applied.toString()).isEqualTo(1);
-    assertThat(applied.err()).contains("m2 (", "w2 (", "no answer");
+    assertThat(applied.err()).contains("m2 (", "w2 (", "[ssh-host-unreachable]");
     JsonNode status = CLUSTER.status();
     assertThat(status.path("state").asString("")).isEqualTo("degraded");
     assertThat(status.path("etcd").path("healthy").asInt()).isEqualTo(2);
@@ -244,7 +244,7 @@ final class MoveE2E {
         "mkdir -p /etc/cloud/cloud.cfg.d; echo 'manage_etc_hosts: true' >"
             + " /etc/cloud/cloud.cfg.d/50-user.cfg");
     CLUSTER.on("w2", "systemctl disable -q --now mainstay-proxy kubelet");
-    // the file is right again, but what runs leads elsewhere
+    // the file is right again, but what runs points to the wrong server
     CLUSTER.on(
         "w1",
         """
@@ -278,18 +278,18 @@ final class MoveE2E {
     assertThat(status.out())
         .as(status.toString())
         .contains(
-            "etcd sees an old /etc/hosts",
-            "hosts block is old",
-            "hosts block is missing",
-            "its local proxy does not run",
-            "kubelet does not run",
+            "etcd sees an outdated /etc/hosts",
+            "block in /etc/hosts is outdated",
+            "block in /etc/hosts is missing",
+            "the local proxy is not running",
+            "kubelet is not running",
             "99-zz-mainstay-hosts.cfg is missing",
-            "its running local proxy leads to",
-            "/etc/mainstay/haproxy.cfg is missing, old or was changed",
-            "scheduler.conf leads elsewhere",
-            "kubelet.conf leads elsewhere",
+            "the running local proxy forwards to",
+            "/etc/mainstay/haproxy.cfg is missing, outdated or modified",
+            "scheduler.conf points to the wrong server",
+            "kubelet.conf points to the wrong server",
             "etcd0+strategic.yaml is missing",
-            "kube-apiserver's manifest has another address or other probes");
+            "the kube-apiserver manifest has an outdated address or outdated probes");
     Result applied = apply();
     assertThat(applied.out()).contains("masters/amend/m1", "STATIC_POD_DIFFERS");
     assertThat(CLUSTER.on("w2", "systemctl is-enabled kubelet; systemctl is-active kubelet"))

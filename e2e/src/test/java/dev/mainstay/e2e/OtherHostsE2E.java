@@ -197,9 +197,9 @@ final class OtherHostsE2E {
             .replace("port: 2222", "port: 2299")
             .replace("{user: ops}", "{user: nobody-here}"),
         "m1 (" + nobody + ")",
-        "is the host on",
+        "[ssh-host-unreachable]",
         "m2 (" + ADDRESS.get("m2"),
-        "nothing listens",
+        "[ssh-connection-refused]",
         "m3 (" + ADDRESS.get("m3"),
         "no key was accepted");
     refuses(
@@ -208,7 +208,7 @@ final class OtherHostsE2E {
             .replace("port: 2222, key: " + key, "port: 2222, key: /nowhere/key")
             .replace("{user: ops}", "{user: guest}"),
         "/nowhere/key",
-        "sudo does not take the password of guest");
+        "sudo rejected the password of guest");
   }
 
   @Test
@@ -228,9 +228,9 @@ final class OtherHostsE2E {
     assertThat(result.exit()).as(result.toString()).isEqualTo(5);
     assertThat(result.err())
         .contains(
-            "carries leftovers of another cluster",
-            "port 7443 is taken by",
-            "has the same machine id as m2",
+            "[leftover-cluster-files]",
+            "port 7443 is already in use by",
+            "has the same machine ID as m2",
             "has the same hostname as m2");
     cluster.on("w1", "rm -r /etc/kubernetes");
     cluster.on("w2", "systemctl stop taken");
@@ -255,8 +255,8 @@ final class OtherHostsE2E {
     Result result = running.await();
     assertThat(result.exit()).as(result.toString()).isEqualTo(1);
     assertThat(result.err())
-        .contains("hosts/deliver/w1", "make room on the host")
-        .contains("hosts/deliver/w2", "the connection was lost", "Go on with")
+        .contains("hosts/deliver/w1", "[host-disk-full]")
+        .contains("hosts/deliver/w2", "the connection was lost", "To continue, run `")
         .contains("hosts/images/m2  changed", "masters/join/m3/finish  changed");
     cluster.on("w1", "umount /var/lib/mainstay");
     cluster.playground.start(new NodeName("w2"));
@@ -337,7 +337,7 @@ final class OtherHostsE2E {
   void aKernelParameterThatOthersChangedIsNamedAndRepaired() {
     cluster.on("w1", "echo 0 > /proc/sys/net/ipv6/conf/all/forwarding");
     assertThat(cluster.status().path("problems").toString())
-        .contains("net.ipv6.conf.all.forwarding = 0: pods there do not reach others");
+        .contains("net.ipv6.conf.all.forwarding = 0, so pods on this node cannot reach other pods");
     Result repair = cluster.mainstay("apply", "--yes");
     assertThat(repair.exit()).as(repair.toString()).isZero();
     assertThat(cluster.on("w1", "cat /proc/sys/net/ipv6/conf/all/forwarding")).isEqualTo("1\n");
@@ -351,7 +351,7 @@ final class OtherHostsE2E {
     write(text.replace(line + "\n", ""));
     Result removal = cluster.mainstay("apply", "--yes", "--remove", "w2");
     assertThat(removal.exit()).as(removal.toString()).isZero();
-    assertThat(removal.err()).doesNotContain("leaves without its machine");
+    assertThat(removal.err()).doesNotContain("[removed-host-unreachable]");
     assertThat(cluster.tryOn("w2", "ls /etc/mainstay /etc/kubernetes").exit()).isNotZero();
     assertThat(cluster.kubectl("get nodes --no-headers").lines()).hasSize(4);
     Path logins =
@@ -379,6 +379,6 @@ final class OtherHostsE2E {
     assertThat(cluster.on("w1", "head -n 1 /etc/hosts")).isEqualTo("10.0.2.15 m1.lab.example m1\n");
     cluster.on("w1", "ls /etc/cni/net.d/10-containerd-net.conflist");
     assertThat(cluster.on("w1", "stat -c %i /etc/hosts")).isEqualTo(inode);
-    assertThat(cluster.mainstay("reset", "--yes").out()).contains("nothing to reset");
+    assertThat(cluster.mainstay("reset", "--yes").out()).contains("Nothing to reset");
   }
 }

@@ -94,7 +94,7 @@ final class PackageE2E {
   void runsWithItsOwnJavaAndSaysWhichCommitItIsOf() {
     assertThat(run("--version")).contains("mainstay 0.").contains("(" + commit + ")");
     run("init", "-f", "first.yaml");
-    assertThat(run("check", "--file-only", "-f", "first.yaml")).endsWith("the file is valid\n");
+    assertThat(run("check", "--file-only", "-f", "first.yaml")).endsWith("The cluster file is valid.\n");
   }
 
   /** SSH, JSON and certificates take part, and need more of Java than a file does. */
@@ -201,7 +201,7 @@ final class PackageE2E {
             root.toString(),
             config.path("Env").path(0).asString(""),
             config.path("Env").path(1).asString(""));
-    assertThat(said).contains("(" + commit + ")").endsWith("the file is valid\n");
+    assertThat(said).contains("(" + commit + ")").endsWith("The cluster file is valid.\n");
   }
 
   /** Runs a script whose mounts and processes end with it. */

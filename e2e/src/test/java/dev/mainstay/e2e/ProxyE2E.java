@@ -198,12 +198,12 @@ final class ProxyE2E {
                 .anySatisfy(problem ->
                     assertThat(problem.toString())
                         .contains(
-                            "its local proxy marks m2 as down, though it serves",
-                            "to port 7444 of m2")));
+                            "the local proxy marks m2 as down, although it is healthy",
+                            "to port 7444 on m2")));
     // on a master that its proxy does not see it cannot fall back
     Result refused = CLUSTER.mainstay("drill", "master-down", "m3", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
-    assertThat(refused.err()).contains("w1: its local proxy marks m2 as down, though it serves");
+    assertThat(refused.err()).contains("w1: the local proxy marks m2 as down, although it is healthy");
     CLUSTER.on("m2", "iptables -w -D" + drop);
     CLUSTER.isHealthy();
   }

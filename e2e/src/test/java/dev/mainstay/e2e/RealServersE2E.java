@@ -77,7 +77,7 @@ final class RealServersE2E {
                   UpstreamServer.PASSWORD));
       Result missing = user.look("bundle", "fetch", "-f", file, "--kubernetes", "1.36.99");
       assertThat(missing.exit()).as(missing.toString()).isEqualTo(1);
-      assertThat(missing.err()).contains("Kubernetes 1.36.99: there is no such release");
+      assertThat(missing.err()).contains("Kubernetes 1.36.99: this release does not exist");
 
       Result fetched = succeeded(user.run("bundle", "fetch", "-f", file));
       assertThat(fetched.err()).doesNotContain("kubeadm cannot run");
@@ -87,7 +87,7 @@ final class RealServersE2E {
     // From here on neither the mirror nor its password is needed.
     Result again = Program.here(cache).run("apply", "--yes", "-o", "json", "-f", file);
     Cluster.changedNothing(again);
-    assertThat(again.err()).doesNotContain("newer bundle");
+    assertThat(again.err()).doesNotContain("[bundle-update-available]");
     try (EchoPods pods = new EchoPods(HOSTS::kubectl)) {
       pods.reachEachOther(2);
     }

@@ -57,7 +57,7 @@ final class ScaleE2E {
       Files.writeString(file, Files.readString(file).replaceFirst("  w197: .*\n", ""));
       Result outdated = program.run("status", "-f", file.toString());
       assertThat(outdated.out())
-          .containsOnlyOnce("hosts block is old")
+          .containsOnlyOnce("block in /etc/hosts is outdated")
           .contains("199 hosts (m1, m2, m3, ...)");
       assertThat(outdated.out().lines()).hasSizeLessThan(40);
     } finally {

@@ -120,7 +120,7 @@ final class SettingsE2E {
   void aValueThatKubeletDoesNotTakeStopsAtTheFirstNode() throws IOException {
     Result refused = applyWith("available: 5%", "available: much");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(1);
-    assertThat(refused.err()).contains("kubelet does not start with these settings");
+    assertThat(refused.err()).contains("kubelet does not start with the new settings");
     CLUSTER.isHealthy();
   }
 
@@ -158,13 +158,13 @@ final class SettingsE2E {
   void aControllerManagerThatFailsGetsItsOldFlagsAlsoIfOnlyItsLeaderDoes() throws IOException {
     Result failed =
         applyWith("controllerManager: {", "controllerManager: {controllers: none-such, ");
-    assertThat(failed.err()).contains("none-such", "It has its old ones again, and serves");
+    assertThat(failed.err()).contains("none-such", "it was rolled back to the old ones and is healthy again");
     failed =
         applyWith(
             "controllerManager: {",
             "controllerManager: {pv-recycler-pod-template-filepath-nfs: /none, ");
     assertThat(failed.err())
-        .contains("no kube-controller-manager stays up", "It has its old ones again, and serves");
+        .contains("kube-controller-manager exits whenever it becomes the leader", "it was rolled back to the old ones and is healthy again");
     // the controllers work
     CLUSTER.kubectl("create namespace led");
     CLUSTER.kubectl("-n led wait --for create serviceaccount/default --timeout 90s");
@@ -178,7 +178,7 @@ final class SettingsE2E {
     Files.writeString(FILE.resolveSibling("wrong.yaml"), "kind: NoPolicy\n");
     Result failed = applyWith("audit.yaml", "wrong.yaml");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
-    assertThat(failed.err()).contains("audit-policy-file", "It has its old ones again, and serves");
+    assertThat(failed.err()).contains("audit-policy-file", "it was rolled back to the old ones and is healthy again");
     for (String master : SharedCluster.MASTERS) {
       assertThat(CLUSTER.kubectlOn(master, "--server https://127.0.0.1:6443 get --raw /readyz"))
           .startsWith("ok");
@@ -213,13 +213,13 @@ final class SettingsE2E {
             + " /root/kept; sed -i 's/^    - --leader-elect=.*/&\\n    - --v=2/' "
             + manifest);
     assertThat(CLUSTER.mainstay("status").out())
-        .contains(manifest + " was changed by hand: added \"--v=2\"");
+        .contains(manifest + " was edited manually: added \"--v=2\"");
     Result plan = CLUSTER.mainstay("plan");
-    assertThat(plan.out()).contains("nodes differ from the file");
-    assertThat(plan.err()).contains(manifest + " was changed by hand");
+    assertThat(plan.out()).contains("nodes differ from the cluster file");
+    assertThat(plan.err()).contains(manifest + " was edited manually");
     CLUSTER.on("m3", "mv /root/kept " + manifest);
     CLUSTER.isHealthy(Duration.ofMinutes(1));
-    assertThat(CLUSTER.mainstay("status").out()).doesNotContain("by hand");
+    assertThat(CLUSTER.mainstay("status").out()).doesNotContain("manual");
   }
 
   @Test

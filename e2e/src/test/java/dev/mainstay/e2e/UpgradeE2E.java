@@ -77,7 +77,7 @@ final class UpgradeE2E {
     Result rejected = upgradeWith("v: 1", "");
     CLUSTER.kubectl("delete validatingwebhookconfiguration guard");
     assertThat(rejected.exit()).as(rejected.toString()).isEqualTo(6);
-    assertThat(rejected.err()).contains("guard.example.com", "nothing was changed");
+    assertThat(rejected.err()).contains("guard.example.com", "Nothing was changed");
     CLUSTER.isHealthy(Duration.ofMinutes(1));
   }
 
@@ -115,7 +115,7 @@ final class UpgradeE2E {
     Result failed = upgradeWith("runtime-config: scheduling.k8s.io/v1alpha2=true", "");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(failed.err())
-        .contains("scheduling.k8s.io/v1alpha2", "It has its old version again, and serves");
+        .contains("scheduling.k8s.io/v1alpha2", "it was rolled back to its old version and is healthy again");
     staysAtTheOldVersion();
   }
 
