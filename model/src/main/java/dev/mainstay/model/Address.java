@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An address at which a host is reached: IPv4 in dotted decimal with no leading zeros, or IPv6 as
- * RFC 5952 writes it, whichever way it was spelled.
+ * The IP address of a host in canonical form: IPv4 in dotted decimal without leading zeros, or IPv6
+ * as RFC 5952 specifies.
  */
 public record Address(String value) implements Comparable<Address> {
   private static final Pattern DOTTED =
@@ -31,7 +31,7 @@ public record Address(String value) implements Comparable<Address> {
   }
 
   /** The address with these 4 or 16 bytes. */
-  static Address of(byte[] bytes) {
+  public static Address of(byte[] bytes) {
     return new Address(text(bytes));
   }
 

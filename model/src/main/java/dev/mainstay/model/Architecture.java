@@ -3,7 +3,7 @@ package dev.mainstay.model;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A kind of processor that hosts may have. */
+/** A CPU architecture that Mainstay supports on hosts. */
 public enum Architecture {
   AMD64("amd64", "x86_64"),
   ARM64("arm64", "aarch64");

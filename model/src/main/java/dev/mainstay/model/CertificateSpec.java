@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The certificates that kubeadm makes.
+ * Settings for the certificates that kubeadm issues.
  *
- * @param validity of certificates, from their next renewal on
- * @param caValidity of the cluster's authorities, which are made once, with the cluster
- * @param certSANs names and addresses by which people reach the API beside the cluster's own
+ * @param validity how long certificates are valid; a change applies from their next renewal
+ * @param caValidity how long the CA certificates are valid; they are issued once, when the cluster
+ *     is created
+ * @param certSANs additional names and addresses for the API server certificate
  */
 public record CertificateSpec(Duration validity, Duration caValidity, List<String> certSANs) {
   /** kubeadm's own: a year, and ten years. */

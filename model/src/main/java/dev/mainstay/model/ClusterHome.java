@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Where the control machine keeps what belongs to one cluster: {@code .mainstay/NAME} beside the
- * cluster file. All of it can be lost without harm to the cluster.
+ * The directory in which the control machine keeps the state of one cluster: {@code .mainstay/NAME}
+ * next to the cluster file. Losing it does not harm the cluster.
  */
 public record ClusterHome(Path directory) {
 

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the user's file says a cluster should be, with every default filled in.
+ * The desired state of a cluster as the cluster file specifies it, with all defaults applied.
  *
- * @param nodes masters in the file's order, then workers in the file's order
+ * @param nodes the masters and then the workers, each in file order
  */
 public record ClusterSpec(
     ClusterName name,
@@ -23,7 +23,7 @@ public record ClusterSpec(
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
 
-  /** Planning asks for the masters and for single nodes once for every node. */
+  /** The nodes with an index, because planning looks up masters and single nodes once per node. */
   private static final class Nodes extends IndexedList<NodeName, NodeSpec> {
     final List<NodeSpec> masters;
 

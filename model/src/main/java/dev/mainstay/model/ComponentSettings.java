@@ -7,17 +7,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Settings that the file passes through to a component's own configuration, as plain YAML values
- * (String, Boolean, Integer, Long, Double, List, Map).
+ * Settings that the cluster file passes through to components, as plain YAML values (String,
+ * Boolean, Integer, Long, Double, List, Map).
  *
  * @param kubelet merged into the KubeletConfiguration
  * @param apiServer flags of kube-apiserver, without the leading dashes
- * @param apiServerFiles the contents of files that such flags name, by flag
+ * @param apiServerFiles the content of each file that those flags refer to, by flag
  * @param kubeProxy merged into the KubeProxyConfiguration
- * @param containerd {@code registryMirrors}: registry host to mirror URLs; {@code settings}: raw
- *     TOML appended to the configuration
+ * @param containerd registry mirrors and the proxy
  * @param etcd flags of etcd, without the leading dashes
- * @param controllers the flags of those that have any, without the leading dashes
+ * @param controllers flags without the leading dashes, for each controller that has any
  */
 public record ComponentSettings(
     Map<String, Object> kubelet,
@@ -88,9 +87,9 @@ public record ComponentSettings(
   }
 
   /**
-   * What the file may say about containerd.
+   * The containerd settings of the cluster file.
    *
-   * @param proxy by which it reaches registries; empty where it needs none
+   * @param proxy the proxy for registries; empty if containerd connects directly
    */
   public record ContainerdSettings(
       Map<String, List<String>> registryMirrors, Optional<Proxy> proxy) {
@@ -106,10 +105,10 @@ public record ComponentSettings(
   }
 
   /**
-   * A proxy.
+   * An HTTP or SOCKS proxy.
    *
-   * @param url {@code http://proxy.example.com:3128}
-   * @param except hosts, domains and networks that are reached without it
+   * @param url such as {@code http://proxy.example.com:3128}
+   * @param except hosts, domains and networks that bypass the proxy
    */
   public record Proxy(String url, List<String> except) {
     public Proxy {

@@ -3,8 +3,8 @@ package dev.mainstay.model;
 import java.util.List;
 
 /**
- * The components of the control plane that run on every master and work on one: the one that holds
- * their lease.
+ * The control plane components that run on every master but are active only on the one that holds
+ * their leader lease.
  */
 public enum Controller {
   MANAGER("controllerManager", "kube-controller-manager"),

@@ -4,11 +4,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How artifacts get to hosts.
+ * How artifacts are delivered to hosts.
  *
- * @param mirror the URL of a folder that {@code mainstay bundle export} filled, without a slash at
- *     its end; it may have a password
- * @param upstream where the control machine gets them
+ * @param mirror the URL of a directory with an exported bundle, without a trailing slash; it may
+ *     contain a password
+ * @param upstream where the control machine downloads the artifacts
  */
 public record DeliverySpec(Mode mode, Optional<String> mirror, UpstreamSpec upstream) {
   public static final DeliverySpec DEFAULT = new DeliverySpec(Mode.AUTO, Optional.empty());

@@ -1,8 +1,8 @@
 package dev.mainstay.model;
 
 /**
- * The DNS domain under which a cluster's names live: at least two labels, so short that a node's
- * full name can be the value of a label ({@link NodeName#MAX_FULL_LENGTH}).
+ * The DNS domain of a cluster's node names. It has at least two labels, and is short enough for a
+ * full node name to fit into a label value ({@link NodeName#MAX_FULL_LENGTH}).
  */
 public record Domain(String value) {
   private static final int MAX_LENGTH = NodeName.MAX_FULL_LENGTH - 2;
@@ -31,7 +31,7 @@ public record Domain(String value) {
    * Whether it is, or lies in, the domain that Kubernetes' own DNS answers for: pods would not find
    * the cluster's names.
    */
-  static boolean isOfServices(String value) {
+  public static boolean isOfServices(String value) {
     return value.equals("cluster.local") || value.endsWith(".cluster.local");
   }
 

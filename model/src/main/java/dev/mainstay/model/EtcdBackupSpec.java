@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Which backups of etcd each master makes of itself.
+ * The schedule of the etcd backups that each master takes and stores locally.
  *
- * @param every how much time lies between two; empty where none are made
- * @param keep how many each master keeps
+ * @param every the interval between backups; empty if they are disabled
+ * @param keep how many backups each master keeps
  */
 public record EtcdBackupSpec(Optional<Duration> every, int keep) {
   /** For those who never think of it: a snapshot is small, and each master has a copy. */
@@ -16,6 +16,4 @@ public record EtcdBackupSpec(Optional<Duration> every, int keep) {
 
   /** More often would be a load of its own. */
   public static final Duration SHORTEST = Duration.ofMinutes(5);
-
-  static final int MOST = 1000;
 }

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations as Kubernetes writes them, which is Go's way: {@code 8760h}, {@code 1h30m}, {@code
- * 45s}; and, beyond Go, whole days: {@code 365d}.
+ * Durations in the Go syntax that Kubernetes uses, such as {@code 8760h}, {@code 1h30m} or {@code
+ * 45s}. Whole days are also accepted: {@code 365d}.
  */
 public final class GoDuration {
   private static final Pattern PARTS =

@@ -21,7 +21,7 @@ public final class HostNames {
   }
 
   /** Whether {@code text} is a lower-case DNS name of one or more labels (RFC 1123). */
-  static boolean isDnsName(String text) {
+  public static boolean isDnsName(String text) {
     if (text.length() > MAX_LENGTH) {
       return false;
     }

@@ -26,8 +26,8 @@ public interface NameResolver {
   /**
    * The result for one node.
    *
-   * @param addresses of both IP families; empty where the name cannot be resolved
-   * @param problem why there are none, or a warning about those that there are; may be empty
+   * @param addresses of both IP families; empty if the name cannot be resolved
+   * @param problem why there are no addresses, or a warning about them; may be empty
    * @param advice what to do about {@code problem}
    */
   record Answer(List<Address> addresses, String problem, String advice) {

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The cluster's own networks.
+ * The pod and Service networks of a cluster.
  *
- * @param dnsDomain where the names of services are
- * @param manifests the user's own CNI manifests, applied in order, where the plugin is {@code NONE}
- * @param mtu the largest IP packet that passes between nodes, in bytes; empty where the MTU of the
+ * @param dnsDomain the DNS domain of Services
+ * @param manifests the user's CNI manifests, which are applied in order if the plugin is {@code
+ *     NONE}
+ * @param mtu the largest IP packet that passes between nodes, in bytes; empty if the MTU of the
  *     nodes' interfaces applies
  */
 public record NetworkSpec(
@@ -24,9 +25,10 @@ public record NetworkSpec(
   public static final Networks DEFAULT_SERVICES = Networks.parse("10.96.0.0/12").orElseThrow();
 
   /** The same for nodes that are reached by IPv6, of addresses that nobody else has by right. */
-  static final Networks DEFAULT_IPV6_PODS = Networks.parse("fd00:10:244::/56").orElseThrow();
+  public static final Networks DEFAULT_IPV6_PODS = Networks.parse("fd00:10:244::/56").orElseThrow();
 
-  static final Networks DEFAULT_IPV6_SERVICES = Networks.parse("fd00:10:96::/112").orElseThrow();
+  public static final Networks DEFAULT_IPV6_SERVICES =
+      Networks.parse("fd00:10:96::/112").orElseThrow();
 
   public NetworkSpec {
     manifests = List.copyOf(manifests);
@@ -48,7 +50,7 @@ public record NetworkSpec(
     return pods.of(parameter.contains("ipv6") || parameter.contains("ip6")).isPresent();
   }
 
-  /** What carries traffic between pods. */
+  /** The network plugin that carries traffic between pods. */
   public enum Plugin {
     FLANNEL,
     NONE;

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The addresses of pods or of services: one network, or one of IPv4 and one of IPv6. The first is
- * of the family at which nodes are reached. Written as kubeadm has it, with a comma.
+ * The address ranges of pods or of Services: one network, or one IPv4 and one IPv6 network. The
+ * first has the IP family of the nodes. The text form is comma-separated, as in kubeadm.
  */
 public record Networks(List<Cidr> all) {
   public Networks {
@@ -54,7 +54,7 @@ public record Networks(List<Cidr> all) {
   }
 
   /** Whether {@code other} has the same families in the same order. */
-  boolean hasFamiliesOf(Networks other) {
+  public boolean hasFamiliesOf(Networks other) {
     return isDualStack() == other.isDualStack() && first().isIpv6() == other.first().isIpv6();
   }
 

@@ -5,10 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the file puts on a node's Node object, whichever machine is that node.
+ * The labels, annotations and taints that the cluster file sets on a Node. They belong to the node
+ * name, not to the machine.
  *
- * @param taints {@code KEY=VALUE:EFFECT} or {@code KEY:EFFECT}; empty where the file does not say
- *     which it has: a master has kubeadm's then
+ * @param taints {@code KEY=VALUE:EFFECT} or {@code KEY:EFFECT}; empty if the file does not specify
+ *     taints, in which case a master keeps kubeadm's default taint
  */
 public record NodeMarks(
     Map<String, String> labels, Map<String, String> annotations, Optional<List<String>> taints) {

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
  */
 public record NodeName(String value) implements Comparable<NodeName> {
   /** kubelet makes its full name the value of label kubernetes.io/hostname, which has no more. */
-  static final int MAX_FULL_LENGTH = 63;
+  public static final int MAX_FULL_LENGTH = 63;
 
-  static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+  public static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
   public NodeName {
     if (!isValid(value)) {

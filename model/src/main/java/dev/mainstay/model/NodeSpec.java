@@ -1,6 +1,6 @@
 package dev.mainstay.model;
 
-/** One node as the file describes it; {@code ssh} has the cluster's defaults merged in. */
+/** One node of the cluster file. {@code ssh} includes the settings inherited from the cluster. */
 public record NodeSpec(NodeName name, Role role, Address address, SshSpec ssh, NodeMarks marks) {
   private static final Address UNKNOWN = new Address("0.0.0.0");
 

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Shows a problem that many hosts have once, with its count and the first few names. */
+/**
+ * Summarizes a problem that many hosts have as one entry, with the number of hosts and the first
+ * few names.
+ */
 public final class ProblemSummary {
   /** Up to this many hosts with the same problem are listed one by one. */
   private static final int MAX_LISTED = 5;
@@ -66,7 +69,9 @@ public final class ProblemSummary {
     return name.isEmpty()
         ? problem
         : List.of(
-            problem.severity(), DETAIL.matcher(problem.what().replace(name, "")).replaceAll(""));
+            problem.severity(),
+            problem.code(),
+            DETAIL.matcher(problem.what().replace(name, "")).replaceAll(""));
   }
 
   /** Empty where the problem is not about a host. */

@@ -1,6 +1,6 @@
 package dev.mainstay.model;
 
-/** What a node is for. A master is a control-plane node. */
+/** The role of a node. A master is a control plane node. */
 public enum Role {
   MASTER,
   WORKER;

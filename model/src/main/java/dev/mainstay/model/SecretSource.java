@@ -1,13 +1,14 @@
 package dev.mainstay.model;
 
+import dev.mainstay.model.storage.YamlText;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Where the cluster file says that a secret comes from. Only {@link #reveal} returns the value, so
- * a command that does not need the secret also works without it.
+ * The source of a secret in the cluster file. Only {@link #reveal} returns the value, so a command
+ * that does not need the secret also works without it.
  */
 public sealed interface SecretSource {
   /**
@@ -26,8 +27,9 @@ public sealed interface SecretSource {
       String value = environment.getOrDefault(variable, "");
       if (value.isEmpty()) {
         throw new Failure.InvalidFile(
+            ClusterFileError.SECRET_UNAVAILABLE,
             key + ": the environment variable " + variable + " is not set or is empty",
-            "export " + variable + " and run the command again");
+            "Export " + variable + ", then run the same command again.");
       }
       return value;
     }
@@ -37,17 +39,22 @@ public sealed interface SecretSource {
   record FromFile(Path file) implements SecretSource {
     @Override
     public String reveal(String key, Map<String, String> environment) {
-      String advice = "write the secret into that file; paths are relative to the cluster file";
+      String advice = "Write the secret to that file. Paths are relative to the cluster file.";
       try {
         String value = YamlText.read(file).replaceFirst("[\\r\\n]+\\z", "");
         if (value.isEmpty()) {
-          throw new Failure.InvalidFile(key + ": " + file + " is empty", advice);
+          throw new Failure.InvalidFile(
+              ClusterFileError.SECRET_UNAVAILABLE, key + ": " + file + " is empty", advice);
         }
         return value;
       } catch (NoSuchFileException missing) {
-        throw new Failure.InvalidFile(key + ": " + file + " does not exist", advice);
+        throw new Failure.InvalidFile(
+            ClusterFileError.SECRET_UNAVAILABLE, key + ": " + file + " does not exist", advice);
       } catch (IOException unreadable) {
-        throw new Failure.InvalidFile(key + ": cannot read " + file + ": " + unreadable, advice);
+        throw new Failure.InvalidFile(
+            ClusterFileError.SECRET_UNAVAILABLE,
+            key + ": cannot read " + file + ": " + unreadable,
+            advice);
       }
     }
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the word that somebody may have meant. */
+/** Finds the known word that is closest to a misspelled one. */
 public final class Spelling {
   // the comparison takes memory in proportion to the length
   private static final int LONGEST_WORD = 200;

@@ -1,11 +1,9 @@
 package dev.mainstay.model;
 
 import java.net.URI;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The {@code upstream} key: which releases the control machine downloads, and from where.
@@ -43,18 +41,4 @@ public record UpstreamSpec(Map<String, String> versions, Map<String, Mirror> mir
 
   /** The credentials for a mirror. */
   public record Login(String username, SecretSource password) {}
-
-  /** The value of the key in the stored configuration, which never contains credentials. */
-  Map<String, Object> withoutCredentials() {
-    Map<String, Object> stored = new LinkedHashMap<>();
-    if (!versions.isEmpty()) {
-      stored.put("versions", new TreeMap<>(versions));
-    }
-    if (!mirrors.isEmpty()) {
-      Map<String, String> urls = new TreeMap<>();
-      mirrors.forEach((host, mirror) -> urls.put(host, mirror.url().toString()));
-      stored.put("mirrors", urls);
-    }
-    return stored;
-  }
 }

@@ -3,8 +3,8 @@ package dev.mainstay.model;
 import java.nio.file.Path;
 
 /**
- * A path as people write it, where {@code ~} is their home. A shell replaces it only at the
- * beginning of an unquoted word: not in {@code --out=~/admin.conf}.
+ * Resolves a path in which {@code ~} stands for the home directory. A shell expands {@code ~} only
+ * at the start of an unquoted word, so not in {@code --out=~/admin.conf}.
  */
 public final class UserPath {
   private UserPath() {}

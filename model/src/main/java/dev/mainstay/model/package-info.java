@@ -1,6 +1,7 @@
 /**
- * The description of a cluster: what the user's file says, as immutable records, and every problem
- * found in it. It knows nothing of hosts, SSH or Kubernetes' API.
+ * The desired state of a cluster as immutable records, and the problems and failures that all
+ * modules report. This package does not access hosts or the Kubernetes API. Only the {@link
+ * dev.mainstay.model.ClusterFile} facade depends on {@code model.file}.
  */
 @NullMarked
 package dev.mainstay.model;

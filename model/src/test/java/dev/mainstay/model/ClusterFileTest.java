@@ -77,13 +77,13 @@ final class ClusterFileTest {
         Arguments.of(
             "m2: 10.77.0.12",
             "m2: 10.77.0.11",
-            "cluster.yaml:8:7  masters.m2: 10.77.0.11 is the address of m1 already"),
+            "cluster.yaml:8:7  masters.m2: 10.77.0.11 is already the address of m1"),
         Arguments.of(
-            "m2: 10.77.0.12", "m1: 10.77.0.12", "cluster.yaml:8:3  masters.m1: stands twice"),
+            "m2: 10.77.0.12", "m1: 10.77.0.12", "cluster.yaml:8:3  masters.m1: duplicate key"),
         Arguments.of(
             "w1: 10.77.0.21",
             "m1: 10.77.0.21",
-            "cluster.yaml:11:7  workers.m1: is a master already"),
+            "cluster.yaml:11:7  workers.m1: a master already has this name"),
         Arguments.of(
             "m2: 10.77.0.12",
             "m2: 10.77.0.300",
@@ -95,28 +95,29 @@ final class ClusterFileTest {
         Arguments.of(
             "m2: 10.77.0.12",
             "api: 10.77.0.12",
-            "cluster.yaml:8:8  masters.api: \"api\" is the name of the cluster's endpoint"),
+            "cluster.yaml:8:8  masters.api: the name \"api\" is reserved for the cluster's API"
+                + " endpoint"),
         Arguments.of(
             "m2: 10.77.0.12",
             "localhost: 10.77.0.12",
-            "cluster.yaml:8:14  masters.localhost: \"localhost\" is every machine's name for"
-                + " itself"),
+            "cluster.yaml:8:14  masters.localhost: the name \"localhost\" is reserved for the"
+                + " loopback address"),
         Arguments.of(
             "m2: 10.77.0.12",
             "m2: 0.0.0.0",
-            "cluster.yaml:8:7  masters.m2: 0.0.0.0 is the address of no host"),
+            "cluster.yaml:8:7  masters.m2: 0.0.0.0 is not a valid host address"),
         Arguments.of(
             "w1: 10.77.0.21",
             "w1: 224.0.0.21",
-            "cluster.yaml:11:7  workers.w1: 224.0.0.21 is the address of no host"),
+            "cluster.yaml:11:7  workers.w1: 224.0.0.21 is not a valid host address"),
         Arguments.of(
             "w1: 10.77.0.21",
             "w1: 255.255.255.255",
-            "cluster.yaml:11:7  workers.w1: 255.255.255.255 is the address of no host"),
+            "cluster.yaml:11:7  workers.w1: 255.255.255.255 is not a valid host address"),
         Arguments.of(
             "m2: 10.77.0.12",
             "m2: 127.0.0.1",
-            "cluster.yaml:8:7  masters.m2: 127.0.0.1 is, on every node, that node itself"),
+            "cluster.yaml:8:7  masters.m2: 127.0.0.1 is a loopback address"),
         Arguments.of(
             "kind: Cluster",
             "domain: " + "a".repeat(50) + ".example.com",
@@ -124,7 +125,9 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster\nname: demo",
             "domain: " + "a".repeat(49) + ".example.com\nname: demo",
-            "cluster.yaml:7:7  masters.m1: m1." + "a".repeat(49) + ".example.com has 64"),
+            "cluster.yaml:7:7  masters.m1: the node name m1."
+                + "a".repeat(49)
+                + ".example.com has 64"),
         Arguments.of(
             "pods: 10.244.0.0/16",
             "pods: 10.244.0.0/25",
@@ -154,8 +157,7 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster",
             "apiServer: {anonymous-auth: false}",
-            "cluster.yaml:2:29  apiServer.anonymous-auth: kubelet asks kube-apiserver for its"
-                + " health without credentials"),
+            "cluster.yaml:2:29  apiServer.anonymous-auth: anonymous requests cannot be disabled"),
         Arguments.of(
             "kind: Cluster",
             "kubelet: {cgroupDriver: cgroupfs}",
@@ -167,17 +169,17 @@ final class ClusterFileTest {
         Arguments.of(
             "pods: 10.244.0.0/16",
             "pods: 10.96.0.0/16",
-            "cluster.yaml:12:41  network.services: the networks of pods (10.96.0.0/16) and services"
-                + " (10.96.0.0/12) overlap"),
+            "cluster.yaml:12:41  network.services: the pod network (10.96.0.0/16) and the Service"
+                + " network (10.96.0.0/12) overlap"),
         Arguments.of(
             "pods: 10.244.0.0/16",
             "pods: 10.77.0.0/16",
-            "cluster.yaml:12:17  network.pods: 10.77.0.0/16, the network of pods, contains"
+            "cluster.yaml:12:17  network.pods: the network for pods (10.77.0.0/16) contains"
                 + " 10.77.0.11, the address of m1"),
         Arguments.of(
             "plugin: flannel",
             "plugin: calico",
-            "cluster.yaml:12:64  network.plugin: \"calico\" is not a network plugin"),
+            "cluster.yaml:12:64  network.plugin: \"calico\" is not a supported network plugin"),
         Arguments.of(
             "port: 2222",
             "port: 99999",
@@ -195,8 +197,8 @@ final class ClusterFileTest {
             "workers:\n  w1: 10.77.0.21",
             "workers: [10.77.0.21]",
             "cluster.yaml:10:10  workers: must be a mapping of node names to addresses"),
-        Arguments.of("  m1: 10", "\tm1: 10", "cluster.yaml:7:1  a tab where YAML wants spaces"),
-        Arguments.of("name: demo", "name: [demo", "cluster.yaml:4:11  not YAML: "),
+        Arguments.of("  m1: 10", "\tm1: 10", "cluster.yaml:7:1  YAML does not allow a tab here"),
+        Arguments.of("name: demo", "name: [demo", "cluster.yaml:4:11  invalid YAML: "),
         Arguments.of("kind: Cluster", "kind: Pod", "cluster.yaml:2:7  kind: must be Cluster"),
         Arguments.of(
             "user: admin",
@@ -213,7 +215,8 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster",
             "certificates: {validity: 20d, caValidity: 10d}",
-            "cluster.yaml:2:26  certificates.validity: certificates would outlive the authorities"),
+            "cluster.yaml:2:26  certificates.validity: certificates would expire later than the"
+                + " CAs"),
         Arguments.of(
             "kind: Cluster",
             "etcd: {backup: {every: daily}}",
@@ -221,7 +224,7 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster",
             "etcd: {backup: {every: 30s}}",
-            "cluster.yaml:2:24  etcd.backup.every: 30s is too short between two backups"),
+            "cluster.yaml:2:24  etcd.backup.every: 30s is too short an interval between backups"),
         Arguments.of(
             "kind: Cluster",
             "etcd: {backup: {keep: 0}}",
@@ -233,15 +236,15 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster",
             "etcd: {flags: {quota-backend-bytes: 8Gi}}",
-            "cluster.yaml:2:37  etcd.flags.quota-backend-bytes: \"8Gi\" is no value for"),
+            "cluster.yaml:2:37  etcd.flags.quota-backend-bytes: \"8Gi\" is not a valid value for"),
         Arguments.of(
             "kind: Cluster",
             "etcd: {flags: {quota-backend-bytes: 8}}",
-            "cluster.yaml:2:15  etcd.flags: a quota-backend-bytes of 8 is less than 1 GiB"),
+            "cluster.yaml:2:15  etcd.flags: quota-backend-bytes is 8, which is less than 1 GiB"),
         Arguments.of(
             "kind: Cluster",
             "etcd: {flags: {heartbeat-interval: 500}}",
-            "cluster.yaml:2:15  etcd.flags: an election-timeout of 1000 ms does not go with"),
+            "cluster.yaml:2:15  etcd.flags: an election-timeout of 1000 ms is not valid with"),
         Arguments.of(
             "kind: Cluster",
             "etcd: {flags: {data-dir: /mnt}}",
@@ -272,7 +275,7 @@ final class ClusterFileTest {
             "cluster.yaml:1:7",
             "cluster.yaml:2:13",
             "masters.m1",
-            "leave the prefix out",
+            "Remove the prefix length.",
             "did you mean \"workers\"?");
   }
 
@@ -282,7 +285,7 @@ final class ClusterFileTest {
     String four = "m1: 10.0.0.1, m2: 10.0.0.2, m3: 10.0.0.3, m4: 10.0.0.4";
     assertThat(decode(file.formatted(four)).spec()).isPresent();
     assertThat(decode(file.formatted(four + ", m5: 10.0.0.5")).problems().toString())
-        .contains("10.244.0.0/22 has room for 4 nodes, a /24 each; the file has 5");
+        .contains("10.244.0.0/22 has room for 4 nodes with a /24 each, but the cluster file has 5");
   }
 
   @Test
@@ -291,7 +294,8 @@ final class ClusterFileTest {
     assertThat(decoded.spec()).isPresent();
     assertThat(decoded.problems())
         .singleElement()
-        .satisfies(problem -> assertThat(problem.what()).contains("cluster.local is the domain"));
+        .satisfies(
+            problem -> assertThat(problem.what()).contains("cluster.local is the DNS domain"));
     assertThat(decode(GOOD + "domain: my-cluster.local\n").problems()).isEmpty();
   }
 
@@ -304,7 +308,8 @@ final class ClusterFileTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.what()).contains("2 masters survive the loss of 0, as 1 would");
+          assertThat(problem.what())
+              .contains("2 masters tolerates the loss of 0, which is no more than on 1");
         });
   }
 
@@ -388,25 +393,5 @@ final class ClusterFileTest {
     assertThatThrownBy(() -> ClusterFile.read(Path.of("/nowhere/cluster.yaml"), Path.of("/")))
         .isInstanceOf(Failure.InvalidFile.class)
         .hasMessageContaining("/nowhere/cluster.yaml does not exist");
-  }
-
-  @Test
-  void theSchemaKnowsEveryKeyOfTheFile() {
-    for (List<String> keys :
-        List.of(
-            ClusterFile.TOP_KEYS,
-            SshReader.KEYS,
-            SshReader.JUMP_KEYS,
-            NodesReader.NODE_KEYS,
-            NetworkReader.KEYS,
-            SettingsReader.CONTAINERD_KEYS,
-            ClusterFile.CERTIFICATE_KEYS,
-            EtcdReader.KEYS,
-            EtcdReader.BACKUP_KEYS,
-            ClusterFile.UPGRADE_KEYS)) {
-      for (String key : keys) {
-        assertThat(ClusterSchema.text()).contains("\"" + key + "\": {");
-      }
-    }
   }
 }

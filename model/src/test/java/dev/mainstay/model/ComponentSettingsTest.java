@@ -2,6 +2,7 @@ package dev.mainstay.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.file.ClusterFileText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,14 +49,14 @@ final class ComponentSettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "scheduler: {--v: 2} | without dashes",
-        "scheduler: {bindAddress: 0.0.0.0} | not the name of a flag",
+        "scheduler: {--v: 2} | must not start with a dash",
+        "scheduler: {bindAddress: 0.0.0.0} | not a valid flag name",
         "scheduler: {leader-elect: false} | set by Mainstay itself",
-        "scheduler: {config: scheduler.yaml} | only kube-apiserver gets files",
+        "scheduler: {config: scheduler.yaml} | files only for kube-apiserver",
         "scheduler: {v: [2]} | must be text",
         "controllerManager: {cluster-cidr: 10.0.0.0/8} | set by Mainstay itself",
         "controllerManager: {node-cidr-mask-size-ipv4: 23} | set by Mainstay itself",
-        "controllerManager: {bind-address: 192.0.2.11} | an address that all masters have"
+        "controllerManager: {bind-address: 192.0.2.11} | an address that every master has"
       })
   void refusesFlagsThatAControllerMustNotHave(String line, String problem) throws IOException {
     assertThat(problems(line)).singleElement().asString().contains(problem);
@@ -107,10 +108,12 @@ final class ComponentSettingsTest {
         .containsExactly(
             "apiServer.admission-control-config-file: "
                 + file
-                + ":4: path names a further file, a.yaml, which masters do not get",
+                + ":4: path refers to another file, a.yaml, which Mainstay does not copy to the"
+                + " masters",
             "apiServer.admission-control-config-file: "
                 + file
-                + ":9: path names a further file, ../c.yaml, which masters do not get");
+                + ":9: path refers to another file, ../c.yaml, which Mainstay does not copy to the"
+                + " masters");
     // of requests
     Files.writeString(file, "anonymous: {enabled: true, conditions: [{path: /livez}]}\n");
     assertThat(problems("apiServer: {authentication-config: admission.yaml}")).isEmpty();
@@ -172,7 +175,7 @@ final class ComponentSettingsTest {
                 """))
         .containsExactlyInAnyOrder(
             "containerd.proxy.url: \"proxy:3128\" is not the URL of a proxy",
-            "certificates.certSANs[0]: \"https://k8s.example.com\" is neither a name nor an IP"
+            "certificates.certSANs[0]: \"https://k8s.example.com\" is not a DNS name or an IP"
                 + " address",
             "network.dnsDomain: \"my_lab\" is not a lower-case DNS name");
   }

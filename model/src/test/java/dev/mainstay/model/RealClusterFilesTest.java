@@ -3,6 +3,7 @@ package dev.mainstay.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.model.ClusterFile.Decoded;
+import dev.mainstay.model.file.ClusterFileText;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -80,18 +81,18 @@ final class RealClusterFilesTest {
         "network: {pods: 10.244.0.0/24} | flannel requires room for four nodes",
         "network: {plugin: none, pods: 10.244.0.0/26} | kubeadm requires room for one node's /24",
         "network: {plugin: none, manifests: [no.yaml]} | 4:37  network.manifests[0]:",
-        "network: {manifests: [cluster.yaml]} | apply them with kubectl",
-        "network: {pods: 10.244.0.0/11} | write 10.224.0.0/11",
+        "network: {manifests: [cluster.yaml]} | apply them with `kubectl`",
+        "network: {pods: 10.244.0.0/11} | Use 10.224.0.0/11.",
         "--- {name: other} | a second YAML document",
         "network: {mtu: 100} | from 576 to 65535",
         "network: {podSubnet: 10.244.0.0/16} | did you mean \"pods\"?",
         "controlPlane: {} | did you mean \"masters\"?",
-        "workers: [192.0.2.1, 192.0.2.2] | write: workers: {w1: 192.0.2.1, w2: 192.0.2.2}",
-        "workers: [{name: a, address: 192.0.2.1}] | write: workers: {a: 192.0.2.1}",
-        "workers: {w1: ops@w1.example.com} | write the user under ssh.user",
-        "workers: {w1: 'w1.example.com:22'} | write the port under ssh.port",
+        "workers: [192.0.2.1, 192.0.2.2] | `workers: {w1: 192.0.2.1, w2: 192.0.2.2}`",
+        "workers: [{name: a, address: 192.0.2.1}] | `workers: {a: 192.0.2.1}`",
+        "workers: {w1: ops@w1.example.com} | Specify the user in ssh.user.",
+        "workers: {w1: 'w1.example.com:22'} | Specify the port in ssh.port.",
         "workers: {w1: '$(reboot)'} | is not an IP address or a host name",
-        "ssh: {address: 192.0.2.1} | can only be set for one node",
+        "ssh: {address: 192.0.2.1} | can only be set on an individual node",
         "ssh: {key: \"a\\0b\"} | contains a NUL character",
         "etcd: {flags: {listen-metrics-urls: 'http://192.0.2.11:2381'}} | that every master has",
         "etcd: {flags: {listen-metrics-urls: 'https://0.0.0.0:2381'}} | plain HTTP on port 2381",
@@ -104,7 +105,7 @@ final class RealClusterFilesTest {
   @Test
   void namesTheSuffixOfAVersion() throws IOException {
     assertThat(onlyError(BASE.replace("1.36.3", "v1.35.0+k3s3")))
-        .contains("has the suffix \"+k3s3\"", "remove the suffix: 1.35.0");
+        .contains("has the suffix \"+k3s3\"", "Remove the suffix: 1.35.0.");
   }
 
   @ParameterizedTest

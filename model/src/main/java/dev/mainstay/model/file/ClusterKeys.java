@@ -1,0 +1,147 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.CertificateSpec;
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Domain;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.UpgradeSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Declares the top level of the cluster file. The stored configuration lists keys in the order of
+ * their declaration and is compared as text, so do not reorder existing keys.
+ */
+final class ClusterKeys {
+  /** For {@code onChange}. */
+  static final String IMMUTABLE = "The key is immutable. `mainstay apply` refuses the change.";
+
+  private static final Key<ClusterSpec> CERTIFICATES =
+      section("certificates", "Settings for the certificates that kubeadm issues.")
+          .containing(
+              List.of(
+                  key(
+                          "validity",
+                          Type.DURATION,
+                          "How long certificates are valid before they expire. The minimum is 15"
+                              + " seconds, and the maximum is `caValidity`.")
+                      .byDefault(GoDuration.text(CertificateSpec.DEFAULT.validity()))
+                      .defaultRule("That is 365 days.")
+                      .example("certificates: {validity: 90d}")
+                      .onChange("The new validity applies from the next renewal.")
+                      .storedAs(spec -> GoDuration.text(spec.certificates().validity())),
+                  key(
+                          "caValidity",
+                          Type.DURATION,
+                          "How long the CA certificates are valid before they expire.")
+                      .byDefault(GoDuration.text(CertificateSpec.DEFAULT.caValidity()))
+                      .defaultRule("That is ten years.")
+                      .example("certificates: {caValidity: 7300d}")
+                      .onChange(
+                          "The change has no effect, because the CAs are issued only when the"
+                              + " cluster is created.")
+                      .storedAs(spec -> GoDuration.text(spec.certificates().caValidity())),
+                  key(
+                          "certSANs",
+                          Type.listOf("list of DNS names and IP addresses", Type.STRING),
+                          "Additional names and addresses at which clients reach the API server.")
+                      .example("certificates: {certSANs: [k8s.example.com, 203.0.113.10]}")
+                      .onChange(
+                          "The API server certificate is reissued on one master at a time. A name"
+                              + " that you remove stays in the certificate until you add another"
+                              + " one.")
+                      .storedAs(spec -> spec.certificates().certSANs())));
+
+  private static final Key<ClusterSpec> UPGRADE =
+      section("upgrade", "Settings for rolling upgrades and other changes to running nodes.")
+          .containing(
+              List.of(
+                  key(
+                          "maxUnavailable",
+                          Type.json("number or percentage", "integer", "string")
+                              .with("pattern", "^(" + UpgradeSpec.FORM + ")$"),
+                          "How many workers may be unavailable at the same time while they are"
+                              + " changed. A percentage is rounded down, to at least one worker."
+                              + " Masters always change one at a time.")
+                      .byDefault(UpgradeSpec.DEFAULT.maxUnavailable())
+                      .example("upgrade: {maxUnavailable: 25%}")
+                      .onChange("The change takes effect immediately.")
+                      .storedAs(spec -> spec.upgrade().maxUnavailable())));
+
+  static final List<Key<ClusterSpec>> ALL =
+      List.of(
+          key(
+                  "apiVersion",
+                  Type.choice(List.of(ClusterFile.API_VERSION)),
+                  "The version of the file format.")
+              .byDefault(ClusterFile.API_VERSION)
+              .example("apiVersion: " + ClusterFile.API_VERSION)
+              .onChange("Adding or removing the key has no effect.")
+              .storedAs(_ -> Optional.of(ClusterFile.API_VERSION)),
+          key(
+                  "kind",
+                  Type.choice(List.of("Cluster")),
+                  "The kind of object that the file describes.")
+              .byDefault("Cluster")
+              .example("kind: Cluster")
+              .onChange("Adding or removing the key has no effect.")
+              .storedAs(_ -> Optional.of("Cluster")),
+          key("name", Type.DNS_LABEL, "The name of the cluster.")
+              .required()
+              .elsewhereCalled("clustername")
+              .example("name: demo")
+              .onChange(IMMUTABLE)
+              .storedAs(spec -> spec.name().value()),
+          key(
+                  "domain",
+                  Type.STRING,
+                  "The DNS domain of the node names, with at least two labels. Node `m1` in the"
+                      + " domain `demo.internal` has the Kubernetes name `m1.demo.internal`.")
+              .defaultRule("`NAME.internal`, where NAME is the name of the cluster.")
+              .example("domain: k8s.example.com")
+              .onChange(IMMUTABLE)
+              .storedAs(spec ->
+                  Optional.of(spec.domain())
+                      .filter(domain -> !domain.equals(spec.name().defaultDomain()))
+                      .map(Domain::value)),
+          key(
+                  "kubernetes",
+                  Type.matching(
+                      "version",
+                      KubernetesVersion.SUPPORTED_MINORS.stream()
+                          .map(String::valueOf)
+                          .collect(Collectors.joining("|", "^v?1\\.(", ")\\.[0-9]+$"))),
+                  "The Kubernetes version: any patch release of 1.%d to 1.%d."
+                      .formatted(
+                          KubernetesVersion.SUPPORTED_MINORS.getFirst(),
+                          KubernetesVersion.SUPPORTED_MINORS.getLast()))
+              .required()
+              .elsewhereCalled("version", "versions", "kubernetesversion", "kubeversion")
+              .example("kubernetes: " + KubernetesVersion.DEFAULT)
+              .onChange("Mainstay performs a rolling upgrade while the cluster stays in use.")
+              .storedAs(spec -> spec.kubernetes().toString()),
+          SshKeys.OF_CLUSTER,
+          NodeKeys.MASTERS,
+          NodeKeys.WORKERS,
+          NetworkKeys.NETWORK,
+          ComponentKeys.KUBELET,
+          ComponentKeys.API_SERVER,
+          ComponentKeys.CONTROLLER_MANAGER,
+          ComponentKeys.SCHEDULER,
+          ComponentKeys.KUBE_PROXY,
+          ComponentKeys.CONTAINERD,
+          CERTIFICATES,
+          EtcdKeys.ETCD,
+          UPGRADE,
+          DeliveryKeys.DELIVERY,
+          DeliveryKeys.ARTIFACT_MIRROR,
+          DeliveryKeys.UPSTREAM);
+
+  private ClusterKeys() {}
+}

@@ -1,0 +1,156 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.Controller;
+import dev.mainstay.model.components.ApiServerFlags;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Declares the keys that configure the Kubernetes components and containerd. */
+final class ComponentKeys {
+  // a registry becomes a directory name on the host, and its mirrors are written to a file there
+  static final Pattern REGISTRY =
+      Pattern.compile("_default|[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?(:[0-9]{1,5})?");
+  static final Pattern MIRROR = Pattern.compile("https?://[^\\s\"\\\\]+");
+
+  /** For {@code onChange}. */
+  static final String ROLLING_RESTART =
+      "The component restarts on one master at a time. With three or more masters, no API request"
+          + " is lost.";
+
+  private static final Type FLAGS = Type.mapOf("mapping of flags to values", Type.SCALAR);
+
+  static final Key<ClusterSpec> KUBELET =
+      key(
+              "kubelet",
+              Type.json("mapping", "object"),
+              """
+              Fields of the [KubeletConfiguration](https://kubernetes.io/docs/reference/config-api/kubelet-config.v1beta1/) for all nodes.
+
+              Swap must be off on every host unless you set `failSwapOn: false`, which also disables Mainstay's swap check.\
+              """)
+          .example("kubelet: {maxPods: 200}")
+          .onChange("The kubelets restart node by node. Pods keep running.")
+          .storedAs(spec -> new TreeMap<>(spec.settings().kubelet()));
+
+  static final Key<ClusterSpec> API_SERVER =
+      key(
+              "apiServer",
+              FLAGS,
+              """
+              Flags of kube-apiserver, without the leading dashes.
+
+              A flag that takes a configuration file refers to a file on the control machine. Mainstay copies that file to the masters and mounts it. A file that is already on the masters, in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`), can be specified by its path there. Any file that your configuration files refer to, such as a `kubeConfigFile`, must be in such a directory.
+
+              To set up OIDC, use the flags `oidc-issuer-url`, `oidc-client-id`, `oidc-username-claim`, `oidc-groups-claim` and `oidc-ca-file`. The masters must reach the issuer without a proxy.\
+              """)
+          .example(
+              """
+              apiServer:
+                audit-policy-file: audit.yaml
+                audit-log-path: /var/log/kubernetes/audit.log # on the master; its directory is mounted
+                audit-log-maxbackup: 5 # files of 100 MB
+                authentication-config: authentication.yaml
+              """)
+          .onChange(ROLLING_RESTART + " A change to the content of a file has the same effect.")
+          .storedAs(spec -> withRelativeFiles(spec.settings().apiServer()));
+
+  static final Key<ClusterSpec> CONTROLLER_MANAGER = flagsOf(Controller.MANAGER);
+  static final Key<ClusterSpec> SCHEDULER = flagsOf(Controller.SCHEDULER);
+
+  static final Key<ClusterSpec> KUBE_PROXY =
+      key("kubeProxy", Type.json("mapping", "object"), "Fields of the KubeProxyConfiguration.")
+          .example("kubeProxy: {mode: nftables}")
+          .onChange(
+              "kube-proxy validates the new configuration first. Its pods then restart, a few at a"
+                  + " time.")
+          .storedAs(spec -> new TreeMap<>(spec.settings().kubeProxy()));
+
+  private static final List<Key<ComponentSettings.Proxy>> PROXY =
+      List.of(
+          key(
+                  "url",
+                  Type.matching("HTTP, HTTPS or SOCKS5 URL", "^(https?|socks5h?)://"),
+                  "The URL of the proxy. It may contain credentials, as in"
+                      + " `http://USER:PASSWORD@proxy.example.com:3128`. On the hosts, only root"
+                      + " can read them.")
+              .required()
+              .storedAs(proxy -> ClusterFileText.withoutCredentials(proxy.url())),
+          key(
+                  "except",
+                  Type.listOf("list of hosts, domains and networks", Type.STRING),
+                  "Destinations that bypass the proxy. List every mirror that the proxy cannot"
+                      + " reach. The cluster's own names and networks always bypass it.")
+              .storedAs(ComponentSettings.Proxy::except));
+
+  static final Key<ClusterSpec> CONTAINERD =
+      section(
+              "containerd",
+              """
+              Where containerd pulls images from.
+
+              Credentials in these URLs are not stored in any ConfigMap. Add them again after `mainstay init --from-cluster`.\
+              """)
+          .onChange("containerd restarts. Pods keep running.")
+          .containing(
+              List.of(
+                  key(
+                          "registryMirrors",
+                          Type.mapOf(
+                              "mapping of registry hosts to lists of URLs",
+                              Type.matching("registry", "^(" + REGISTRY + ")$"),
+                              Type.listOf(
+                                  "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
+                          "The mirrors of each registry. `_default` applies to all other"
+                              + " registries. There is no key for logging in to a mirror.")
+                      .example(
+                          "containerd:\n"
+                              + "  registryMirrors: {docker.io: [https://mirror.example.com]}")
+                      .storedAs(spec ->
+                          withoutCredentials(spec.settings().containerd().registryMirrors())),
+                  section(
+                          "proxy",
+                          "The proxy through which containerd reaches registries. Proxy environment"
+                              + " variables on the hosts are ignored.")
+                      .example(
+                          "containerd:\n"
+                              + "  proxy: {url: \"http://proxy.example.com:3128\", except:"
+                              + " [mirror.example.com]}")
+                      .containing(spec -> spec.settings().containerd().proxy(), PROXY)));
+
+  private ComponentKeys() {}
+
+  private static Key<ClusterSpec> flagsOf(Controller controller) {
+    return key(
+            controller.key(),
+            FLAGS,
+            "Flags of "
+                + controller.component()
+                + ", without the leading dashes. The example lets Prometheus scrape its metrics.")
+        .example(controller.key() + ": {bind-address: 0.0.0.0}")
+        .onChange("The component restarts on one master at a time. The API stays available.")
+        .storedAs(spec -> new TreeMap<>(spec.settings().of(controller)));
+  }
+
+  /**
+   * The stored configuration refers to each file relative to itself, not by its path on a master.
+   */
+  private static Map<String, String> withRelativeFiles(Map<String, String> flags) {
+    Map<String, String> stored = new TreeMap<>(flags);
+    stored.replaceAll((flag, value) ->
+        value.equals(ApiServerFlags.path(flag)) ? ClusterFileText.apiServerFile(flag) : value);
+    return stored;
+  }
+
+  private static Map<String, List<String>> withoutCredentials(Map<String, List<String>> mirrors) {
+    Map<String, List<String>> stored = new TreeMap<>(mirrors);
+    stored.replaceAll((_, urls) -> urls.stream().map(ClusterFileText::withoutCredentials).toList());
+    return stored;
+  }
+}

@@ -1,0 +1,122 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.DeliverySpec;
+import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.UpstreamSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Declares {@code delivery}, {@code artifactMirror} and the {@code upstream} keys. */
+final class DeliveryKeys {
+  static final List<Key<SecretSource>> SECRET_SOURCE =
+      List.of(
+          key("env", Type.STRING, "The environment variable that contains the secret.").notStored(),
+          key("file", Type.PATH, "The file that contains the secret.")
+              .example(
+                  "upstream:\n"
+                      + "  mirrors:\n"
+                      + "    ghcr.io: {url: \"https://mirror.example.com/ghcr\", username: ci,"
+                      + " password: {file: password.txt}}")
+              .notStored());
+
+  /** The type of every key that holds a secret. {@link SecretReader} reads it. */
+  static final Type SECRET =
+      Type.either(
+          Type.STRING,
+          Type.mapping(SECRET_SOURCE).with("minProperties", 1).with("maxProperties", 1));
+
+  /** A mirror is stored as its URL alone, so these keys are only read. */
+  static final List<Key<UpstreamSpec.Mirror>> MIRROR =
+      List.of(
+          key("url", Type.HTTP_URL, "The URL of the mirror, without credentials.")
+              .required()
+              .notStored(),
+          key("username", Type.STRING, "The user name for the mirror. It requires `password`.")
+              .notStored(),
+          key(
+                  "password",
+                  SECRET,
+                  "The password for the mirror: the text itself, `{env: NAME}` or `{file: PATH}`.")
+              .notStored());
+
+  static final Key<ClusterSpec> DELIVERY =
+      key(
+              "delivery",
+              Type.choice(
+                  Stream.of(DeliverySpec.Mode.values()).map(DeliverySpec.Mode::word).toList()),
+              """
+              How artifacts are delivered to the hosts.
+
+              With `push`, the control machine sends them to each host. With `relay`, it sends them to one host, which passes them on. With `pull`, hosts download them from `artifactMirror`. With `auto`, Mainstay uses the mirror if it works, and otherwise relays over a slow link and pushes over a fast one.\
+              """)
+          .byDefault(DeliverySpec.DEFAULT.mode().word())
+          .example("delivery: relay")
+          .onChange("The change takes effect immediately.")
+          .storedAs(spec -> spec.delivery().mode().word());
+
+  static final Key<ClusterSpec> ARTIFACT_MIRROR =
+      key(
+              "artifactMirror",
+              Type.HTTP_URL,
+              "The URL from which hosts download artifacts: a directory with the files that"
+                  + " `mainstay bundle export` writes.")
+          .example("artifactMirror: https://mirror.example.com/mainstay")
+          .onChange("The change takes effect immediately.")
+          .storedAs(spec -> spec.delivery().mirror().map(ClusterFileText::withoutCredentials));
+
+  // these two are stored in alphabetical order
+  private static final List<Key<ClusterSpec>> VERSIONS =
+      List.of(version("containerd", "2", "2.3.6"), version("runc", "1", "1.5.3"));
+  private static final List<Key<ClusterSpec>> MIRRORS =
+      List.of(
+          mirror("deb.debian.org", "the Debian archive"),
+          mirror("dl.k8s.io", "kubeadm, kubelet and kubectl"),
+          mirror("ghcr.io", "the flannel image"),
+          mirror(
+              "github.com", "the releases of containerd, runc, etcd, crictl and the CNI plugins"),
+          mirror("registry.k8s.io", "the Kubernetes, etcd and CoreDNS images"),
+          mirror("security.debian.org", "the Debian security archive"));
+
+  static final Key<ClusterSpec> UPSTREAM =
+      section("upstream", "Which releases the control machine downloads, and from where.")
+          .containing(
+              List.of(
+                  section("versions", "Releases to use instead of the ones that Mainstay pins.")
+                      .onChange("The release is installed node by node. Pods keep running.")
+                      .containing(VERSIONS),
+                  section(
+                          "mirrors",
+                          "Servers that the control machine downloads from, by the upstream host"
+                              + " that each one replaces.")
+                      .onChange("The next download uses the new setting.")
+                      .containing(MIRRORS)));
+
+  private DeliveryKeys() {}
+
+  private static Key<ClusterSpec> version(String component, String major, String example) {
+    return key(
+            component,
+            Type.matching("version", "^v?" + major + "\\.[0-9]+\\.[0-9]+(-(rc|beta)\\.[0-9]+)?$"),
+            "A " + major + ".x release of " + component + ".")
+        .defaultRule("The release that Mainstay pins for the Kubernetes version.")
+        .example("upstream:\n  versions: {%s: %s}".formatted(component, example))
+        .storedAs(
+            spec -> Optional.ofNullable(spec.delivery().upstream().versions().get(component)));
+  }
+
+  private static Key<ClusterSpec> mirror(String host, String content) {
+    return key(
+            host, Type.either(Type.HTTP_URL, Type.mapping(MIRROR)), "A mirror for " + content + ".")
+        .example(
+            "upstream:\n  mirrors:\n    %s:\n      url: https://mirror.example.com/%s\n      username: ci\n      password: {env: MIRROR_PASSWORD}"
+                .formatted(host, host))
+        .storedAs(spec ->
+            Optional.ofNullable(spec.delivery().upstream().mirrors().get(host))
+                .map(mirror -> mirror.url().toString()));
+  }
+}

@@ -1,0 +1,77 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.DeliverySpec;
+import dev.mainstay.model.DeliverySpec.Mode;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads {@code delivery}, {@code artifactMirror} and {@code upstream}. */
+final class DeliveryReader {
+  // names of files are appended to it, so it has neither query nor fragment
+  private static final Pattern URL =
+      Pattern.compile(
+          "https?://((?!:)([\\w.~!$&'()*+,;=:-]|%\\p{XDigit}{2})++@)?"
+              + "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:(?<port>\\d{1,5}))?"
+              + "(/[!-~&&[^\"\\\\?#@]]*)?");
+
+  private final YamlFile yaml;
+  private final UpstreamReader upstream;
+
+  DeliveryReader(YamlFile yaml, Function<String, Path> paths) {
+    this.yaml = yaml;
+    this.upstream = new UpstreamReader(yaml, new SecretReader(yaml, paths));
+  }
+
+  /** That of the file whose top level has {@code entries}. */
+  DeliverySpec read(Section entries) {
+    Optional<Value> delivery = entries.get("delivery");
+    Optional<Value> mirror = entries.get("artifactMirror");
+    Mode mode =
+        entries
+            .text("delivery")
+            .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
+            .orElse(Mode.AUTO);
+    if (mode == Mode.PULL && mirror.isEmpty()) {
+      yaml.error(
+          ClusterFileError.ARTIFACT_MIRROR_REQUIRED,
+          delivery.orElseThrow(),
+          "pull requires an artifact mirror",
+          Message.of(
+              "Run %s, publish its files on a web server, and set artifactMirror to their URL.",
+              mainstay("bundle export")));
+    }
+    return new DeliverySpec(
+        mode, mirror.flatMap(this::url), upstream.read(entries.section("upstream")));
+  }
+
+  private Optional<String> url(Value value) {
+    Optional<String> text = yaml.text(value);
+    if (text.isPresent() && !isUrl(text.get())) {
+      // not quoted: it may have a password
+      yaml.error(
+          ClusterFileError.INVALID_URL,
+          value,
+          "is not the URL of a directory on a web server",
+          "Use a URL such as https://mirror.example.com/mainstay, without ? or #. Percent-encode"
+              + " any password in it.");
+      return Optional.empty();
+    }
+    return text.map(url -> url.replaceFirst("/+$", ""));
+  }
+
+  private static boolean isUrl(String text) {
+    Matcher url = URL.matcher(text);
+    return url.matches()
+        && (url.group("port") == null || Integer.parseInt(url.group("port")) <= 65535);
+  }
+}

@@ -1,0 +1,64 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.EtcdBackupSpec;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.components.EtcdFlags;
+import dev.mainstay.model.components.ManagedSettings;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the {@code etcd} key. */
+final class EtcdReader {
+
+  private final YamlFile yaml;
+
+  private final ManagedSettings.Values managed;
+
+  /** Reads nothing yet. */
+  EtcdReader(YamlFile yaml, ManagedSettings.Values managed) {
+    this.managed = managed;
+    this.yaml = yaml;
+  }
+
+  /** The backup schedule, and the etcd flags without dashes. */
+  record Etcd(EtcdBackupSpec backup, Map<String, String> flags) {}
+
+  /** What the file whose top level has {@code entries} says. */
+  Etcd read(Section entries) {
+    Section etcd = entries.section("etcd");
+    return new Etcd(
+        backup(etcd), etcd.get("flags").map(new EtcdFlags(yaml, managed)::read).orElse(Map.of()));
+  }
+
+  private EtcdBackupSpec backup(Section etcd) {
+    Section its = etcd.section("backup");
+    int keep = its.number("keep").orElse(EtcdBackupSpec.DEFAULT.keep());
+    Optional<Value> value = its.get("every");
+    Optional<String> text = value.flatMap(yaml::text);
+    if (value.isEmpty() || text.isEmpty()) {
+      return new EtcdBackupSpec(EtcdBackupSpec.DEFAULT.every(), keep);
+    }
+    if (text.get().equals("never")) {
+      return new EtcdBackupSpec(Optional.empty(), keep);
+    }
+    Optional<Duration> every = GoDuration.parse(text.get());
+    if (every.isEmpty()) {
+      yaml.error(
+          ClusterFileError.INVALID_DURATION,
+          value.get(),
+          GoDuration.whyInvalid(text.get()),
+          "Use a duration such as 6h or 1d, or \"never\".");
+    } else if (every.get().compareTo(EtcdBackupSpec.SHORTEST) < 0) {
+      yaml.error(
+          ClusterFileError.INVALID_DURATION,
+          value.get(),
+          text.get() + " is too short an interval between backups",
+          "Use at least " + GoDuration.text(EtcdBackupSpec.SHORTEST) + ", or \"never\".");
+    }
+    return new EtcdBackupSpec(every, keep);
+  }
+}

@@ -1,0 +1,163 @@
+package dev.mainstay.model.file;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The declaration of one key of the cluster file.
+ *
+ * <p>A {@link Section} accepts only declared keys. {@link ClusterFileText}, {@link ClusterSchema}
+ * and the reference page are generated from the declarations.
+ *
+ * @param <S> what the writer takes the value from: the cluster, or a part of it such as a node
+ * @param foreignNames what other installers call this key, in lower case and without hyphens or
+ *     underscores
+ * @param stored returns the value for the stored configuration; empty for a key that is not stored
+ */
+record Key<S>(
+    String name,
+    Type type,
+    boolean isRequired,
+    Optional<Object> defaultValue,
+    Docs docs,
+    List<String> foreignNames,
+    Optional<Function<S, ?>> stored) {
+  /**
+   * The text of the reference page, in Markdown. An empty example or {@code onChange} is inherited
+   * from the enclosing key.
+   *
+   * @param defaultRule describes a default that is not one fixed value
+   * @param example a YAML document, starting at the top level of the file, that sets the key
+   * @param onChange what a change of the key does to a running cluster
+   */
+  record Docs(String description, String defaultRule, String example, String onChange) {}
+
+  /** Starts the declaration of a key. */
+  static Builder key(String name, Type type, String description) {
+    return new Builder(name, type, description);
+  }
+
+  /** Starts the declaration of a key that groups other keys; {@link Builder#containing} ends it. */
+  static Builder section(String name, String description) {
+    return new Builder(name, Type.mapping(List.of()), description);
+  }
+
+  static List<String> names(List<? extends Key<?>> keys) {
+    return keys.stream().map(key -> key.name()).toList();
+  }
+
+  /** The stored values of {@code keys} in the order of their declaration. */
+  static <S> Map<String, Object> write(List<Key<S>> keys, S source) {
+    Map<String, Object> entries = new LinkedHashMap<>();
+    for (Key<S> key : keys) {
+      key.stored
+          .flatMap(stored -> key.toWrite(stored.apply(source)))
+          .ifPresent(value -> entries.put(key.name, value));
+    }
+    return entries;
+  }
+
+  private Optional<?> toWrite(Object value) {
+    boolean isOmitted =
+        (value instanceof Map<?, ?> map && map.isEmpty())
+            || (value instanceof List<?> list && list.isEmpty())
+            || defaultValue.equals(Optional.of(value));
+    return value instanceof Optional<?> explicit
+        ? explicit
+        : isOmitted ? Optional.empty() : Optional.of(value);
+  }
+
+  /** Mutable: a declaration in progress. It ends by saying how the key is stored. */
+  static final class Builder {
+    private final String name;
+    private final String description;
+    private Type type;
+    private boolean isRequired;
+    private Optional<Object> defaultValue = Optional.empty();
+    private String defaultRule = "";
+    private String example = "";
+    private String onChange = "";
+    private List<String> foreignNames = List.of();
+
+    private Builder(String name, Type type, String description) {
+      this.name = name;
+      this.type = type;
+      this.description = description;
+    }
+
+    Builder required() {
+      isRequired = true;
+      return this;
+    }
+
+    /** The default as it would be written in the file: a string, a number or a boolean. */
+    Builder byDefault(Object value) {
+      defaultValue = Optional.of(value);
+      return this;
+    }
+
+    /** Describes a default that depends on other things, or the exceptions to a fixed one. */
+    Builder defaultRule(String text) {
+      defaultRule = text;
+      return this;
+    }
+
+    Builder example(String yaml) {
+      example = yaml.strip();
+      return this;
+    }
+
+    Builder onChange(String text) {
+      onChange = text;
+      return this;
+    }
+
+    /** Names for which the reader suggests this key. */
+    Builder elsewhereCalled(String... names) {
+      foreignNames = List.of(names);
+      return this;
+    }
+
+    /**
+     * Ends the declaration of a key that is part of the stored configuration.
+     *
+     * @param value returns a plain YAML value, which is omitted if it is the default or an empty
+     *     collection; or an {@code Optional}, which is written whenever it is present. It must not
+     *     contain a secret.
+     */
+    <S> Key<S> storedAs(Function<S, ?> value) {
+      return build(Optional.of(value));
+    }
+
+    /** Ends the declaration of a secret, or of a key that only concerns the control machine. */
+    <S> Key<S> notStored() {
+      return build(Optional.empty());
+    }
+
+    /** Ends the declaration of a section. */
+    <S> Key<S> containing(List<Key<S>> keys) {
+      type = Type.mapping(keys);
+      return storedAs(source -> write(keys, source));
+    }
+
+    /** Ends the declaration of a section that exists only if {@code part} is present. */
+    <S, P> Key<S> containing(Function<S, Optional<P>> part, List<Key<P>> keys) {
+      type = Type.mapping(keys);
+      return storedAs(source -> part.apply(source).map(present -> write(keys, present)));
+    }
+
+    private <S> Key<S> build(Optional<Function<S, ?>> stored) {
+      return new Key<>(
+          name,
+          type,
+          isRequired,
+          defaultValue,
+          new Docs(description, defaultRule, example, onChange),
+          foreignNames,
+          stored);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NetworkSpec;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Declares the {@code network} keys. */
+final class NetworkKeys {
+  private static final String CIDR = "[0-9a-fA-F.:]+/[0-9]+";
+  private static final Type NETWORKS =
+      Type.either(
+          Type.matching("network in CIDR notation", "^" + CIDR + "(, *" + CIDR + ")?$"),
+          Type.listOf(
+                  "a list of one IPv4 and one IPv6 network",
+                  Type.matching("network", "^" + CIDR + "$"))
+              .with("minItems", 1)
+              .with("maxItems", 2));
+
+  static final Key<ClusterSpec> NETWORK =
+      section(
+              "network",
+              """
+              The pod and Service networks.
+
+              If the nodes have IPv6 addresses, the cluster uses IPv6. For a dual-stack cluster, specify two networks, with the IP family of the nodes first. Each host then needs an address of the other family on the same interface. If that address changes, run `mainstay apply --reboot NAME` so that the node picks it up. To try either setup, run `mainstay playground up --ip-family ipv6` or `mainstay playground up --ip-family dual-stack`.\
+              """)
+          .elsewhereCalled("networking", "clusternetwork", "cni")
+          .example("network: {pods: [10.244.0.0/16, \"fd00:10:244::/56\"]}")
+          .containing(
+              List.of(
+                  key(
+                          "pods",
+                          NETWORKS,
+                          """
+                          The address range of pods. Each node gets a /24 of it, or a /64 with IPv6.
+
+                          The widest IPv4 network is a /8, and flannel needs at least a /22. With `plugin: none`, a /24 is accepted. Only one node then gets a `podCIDR`, so your pod network must assign addresses itself.\
+                          """)
+                      .byDefault(NetworkSpec.DEFAULT_PODS.toString())
+                      .defaultRule(
+                          "The IPv6 default is `"
+                              + NetworkSpec.DEFAULT_IPV6_PODS
+                              + "`. If `services` is dual-stack, both defaults apply.")
+                      .elsewhereCalled("podsubnet", "podcidr", "clustercidr")
+                      .example("network: {pods: 172.20.0.0/16}")
+                      .onChange(ClusterKeys.IMMUTABLE)
+                      .storedAs(spec -> spec.network().pods().toString()),
+                  key(
+                          "services",
+                          NETWORKS,
+                          "The address range of Services. It must have the same IP families as"
+                              + " `pods`, in the same order.")
+                      .byDefault(NetworkSpec.DEFAULT_SERVICES.toString())
+                      .defaultRule(
+                          "The IPv6 default is `"
+                              + NetworkSpec.DEFAULT_IPV6_SERVICES
+                              + "`. If `pods` is dual-stack, both defaults apply.")
+                      .elsewhereCalled("servicesubnet", "servicecidr")
+                      .example("network: {services: 172.21.0.0/16}")
+                      .onChange(ClusterKeys.IMMUTABLE)
+                      .storedAs(spec -> spec.network().services().toString()),
+                  key("dnsDomain", Type.STRING, "The DNS domain of Services.")
+                      .byDefault(NetworkSpec.DEFAULT_DNS_DOMAIN)
+                      .example("network: {dnsDomain: k8s.local}")
+                      .onChange(ClusterKeys.IMMUTABLE)
+                      .storedAs(spec -> spec.network().dnsDomain()),
+                  key(
+                          "plugin",
+                          Type.choice(
+                              Stream.of(NetworkSpec.Plugin.values())
+                                  .map(NetworkSpec.Plugin::word)
+                                  .toList()),
+                          """
+                          The network plugin (CNI) that Mainstay installs.
+
+                          flannel connects all pods and **ignores NetworkPolicies**. If you need them, choose `none` and another pod network before you create the cluster.
+
+                          With `none` and no `manifests`, Mainstay creates the cluster without a pod network. Until you install one, nodes stay NotReady and `mainstay status` reports a degraded cluster.\
+                          """)
+                      .byDefault(NetworkSpec.Plugin.FLANNEL.word())
+                      .elsewhereCalled("cni", "provider")
+                      .example("network: {plugin: none}")
+                      .onChange(ClusterKeys.IMMUTABLE)
+                      .storedAs(spec -> spec.network().plugin().word()),
+                  key(
+                          "manifests",
+                          Type.listOf("list of paths", Type.PATH),
+                          "The manifests of your own pod network, which are applied in order. This"
+                              + " key requires `plugin: none`.")
+                      .example("network: {plugin: none, manifests: [calico.yaml]}")
+                      .onChange("Mainstay applies the changed manifests.")
+                      .storedAs(
+                          spec -> ClusterFileText.manifestNames(spec.network().manifests().size())),
+                  key(
+                          "mtu",
+                          Type.integer(576, 65_535),
+                          "The largest IP packet that passes between nodes, in bytes. flannel"
+                              + " subtracts its own headers. With IPv6, the minimum is 1350.")
+                      .defaultRule("The MTU of the nodes' interfaces.")
+                      .example("network: {mtu: 1400}")
+                      .onChange("flannel restarts. Running pods get the new MTU without a restart.")
+                      .storedAs(spec -> spec.network().mtu().stream().boxed().findFirst())));
+
+  private NetworkKeys() {}
+}

@@ -1,0 +1,152 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Declares {@code masters}, {@code workers} and the keys of a node. */
+final class NodeKeys {
+  /** A node with the cluster that it inherits settings from. */
+  record Member(NodeSpec node, ClusterSpec cluster) {}
+
+  static final List<String> EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
+
+  private static final String UPDATES_NODE =
+      "Mainstay updates the Node. It removes entries that you remove from the file, and keeps"
+          + " entries that others added.";
+  private static final String JOIN_OR_LEAVE =
+      "An added node joins the cluster, a removed node leaves it, and a node with a new address is"
+          + " moved. A node keeps its role. To change the role, remove the node with `mainstay"
+          + " apply --remove NAME`, then add it under the other key.";
+
+  /** A taint is stored in its short form, so these keys are only read. */
+  static final List<Key<String>> TAINT =
+      List.of(
+          key("key", Type.STRING, "The key of the taint.").required().notStored(),
+          key("value", Type.STRING, "The value of the taint.").notStored(),
+          key("effect", Type.choice(EFFECTS), "The effect on pods that do not tolerate the taint.")
+              .required()
+              .notStored());
+
+  static final List<Key<Member>> NODE =
+      List.of(
+          key(
+                  "address",
+                  Type.HOST,
+                  "The address at which the other nodes reach this node. All nodes use IPv4, or all"
+                      + " use IPv6.")
+              .required()
+              .elsewhereCalled("ip", "host", "hostname", "ipaddress", "privateaddress")
+              .example("masters:\n  m1: {address: 192.0.2.11}")
+              .onChange("Mainstay moves the node to the new address.")
+              .storedAs(member -> member.node().address().value()),
+          key("ssh", Type.mapping(SshKeys.LOGIN), "The SSH settings that differ for this node.")
+              .defaultRule("The top-level `ssh` settings.")
+              .example("masters:\n  m1: {address: 192.0.2.11, ssh: {port: 2222}}")
+              .onChange("The change takes effect immediately.")
+              .storedAs(member ->
+                  Key.write(
+                      SshKeys.LOGIN,
+                      new SshKeys.Login(member.node().ssh(), SshKeys.shared(member.cluster())))),
+          key(
+                  "hostKey",
+                  Type.STRING,
+                  "The public SSH host key, which is pinned before the first login.")
+              .example(
+                  "masters:\n"
+                      + "  m1:\n"
+                      + "    address: 192.0.2.11\n"
+                      + "    hostKey: ssh-ed25519"
+                      + " AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample0")
+              .onChange("The host must present the new key at the next login.")
+              .storedAs(member -> member.node().ssh().hostKey()),
+          key(
+                  "labels",
+                  Type.mapOf("mapping of keys to values", Type.SCALAR),
+                  """
+                  Labels for the Node.
+
+                  Labels, annotations and taints belong to the node name. A machine that replaces the node gets them too, together with those that were set with `kubectl`.\
+                  """)
+              .example("masters:\n  m1: {address: 192.0.2.11, labels: {zone: a}}")
+              .onChange(UPDATES_NODE)
+              .storedAs(member -> new TreeMap<>(member.node().marks().labels())),
+          key(
+                  "annotations",
+                  Type.mapOf("mapping of keys to values", Type.SCALAR),
+                  "Annotations for the Node.")
+              .example("masters:\n  m1: {address: 192.0.2.11, annotations: {example.com/rack: r7}}")
+              .onChange(UPDATES_NODE)
+              .storedAs(member -> new TreeMap<>(member.node().marks().annotations())),
+          key(
+                  "taints",
+                  Type.listOf(
+                      "list of `KEY=VALUE:EFFECT` strings or of mappings",
+                      Type.either(
+                          Type.matching("taint", "^[^:]+:(" + String.join("|", EFFECTS) + ")$"),
+                          Type.mapping(TAINT))),
+                  """
+                  Taints for the Node. On a master they replace the `control-plane` taint, so `taints: []` makes a master schedulable for all pods.
+
+                  A schedulable master keeps the label that excludes it from load balancers. To use it for Services of type LoadBalancer, run `kubectl label node NODE node.kubernetes.io/exclude-from-external-load-balancers-`.\
+                  """)
+              .defaultRule("The `control-plane` taint on a master, and none on a worker.")
+              .example(
+                  """
+                  workers:
+                    w1:
+                      address: 192.0.2.21
+                      taints: [gpu=yes:NoSchedule, {key: team, value: ml, effect: NoExecute}]
+                  """)
+              .onChange(UPDATES_NODE)
+              .storedAs(member -> member.node().marks().taints()));
+
+  private static final Type NODES =
+      Type.mapOf(
+          "mapping of node names to an address, or to a mapping",
+          Type.DNS_LABEL,
+          Type.either(Type.HOST, Type.mapping(NODE)));
+
+  static final Key<ClusterSpec> MASTERS =
+      key(
+              "masters",
+              NODES.with("minProperties", 1),
+              "The control plane nodes, usually one, three or five. `NAME: ADDRESS` is short for"
+                  + " `NAME: {address: ADDRESS}`.")
+          .required()
+          .elsewhereCalled(
+              "controlplane",
+              "controlplanes",
+              "controlplanenodes",
+              "kubecontrolplane",
+              "controllers",
+              "servers",
+              "hosts",
+              "nodes")
+          .example("masters: {m1: 192.0.2.11}")
+          .onChange(JOIN_OR_LEAVE)
+          .storedAs(spec -> write(spec.masters(), spec));
+
+  static final Key<ClusterSpec> WORKERS =
+      key("workers", NODES, "The worker nodes.")
+          .elsewhereCalled("agents", "staticworkers", "workernodes", "kubenode")
+          .example("workers:\n  w1: 192.0.2.21\n  w2: {address: 192.0.2.22, labels: {zone: a}}")
+          .onChange(JOIN_OR_LEAVE)
+          .storedAs(spec -> write(spec.workers(), spec));
+
+  private NodeKeys() {}
+
+  private static Map<String, Object> write(List<NodeSpec> nodes, ClusterSpec cluster) {
+    Map<String, Object> entries = new LinkedHashMap<>();
+    for (NodeSpec node : nodes) {
+      Map<String, Object> entry = Key.write(NODE, new Member(node, cluster));
+      entries.put(node.name().value(), entry.size() == 1 ? node.address().value() : entry);
+    }
+    return entries;
+  }
+}

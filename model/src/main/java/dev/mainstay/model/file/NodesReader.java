@@ -1,0 +1,268 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.Domain;
+import dev.mainstay.model.NodeMarks;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Role;
+import dev.mainstay.model.SshSpec;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+
+/** Reads the nodes of a cluster file with their addresses and SSH settings. */
+final class NodesReader {
+
+  private static final int NODES_IN_ADVICE = 7;
+
+  private final YamlFile yaml;
+  private final SshReader sshReader;
+  private final NamedAddresses named;
+  private final Map<NodeName, Value> values;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param path what a path in the file leads to
+   * @param values gets where each node stands in the file
+   */
+  NodesReader(
+      YamlFile yaml,
+      Function<String, Path> path,
+      NamedAddresses named,
+      Map<NodeName, Value> values) {
+    this.yaml = yaml;
+    this.sshReader = new SshReader(yaml, path);
+    this.named = named;
+    this.values = values;
+  }
+
+  /** The nodes of the file whose top level has {@code entries}. */
+  List<NodeSpec> read(Section entries) {
+    SshSpec ssh = sshReader.ofCluster(entries);
+    boolean ipv6 = usesIpv6(entries);
+    List<NodeSpec> nodes = new ArrayList<>();
+    Map<Address, NodeName> addresses = new HashMap<>();
+    for (Role role : Role.values()) {
+      Optional<Value> group = entries.get(role == Role.MASTER ? "masters" : "workers");
+      if (group.isEmpty()) {
+        continue;
+      }
+      if (group.get().node() instanceof SequenceNode) {
+        refuseList(group.get(), role);
+        continue;
+      }
+      Map<String, Value> members = yaml.entries(group.get());
+      members.forEach((name, value) -> {
+        if (!NodeName.isValid(name)) {
+          notALabel(yaml, value, name);
+          return;
+        }
+        if (name.equals("api")) {
+          yaml.error(
+              ClusterFileError.RESERVED_NODE_NAME,
+              value,
+              "the name \"api\" is reserved for the cluster's API endpoint",
+              "Choose another node name.");
+          return;
+        }
+        if (name.equals("localhost")) {
+          yaml.error(
+              ClusterFileError.RESERVED_NODE_NAME,
+              value,
+              "the name \"localhost\" is reserved for the loopback address",
+              "Choose another node name.");
+          return;
+        }
+        NodeName node = new NodeName(name);
+        if (values.putIfAbsent(node, value) != null) {
+          yaml.error(
+              ClusterFileError.DUPLICATE_NODE,
+              value,
+              "a master already has this name",
+              "Give every node a unique name.");
+          return;
+        }
+        node(node, role, value, ssh, ipv6)
+            .ifPresent(spec -> {
+              NodeName other = addresses.putIfAbsent(spec.address(), node);
+              if (other != null) {
+                yaml.error(
+                    ClusterFileError.DUPLICATE_NODE,
+                    value,
+                    spec.address() + " is already the address of " + other,
+                    "Use a separate machine for every node.");
+              }
+              if (!nodes.isEmpty()
+                  && nodes.getFirst().address().isIpv6() != spec.address().isIpv6()) {
+                yaml.error(
+                    ClusterFileError.IP_FAMILY_MISMATCH,
+                    value,
+                    "%s has a different IP family than %s, the address of %s"
+                        .formatted(
+                            spec.address(), nodes.getFirst().address(), nodes.getFirst().name()),
+                    "Use IPv4 addresses for all nodes, or IPv6 addresses for all nodes.");
+              }
+              nodes.add(spec);
+            });
+      });
+      if (role == Role.MASTER && members.isEmpty() && yaml.problems().isEmpty()) {
+        yaml.error(
+            ClusterFileError.MISSING_KEY, group.get(), "is empty", "Add at least one master.");
+      }
+      if (role == Role.MASTER && members.size() > 1 && members.size() % 2 == 0) {
+        yaml.warning(
+            ClusterFileError.EVEN_MASTER_COUNT,
+            group.get(),
+            "etcd on %s masters tolerates the loss of %s, which is no more than on %s"
+                .formatted(members.size(), (members.size() - 1) / 2, members.size() - 1),
+            "Use an odd number of masters.");
+      }
+    }
+    return nodes;
+  }
+
+  /** Whether the nodes use IPv6: by their IP addresses, else by the pod network, else by DNS. */
+  private boolean usesIpv6(Section entries) {
+    Optional<Value> pods = entries.get("network").flatMap(its -> yaml.entry(its, "pods"));
+    return Stream.concat(
+            members(entries).map(node -> yaml.entry(node, "address").orElse(node)), pods.stream())
+        .flatMap(value -> YamlFile.firstScalar(value).stream())
+        .flatMap(text -> Address.parse(text.replaceFirst("/.*", "")).stream())
+        .findFirst()
+        .map(Address::isIpv6)
+        .orElseGet(named::needIpv6);
+  }
+
+  /** The value of every node in the file; reports no problems. */
+  static Stream<Value> members(Section entries) {
+    return Stream.of("masters", "workers")
+        .flatMap(key -> entries.get(key).stream())
+        .flatMap(group -> YamlFile.values(group).stream());
+  }
+
+  /** Other tools take a list of hosts. The advice shows the same hosts as a mapping. */
+  private void refuseList(Value list, Role role) {
+    List<Value> items = yaml.items(list);
+    List<String> lines = new ArrayList<>();
+    for (Value item : items.subList(0, Math.min(items.size(), NODES_IN_ADVICE))) {
+      String name =
+          yaml.entry(item, "name")
+              .flatMap(YamlFile::firstScalar)
+              .filter(NodeName::isValid)
+              .orElse(role.word().substring(0, 1) + (lines.size() + 1));
+      String address =
+          Stream.of("address", "ip", "host")
+              .flatMap(key -> yaml.entry(item, key).stream())
+              .findFirst()
+              .or(() -> Optional.of(item))
+              .flatMap(YamlFile::firstScalar)
+              .orElse("ADDRESS");
+      lines.add(name + ": " + (address.contains(":") ? "\"" + address + "\"" : address));
+    }
+    if (items.size() > lines.size()) {
+      lines.add("...");
+    }
+    yaml.error(
+        ClusterFileError.WRONG_VALUE_TYPE,
+        list,
+        "must be a mapping of node names to addresses, not a list",
+        "Write it as `" + list.path() + ": {" + String.join(", ", lines) + "}`.");
+  }
+
+  void refuseLongNames(List<NodeSpec> nodes, Domain domain) {
+    for (NodeSpec node : nodes) {
+      String full = node.name().in(domain);
+      if (full.length() > NodeName.MAX_FULL_LENGTH) {
+        yaml.error(
+            ClusterFileError.INVALID_NAME,
+            Objects.requireNonNull(values.get(node.name())),
+            "the node name %s has %s characters, but Kubernetes allows at most %s"
+                .formatted(full, full.length(), NodeName.MAX_FULL_LENGTH),
+            "Shorten the name or the domain.");
+      }
+    }
+  }
+
+  /** A host that others know as 127.0.0.1 is, to each of them, itself. */
+  void refuseLoopback(List<NodeSpec> nodes) {
+    for (NodeSpec node : nodes) {
+      if (nodes.size() > 1 && node.address().isLoopback()) {
+        yaml.error(
+            ClusterFileError.INVALID_ADDRESS,
+            Objects.requireNonNull(values.get(node.name())),
+            node.address() + " is a loopback address, which other nodes cannot reach",
+            "Specify the address at which the other nodes reach " + node.name() + ".");
+      }
+    }
+  }
+
+  private Optional<NodeSpec> node(
+      NodeName name, Role role, Value value, SshSpec defaults, boolean ipv6) {
+    boolean isMapping = value.node() instanceof MappingNode;
+    Section entries =
+        isMapping
+            ? Section.of(yaml, value, NodeKeys.NODE)
+            : Section.shorthand(yaml, "address", value, NodeKeys.NODE);
+    SshSpec ssh =
+        entries
+            .get("ssh")
+            .map(its -> sshReader.read(its, defaults))
+            .orElse(defaults)
+            .withHostKey(entries.get("hostKey").flatMap(this::hostKey));
+    Value at = entries.get("address").orElse(null);
+    if (at == null) {
+      yaml.error(
+          ClusterFileError.MISSING_KEY,
+          value,
+          "address is missing",
+          "Add the key, for example `address: 192.0.2.11`.");
+    }
+    NodeMarks marks = new MarksReader(yaml).read(entries);
+    Optional<String> host = at == null ? Optional.empty() : sshReader.host(at);
+    if (at == null || host.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Address> literal = Address.parse(host.get());
+    Address address =
+        literal.orElseGet(() -> named.of(name, host.get(), ipv6, values.size(), yaml, at));
+    return Optional.of(
+        new NodeSpec(name, role, address, literal.isPresent() ? ssh : ssh.withName(host), marks));
+  }
+
+  private Optional<String> hostKey(Value value) {
+    Optional<String> text = yaml.text(value);
+    if (text.isPresent()
+        && !text.get().matches("(ssh|ecdsa)-[a-z0-9-]+ [A-Za-z0-9+/=]{40,}( .*)?")) {
+      yaml.error(
+          ClusterFileError.INVALID_HOST_KEY,
+          value,
+          "is not an SSH public key",
+          "Use the content of /etc/ssh/ssh_host_ed25519_key.pub on the host, which starts with"
+              + " \"ssh-ed25519 AAAA\".");
+      return Optional.empty();
+    }
+    return text;
+  }
+
+  static void notALabel(YamlFile yaml, Value value, String text) {
+    yaml.error(
+        ClusterFileError.INVALID_NAME,
+        value,
+        "\"" + text + "\" is not a DNS label",
+        "Use at most 63 lower-case letters, digits and hyphens. Do not start or end with a"
+            + " hyphen.");
+  }
+}

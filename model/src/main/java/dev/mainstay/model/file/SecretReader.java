@@ -1,0 +1,60 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+
+/** Reads any key whose value is a secret. Its problems never quote the secret. */
+final class SecretReader {
+  private static final String FORMS = "Use {env: NAME} or {file: PATH}.";
+
+  private final YamlFile yaml;
+  private final Function<String, Path> paths;
+
+  SecretReader(YamlFile yaml, Function<String, Path> paths) {
+    this.yaml = yaml;
+    this.paths = paths;
+  }
+
+  /** Empty, with a problem, if {@code value} is neither text nor one of the two references. */
+  Optional<SecretSource> read(Value value) {
+    if (!(value.node() instanceof MappingNode)) {
+      return yaml.text(value).map(SecretSource.Literal::new);
+    }
+    Map<String, Value> entries = yaml.entries(value);
+    if (entries.size() != 1
+        || !Key.names(DeliveryKeys.SECRET_SOURCE).containsAll(entries.keySet())) {
+      yaml.error(
+          ClusterFileError.INVALID_SECRET_REFERENCE,
+          value,
+          "must have exactly one of the keys env and file",
+          FORMS);
+      return Optional.empty();
+    }
+    return Optional.ofNullable(entries.get("env"))
+        .flatMap(this::variable)
+        .or(() ->
+            Optional.ofNullable(entries.get("file"))
+                .flatMap(yaml::text)
+                .map(path -> new SecretSource.FromFile(paths.apply(path))));
+  }
+
+  private Optional<SecretSource> variable(Value value) {
+    Optional<String> name = yaml.text(value);
+    if (name.isPresent() && !name.get().matches("[A-Za-z_]\\w*")) {
+      yaml.error(
+          ClusterFileError.INVALID_SECRET_REFERENCE,
+          value,
+          "is not the name of an environment variable",
+          "Write the name without $, for example {env: MIRROR_PASSWORD}.");
+      return Optional.empty();
+    }
+    return name.map(SecretSource.FromEnvironment::new);
+  }
+}

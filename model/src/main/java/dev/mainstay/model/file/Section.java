@@ -1,0 +1,111 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The entries of one mapping in a cluster file, together with the keys that are declared for it.
+ * Asking for an undeclared key is a bug and throws {@link IllegalArgumentException}.
+ */
+final class Section {
+  private final YamlFile yaml;
+  private final List<? extends Key<?>> keys;
+  private final Map<String, Value> entries;
+
+  private Section(YamlFile yaml, List<? extends Key<?>> keys, Map<String, Value> entries) {
+    this.yaml = yaml;
+    this.keys = keys;
+    this.entries = entries;
+  }
+
+  /** Reads {@code mapping}, and reports each entry that is not one of {@code keys}. */
+  static Section of(YamlFile yaml, Value mapping, List<? extends Key<?>> keys) {
+    List<String> names = Key.names(keys);
+    return new Section(
+        yaml,
+        keys,
+        yaml.entries(mapping, names, YamlFile.listOf(names), name -> equivalent(name, keys)));
+  }
+
+  /** Treats {@code value} as the short form of a mapping that sets only the key {@code name}. */
+  static Section shorthand(YamlFile yaml, String name, Value value, List<? extends Key<?>> keys) {
+    return new Section(yaml, keys, Map.of(name, value));
+  }
+
+  private static Optional<String> equivalent(String foreign, List<? extends Key<?>> keys) {
+    String plain = foreign.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
+    return keys.stream()
+        .filter(key -> key.foreignNames().contains(plain))
+        .findFirst()
+        .map(key -> key.name());
+  }
+
+  Key<?> key(String name) {
+    for (Key<?> key : keys) {
+      if (key.name().equals(name)) {
+        return key;
+      }
+    }
+    throw new IllegalArgumentException(
+        name + " is not one of the declared keys " + Key.names(keys));
+  }
+
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  boolean has(String name) {
+    return get(name).isPresent();
+  }
+
+  /** The unchecked value, for a reader that has its own rules and messages. */
+  Optional<Value> get(String name) {
+    return Optional.ofNullable(entries.get(key(name).name()));
+  }
+
+  /** The entries with a declared key, in file order. */
+  Map<String, Value> all() {
+    Map<String, Value> declared = new LinkedHashMap<>(entries);
+    declared.keySet().retainAll(Key.names(keys));
+    return declared;
+  }
+
+  /** The nested section; empty if the file omits it. Each call reports its problems again. */
+  Section section(String name) {
+    List<Key<?>> nested = key(name).type().keys();
+    return get(name)
+        .map(value -> of(yaml, value, nested))
+        .orElseGet(() -> new Section(yaml, nested, Map.of()));
+  }
+
+  /** The string; empty if it is not set, or after reporting that the declared type rejects it. */
+  Optional<String> text(String name) {
+    Type type = key(name).type();
+    Optional<String> text = get(name).flatMap(yaml::text);
+    if (text.isPresent() && !type.accepts(text.get())) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          get(name).orElseThrow(),
+          "must be " + type.words() + ", not \"" + text.get() + "\"",
+          "");
+      return Optional.empty();
+    }
+    return text;
+  }
+
+  /** The integer; empty if it is not set, or after reporting that it is out of range. */
+  Optional<Integer> number(String name) {
+    return number(name, key(name).type().minimum());
+  }
+
+  /** The same, where other settings require a higher minimum than the declared one. */
+  Optional<Integer> number(String name, int minimum) {
+    return get(name).flatMap(value -> yaml.number(value, minimum, key(name).type().maximum()));
+  }
+}

@@ -1,0 +1,154 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.UpstreamSpec;
+import dev.mainstay.model.UpstreamSpec.Login;
+import dev.mainstay.model.UpstreamSpec.Mirror;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+
+/** Reads {@code upstream}. */
+final class UpstreamReader {
+  private static final Pattern VERSION =
+      Pattern.compile("v?((\\d{1,3})\\.\\d{1,3}\\.\\d{1,3}(-(rc|beta)\\.\\d{1,3})?)");
+
+  /** The configuration that Mainstay writes for containerd needs major version 2. */
+  private static final Map<String, String> MAJORS = Map.of("containerd", "2", "runc", "1");
+
+  private final YamlFile yaml;
+  private final SecretReader secrets;
+
+  UpstreamReader(YamlFile yaml, SecretReader secrets) {
+    this.yaml = yaml;
+    this.secrets = secrets;
+  }
+
+  UpstreamSpec read(Section entries) {
+    Map<String, String> versions = new HashMap<>();
+    entries
+        .section("versions")
+        .all()
+        .forEach((name, value) -> version(name, value).ifPresent(its -> versions.put(name, its)));
+    Map<String, Mirror> mirrors = new HashMap<>();
+    entries
+        .section("mirrors")
+        .all()
+        .forEach((host, value) -> mirror(host, value).ifPresent(its -> mirrors.put(host, its)));
+    return new UpstreamSpec(versions, mirrors);
+  }
+
+  private Optional<String> version(String component, Value value) {
+    return yaml.text(value)
+        .flatMap(text -> {
+          Matcher version = VERSION.matcher(text);
+          String major = MAJORS.get(component);
+          if (!version.matches()) {
+            yaml.error(
+                ClusterFileError.INVALID_VERSION,
+                value,
+                "\"%s\" is not a %s version".formatted(text, component),
+                "Specify all three numbers: " + major + ".MINOR.PATCH.");
+            return Optional.empty();
+          }
+          if (!version.group(2).equals(major)) {
+            yaml.error(
+                ClusterFileError.UNSUPPORTED_VERSION,
+                value,
+                "%s %s is not supported".formatted(component, text),
+                "Choose a " + major + ".x release.");
+            return Optional.empty();
+          }
+          return Optional.of(version.group(1));
+        });
+  }
+
+  private Optional<Mirror> mirror(String host, Value value) {
+    if (!(value.node() instanceof MappingNode)) {
+      return url(value).map(url -> checked(host, value, new Mirror(url, Optional.empty())));
+    }
+    Section entries = Section.of(yaml, value, DeliveryKeys.MIRROR);
+    if (!entries.has("url")) {
+      yaml.error(
+          ClusterFileError.MISSING_KEY,
+          value,
+          "url is missing",
+          "Add the key, for example `url: https://mirror.example.com/PATH`.");
+    }
+    if (entries.has("username") != entries.has("password")) {
+      yaml.error(
+          ClusterFileError.MISSING_KEY,
+          value,
+          "needs both username and password, or neither",
+          "Set both, for example `username: ci, password: {env: MIRROR_PASSWORD}`.");
+    }
+    Optional<String> username = entries.get("username").flatMap(yaml::text);
+    Optional<Login> login =
+        entries
+            .get("password")
+            .flatMap(secrets::read)
+            .flatMap(password -> username.map(name -> new Login(name, password)));
+    return entries
+        .get("url")
+        .flatMap(this::url)
+        .map(url -> checked(host, value, new Mirror(url, login)));
+  }
+
+  /** Debian signs its archive. For all other files only TLS protects the first download. */
+  private Mirror checked(String host, Value value, Mirror mirror) {
+    boolean isSigned = host.endsWith(".debian.org");
+    if (mirror.url().getScheme().equals("http") && (!isSigned || mirror.login().isPresent())) {
+      yaml.warning(
+          ClusterFileError.MIRROR_WITHOUT_TLS,
+          value,
+          mirror.login().isPresent()
+              ? "the password is sent without TLS"
+              : "files and their checksums are downloaded without TLS",
+          "Use an https:// URL. If a private CA issued the mirror's certificate, set"
+              + " SSL_CERT_FILE.");
+    }
+    return mirror;
+  }
+
+  /** A problem does not quote the text, because it may contain a password. */
+  private Optional<URI> url(Value value) {
+    Optional<String> text = yaml.text(value);
+    if (text.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<URI> url = parse(text.get().replaceFirst("/+$", ""));
+    if (text.get().matches("\\w+://[^/]*@.*")) {
+      yaml.error(
+          ClusterFileError.CREDENTIALS_IN_URL,
+          value,
+          "the URL must not contain credentials",
+          "Use {url: URL, username: NAME, password: {env: VARIABLE}} instead.");
+      return Optional.empty();
+    }
+    if (url.isEmpty()) {
+      yaml.error(
+          ClusterFileError.INVALID_URL,
+          value,
+          "is not the URL of a mirror",
+          "Use a URL such as https://mirror.example.com/PATH, without ? or #.");
+    }
+    return url;
+  }
+
+  private static Optional<URI> parse(String text) {
+    try {
+      return Optional.of(new URI(text))
+          .filter(url -> text.matches("https?://[^?#]+"))
+          .filter(url -> url.getHost() != null && url.getPort() <= 65535);
+    } catch (URISyntaxException malformed) {
+      return Optional.empty();
+    }
+  }
+}
