@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * Mutable: a timeout for blocking reads and writes. It closes their connection, which ends them
- * with an exception. It also says when it fired late: then this machine slept or was overloaded,
- * and a missing answer says nothing about the other side.
+ * Mutable: a timeout for blocking reads and writes. It closes their connection, so that they throw
+ * an exception. It also reports whether it fired late. In that case this machine was suspended or
+ * overloaded, and the missing response says nothing about the peer.
  */
 final class Alarm implements AutoCloseable {
   private static final Duration LATE = Duration.ofMillis(500);

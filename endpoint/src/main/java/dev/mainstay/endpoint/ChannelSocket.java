@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.net.Socket;
 
 /**
- * Mutable: a channel as the socket that the JDK's TLS implementation asks for. It uses no more than
- * the streams, the state and {@link #close}.
+ * Mutable: adapts a channel to the socket that the JDK's TLS implementation requires. That
+ * implementation uses only the streams, the state and {@link #close}.
  */
 final class ChannelSocket extends Socket {
   private final Channel channel;

@@ -3,15 +3,15 @@ package dev.mainstay.endpoint;
 import java.util.Comparator;
 import java.util.List;
 
-/** Which masters a new connection tries, and in which order. */
+/** Determines the order in which a new connection tries the masters. */
 final class Choice {
   private Choice() {}
 
   /**
-   * What the order of masters depends on.
+   * The properties of a master that determine its rank.
    *
-   * @param sessions how many connections it has, with those that are being made
-   * @param lastChosen when it was chosen last, counted in choices; 0 for never
+   * @param sessions its number of connections, including those that are being opened
+   * @param lastChosen the sequence number of the last choice that selected it; 0 if there was none
    */
   record Candidate<T>(T master, MasterState state, int sessions, long lastChosen) {}
 

@@ -25,21 +25,21 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
 /**
- * Mutable: a port on 127.0.0.1 that forwards to a healthy master.
+ * Mutable: a port on 127.0.0.1 that forwards connections to a healthy master.
  *
  * <pre>
- * for each connection:
- *   1. ask Masters which master is next
- *   2. open a connection to it; where that fails, go to 1 at once; refuse the client after the last one
- *   3. copy both ways; when one direction ends, end it on the other side; never close an idle connection
- * for each master, every half second, a tenth after a failure, every second while it is down:
- *   4. open a connection, make a TLS handshake within a second; every other time ask for /readyz within three
- *   5. tell Masters, which closes connections that must go to another master
+ * For each connection:
+ *   1. Get the next master from Masters.
+ *   2. Connect to it. On failure, go back to 1 immediately. Refuse the client if no master is left.
+ *   3. Copy data both ways and pass on each half-close. Never close an idle connection.
+ * For each master, every 500 ms (100 ms after a failure, 1 s while it is down):
+ *   4. Connect and complete a TLS handshake within 1 s. Every second time, get /readyz within 3 s.
+ *   5. Report the result to Masters, which closes connections that must move to another master.
  * </pre>
  *
- * Health checks begin each half second whether or not the last one has ended, so that a frozen
- * master is detected within two seconds. TLS passes through from end to end: clients verify the
- * master's certificate themselves, and do not depend on what a health check accepted.
+ * A health check starts on schedule even if the previous one has not finished, so a frozen master
+ * is detected within two seconds. TLS is passed through end to end: clients verify the master's
+ * certificate themselves, and do not rely on the health checks for that.
  */
 public final class Endpoint implements AutoCloseable {
   private static final int ROUND_TRIPS = 3;
@@ -52,7 +52,7 @@ public final class Endpoint implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean closed;
 
-  /** How a master is reached and checked. */
+  /** The route to a master and its health probe. */
   private record Target(Route route, Probe probe) {}
 
   private Endpoint(ServerSocket listener, Map<NodeSpec, Target> targets) {

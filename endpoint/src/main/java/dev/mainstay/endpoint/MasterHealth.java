@@ -1,13 +1,13 @@
 package dev.mainstay.endpoint;
 
 /**
- * The health of a master by all checks so far. Whether it is alive (it answers a TLS handshake) and
- * whether it is ready (its {@code /readyz}) are separate: a handshake takes milliseconds whatever
- * the load, which tells a frozen master from a slow one. Two checks in a row with another result
- * change either; the very first one decides at once.
+ * The health of a master, based on all checks so far. Liveness (it completes a TLS handshake) and
+ * readiness ({@code /readyz}) are tracked separately. A handshake takes milliseconds under any
+ * load, which distinguishes a frozen master from a slow one. Either value changes after two
+ * consecutive checks with the opposite result. The very first check takes effect immediately.
  *
- * @param asked whether its readiness was checked since it is alive; until then it counts as not
- *     ready
+ * @param asked whether readiness was checked since the master became live; until then it is treated
+ *     as not ready
  */
 record MasterHealth(Level alive, Level ready, boolean asked) {
   private static final int FALL = 2;
@@ -19,9 +19,9 @@ record MasterHealth(Level alive, Level ready, boolean asked) {
   static final MasterHealth NONE = new MasterHealth(UNSEEN, UNSEEN, false);
 
   /**
-   * What counts as true, and how many checks in a row have said otherwise.
+   * The current value, and how many consecutive checks have contradicted it.
    *
-   * @param otherwise at least 0, less than what changes it
+   * @param otherwise at least 0, and below the threshold that changes the value
    */
   record Level(boolean holds, int otherwise) {
     Level after(boolean seen) {

@@ -1,6 +1,6 @@
 package dev.mainstay.endpoint;
 
-/** Whether a master takes new connections; in the order in which masters are tried. */
+/** Whether a master accepts new connections. The constants are in order of preference. */
 public enum MasterState {
   /** Its API is alive and says that it is ready. */
   READY,

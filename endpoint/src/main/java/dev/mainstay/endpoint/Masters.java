@@ -19,20 +19,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable: what is known of each master, and what follows from it, all under one lock.
+ * Mutable: the health and the connections of all masters, guarded by one lock.
  *
  * <ul>
- *   <li>A new connection goes to the first master in the order of {@link Choice}, and to none whose
- *       etcd does not answer: requests would hang there.
- *   <li>Two health checks in a row change a master's state ({@link MasterHealth}). After a failure
- *       the next check comes sooner.
- *   <li>The connections of a master that is down are closed once another master has answered since
- *       this one began to fail; clients then reconnect to that one. The same where a master's etcd
- *       does not answer while another master is ready.
+ *   <li>A new connection goes to the first master in the order of {@link Choice}. It never goes to
+ *       a master whose etcd does not respond, because requests would hang there.
+ *   <li>Two consecutive health checks change the state of a master ({@link MasterHealth}). After a
+ *       failure, the next check runs sooner.
+ *   <li>The connections to a master that is down are closed once another master has responded since
+ *       the failures began. Clients then reconnect to that master. The same applies if a master's
+ *       etcd does not respond while another master is ready.
  * </ul>
  *
- * Where all masters stop answering at once, it is this machine's network that pauses. Connections
- * may outlive that, so they stay open.
+ * If all masters stop responding at the same time, the cause is this machine's network. Connections
+ * may survive such an outage, so they stay open.
  */
 final class Masters {
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -47,7 +47,9 @@ final class Masters {
   private long choices;
   private boolean closed;
 
-  /** Mutable, under the lock: one master. Moments are of {@link System#nanoTime}. */
+  /**
+   * Mutable, guarded by the lock: the state of one master. Times are from {@link System#nanoTime}.
+   */
   private static final class Member {
     final NodeSpec node;
     final Set<Session> sessions = new LinkedHashSet<>();
@@ -82,9 +84,9 @@ final class Masters {
   }
 
   /**
-   * The master for a new connection.
+   * The master that was selected for a new connection.
    *
-   * @param downs how often it had gone down when it was chosen
+   * @param downs how many times it had gone down when it was selected
    */
   record Chosen(NodeSpec master, int downs) {}
 
@@ -233,7 +235,10 @@ final class Masters {
     return new Check(member, number, now, number % 2 == 1 || !member.health.isSteady());
   }
 
-  /** One health check: takes what a {@link Probe} sees. A later check may end first. */
+  /**
+   * One health check, which receives the results of a {@link Probe}. Checks may finish out of
+   * order.
+   */
   final class Check implements Probe.Listener {
     private final Member member;
     private final long number;
@@ -280,7 +285,7 @@ final class Masters {
      */
     @Override
     public void late() {
-      String why = "no TLS handshake within a second";
+      String why = "the TLS handshake did not complete within one second";
       synchronized (Masters.this) {
         if (member.sessions.stream().noneMatch(session -> session.hasHeardSince(began))) {
           alive(false, why);
@@ -317,7 +322,9 @@ final class Masters {
                 ? ""
                 : forbidden
                     ? "it has not loaded its RBAC rules yet"
-                    : "/readyz says " + status + (etcd ? "" : ", as its etcd does not answer"));
+                    : "/readyz returned "
+                        + status
+                        + (etcd ? "" : " because its etcd does not respond"));
       }
     }
 

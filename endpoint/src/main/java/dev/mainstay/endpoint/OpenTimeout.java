@@ -10,7 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Opens connections with a timeout where opening them has none of its own. */
+/** Adds a timeout to a connection attempt that has none of its own. */
 final class OpenTimeout {
   private OpenTimeout() {}
 
@@ -38,7 +38,7 @@ final class OpenTimeout {
       // does nothing where it was opened at the last moment: then that connection is used
       if (!inTime) {
         opened.completeExceptionally(
-            new IOException("no connection within " + deadline.toMillis() + " ms"));
+            new IOException("cannot connect within " + deadline.toMillis() + " ms"));
       }
       return opened.get();
     } catch (InterruptedException stopped) {

@@ -15,12 +15,12 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A health check of a master's API from outside: a TLS handshake that verifies its certificate,
- * then {@code /readyz} on the same connection.
+ * Checks the API server of a master from outside. It performs a TLS handshake that verifies the
+ * certificate, and then requests {@code /readyz} on the same connection.
  *
- * @param name the endpoint's name, which its certificate must have
- * @param tls the cluster's authority and a client certificate; one for each master, or the JDK
- *     would try to resume one master's TLS session at another
+ * @param name the name of the endpoint, which the certificate must contain
+ * @param tls the cluster CA and a client certificate; each master needs its own context, or the JDK
+ *     would try to resume one master's TLS session with another
  */
 record Probe(NodeSpec master, String name, SSLContext tls) {
   static final Duration HANDSHAKE = Duration.ofSeconds(1);
@@ -110,7 +110,7 @@ record Probe(NodeSpec master, String name, SSLContext tls) {
       if (answer.wasLate()) {
         listener.unsure();
       } else {
-        listener.silent(answer.rang() ? "/readyz does not answer" : reason(failed));
+        listener.silent(answer.rang() ? "/readyz did not respond in time" : reason(failed));
       }
     }
   }
@@ -130,14 +130,14 @@ record Probe(NodeSpec master, String name, SSLContext tls) {
     try {
       return Integer.parseInt(words.length > 1 ? words[1].strip() : "");
     } catch (NumberFormatException other) {
-      throw new IOException("no HTTP answer: " + line.toString().strip(), other);
+      throw new IOException("invalid HTTP response: " + line.toString().strip(), other);
     }
   }
 
   private static String reason(IOException failed) {
     String said = String.valueOf(failed.getMessage());
     return failed instanceof SSLException && said.contains("certif")
-        ? "it has no certificate of this cluster: " + said
+        ? "its certificate is not valid for this cluster: " + said
         : said;
   }
 }

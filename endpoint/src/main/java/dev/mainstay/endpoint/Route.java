@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 
-/** How a master's API is reached. */
+/** How the control machine connects to the API server of a master. */
 public interface Route {
   /** {@code direct} or {@code ssh}: its name in output. */
   String word();
@@ -32,9 +32,9 @@ public interface Route {
   Channel open(NodeSpec master, Duration deadline) throws IOException, InterruptedException;
 
   /**
-   * To the master's own address.
+   * Connects directly to the address of the master.
    *
-   * @param port of the API on every master: 6443
+   * @param port the API server port on every master: 6443
    */
   record Direct(int port) implements Route {
     @Override
@@ -65,9 +65,9 @@ public interface Route {
   }
 
   /**
-   * Mutable: through the SSH login to the master, to its own 127.0.0.1, for masters whose port a
-   * firewall blocks. A lost login is made again by one attempt at a time, however many connections
-   * wait for it.
+   * Mutable: connects through an SSH tunnel to 127.0.0.1 on the master, for when a firewall blocks
+   * the API server port. After a lost login, only one reconnection attempt runs at a time, however
+   * many connections are waiting.
    */
   final class ThroughSsh implements Route {
     private final Hosts hosts;
@@ -105,7 +105,7 @@ public interface Route {
         return login.get();
       } catch (ExecutionException failed) {
         Throwable cause = failed.getCause();
-        throw new IOException(cause == null ? "no login" : cause.getMessage(), failed);
+        throw new IOException(cause == null ? "the SSH login failed" : cause.getMessage(), failed);
       } finally {
         if (login.isDone()) {
           logins.remove(master, login);

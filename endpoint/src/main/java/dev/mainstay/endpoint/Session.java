@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.util.Optional;
 
-/** Mutable: a client's connection and the one to its master, with the copying between them. */
+/** Mutable: copies data between a client connection and its connection to a master. */
 final class Session {
   private static final int BUFFER = 32 * 1024;
 

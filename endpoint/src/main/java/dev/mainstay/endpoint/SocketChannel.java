@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 
-/** A channel over TCP; closing one of its streams ends that direction only. */
+/** A channel over TCP. Closing one of its streams closes only that direction. */
 record SocketChannel(Socket socket, InputStream in, OutputStream out) implements Channel {
   static SocketChannel of(Socket socket) throws IOException {
     return new SocketChannel(

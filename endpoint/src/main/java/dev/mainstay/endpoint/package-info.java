@@ -1,7 +1,7 @@
 /**
- * A port on this machine that forwards to a healthy master: health checks, choice of a master,
- * failover. It knows TLS and how to reach a master's port, and must not know how a cluster is made,
- * kubeconfigs or the transport's adapter.
+ * A local port that forwards to a healthy master, with health checks, load balancing and failover.
+ * This package knows TLS and how to reach a master's port. It must not depend on cluster
+ * provisioning, kubeconfigs or the SSH library.
  */
 @NullMarked
 package dev.mainstay.endpoint;

@@ -256,7 +256,7 @@ final class EndpointIT {
     hear("m3", MasterState.DOWN);
     Change change = changes.getFirst();
     assertThat(change.sessions()).isEqualTo(1);
-    assertThat(change.why()).isEqualTo("no TLS handshake within a second");
+    assertThat(change.why()).isEqualTo("the TLS handshake did not complete within one second");
     for (int i = 0; i < 4; i++) {
       assertThat(new Client(endpoint).master()).isNotEqualTo("m3");
     }
@@ -303,7 +303,7 @@ final class EndpointIT {
     masters.keySet().forEach(name -> hear(name, MasterState.DRAINING));
     assertThat(changes)
         .extracting(Change::why)
-        .allMatch(why -> why.contains("its etcd does not answer"));
+        .allMatch(why -> why.contains("its etcd does not respond"));
     assertThat(new Client(endpoint).isClosed()).isTrue();
     master("m2").readyzText = "[-]poststarthook/rbac failed: reason withheld\n";
     await()
@@ -354,7 +354,7 @@ final class EndpointIT {
     Map<String, Client> clients = clientOfEach(endpoint);
     master("m1").readyz = 500;
     hear("m1", MasterState.DRAINING);
-    assertThat(changes.getFirst().why()).isEqualTo("/readyz says 500");
+    assertThat(changes.getFirst().why()).isEqualTo("/readyz returned 500");
     Client kept = clients.get("m1");
     assertThat(kept == null ? "" : kept.master()).isEqualTo("m1");
     for (int i = 0; i < 4; i++) {
@@ -445,7 +445,8 @@ final class EndpointIT {
     masters.values().forEach(master -> master.proves(another));
     Endpoint endpoint = endpoint();
     assertThat(endpoint.masters().values()).containsOnly(MasterState.DOWN);
-    assertThat(endpoint.why(nodes.getFirst())).contains("no certificate of this cluster");
+    assertThat(endpoint.why(nodes.getFirst()))
+        .contains("certificate is not valid for this cluster");
     assertThat(new Client(endpoint).master()).startsWith("m");
   }
 

@@ -174,7 +174,7 @@ final class MastersTest {
     Masters.Check during = masters.check(M2, 12);
     ready(13, M1);
     ready(14, M1);
-    during.alive(false, "no TLS handshake within a second");
+    during.alive(false, "the TLS handshake did not complete within one second");
     assertThat(changes).extracting(Change::sessions).containsOnly(0);
     fail(M2, 15);
     assertThat(last()).isEqualTo(new Change(M2.name(), MasterState.DOWN, 1, "connection refused"));
@@ -197,7 +197,7 @@ final class MastersTest {
                 M1.name(),
                 MasterState.DRAINING,
                 1,
-                "/readyz says 500, as its etcd does not answer"));
+                "/readyz returned 500 because its etcd does not respond"));
     assertThat(masters.close()).hasSize(1);
   }
 
@@ -210,7 +210,7 @@ final class MastersTest {
       readyz(M1, now, 500, true);
     }
     assertThat(changes)
-        .containsExactly(new Change(M1.name(), MasterState.DRAINING, 0, "/readyz says 500"));
+        .containsExactly(new Change(M1.name(), MasterState.DRAINING, 0, "/readyz returned 500"));
   }
 
   @Test

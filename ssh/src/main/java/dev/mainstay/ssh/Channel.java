@@ -4,8 +4,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * A connection in both directions, which end one by one. Its streams block for as long as nothing
- * comes, and one thread may read while another one writes.
+ * A bidirectional connection whose directions close independently. Its streams block without a
+ * timeout. One thread may read while another writes.
  */
 public interface Channel extends AutoCloseable {
   InputStream in();

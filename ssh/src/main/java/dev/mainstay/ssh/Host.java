@@ -5,7 +5,7 @@ import dev.mainstay.model.NodeSpec;
 import java.io.OutputStream;
 import java.time.Duration;
 
-/** A host that we are logged in to. Any number of threads may run commands at once. */
+/** A host that Mainstay is logged in to. Any number of threads may run commands in parallel. */
 public interface Host {
   NodeSpec node();
 

@@ -2,7 +2,7 @@ package dev.mainstay.ssh;
 
 import dev.mainstay.model.NodeSpec;
 
-/** Decides about the key of a host that is met for the first time. */
+/** Decides whether to trust the key of a host that has no pinned key yet. */
 @FunctionalInterface
 public interface HostKeyPolicy {
   /** Refuses every host whose key is not pinned. */

@@ -3,7 +3,7 @@ package dev.mainstay.ssh;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 
-/** Logs in to hosts, and keeps each login until it is closed. */
+/** Logs in to hosts, and keeps the connections open until it is closed. */
 public interface Hosts extends AutoCloseable {
   /**
    * The host of {@code node}, logged in to now or before.

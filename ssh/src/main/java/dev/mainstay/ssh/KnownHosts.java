@@ -3,7 +3,7 @@ package dev.mainstay.ssh;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -21,8 +21,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
- * Mutable: the host keys pinned by node name, so that a host may change its address but not its
- * identity. One line a node, as in OpenSSH's known_hosts: {@code m1 ssh-ed25519 AAAA...}.
+ * Mutable: the pinned host keys, by node name. A host may therefore change its address, but not its
+ * key. The file has one line per key, as in OpenSSH's known_hosts: {@code m1 ssh-ed25519 AAAA...}.
  */
 public final class KnownHosts {
   // the lock of a file holds off other processes, not other threads
@@ -36,11 +36,11 @@ public final class KnownHosts {
   private String version = "";
 
   /**
-   * A name that may get another machine.
+   * A node name that may move to another machine.
    *
-   * @param at where that one is
-   * @param before the keys of those that had the name, the last one last: a look at the new machine
-   *     may have pinned its key already
+   * @param at the address of the new machine
+   * @param before the keys that were pinned for the name, oldest first; an earlier inspection may
+   *     already have pinned the key of the new machine
    */
   private record Replacement(Address at, List<String> before) {}
 

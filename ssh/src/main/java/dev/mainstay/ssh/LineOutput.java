@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * Mutable: cuts what a command prints into lines, UTF-8 and without their ends, and hands each on
- * the moment that it is whole. A line without an end is not handed on; one that is longer than 4096
- * bytes is cut off there.
+ * Mutable: splits the output of a command into UTF-8 lines, and passes each one on without its line
+ * break as soon as it is complete. An unterminated last line is dropped. A line is truncated after
+ * 4096 bytes.
  */
 public final class LineOutput extends OutputStream {
   private static final int LONGEST = 4096;

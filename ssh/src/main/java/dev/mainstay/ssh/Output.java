@@ -1,9 +1,9 @@
 package dev.mainstay.ssh;
 
 /**
- * What came back from a remote command that ran to its end.
+ * The result of a remote command that has exited.
  *
- * @param exit the exit status; 128 and more where a signal ended it
+ * @param exit the exit status; 128 or higher if a signal terminated the command
  */
 public record Output(int exit, String stdout, String stderr) {
   public boolean isSuccess() {

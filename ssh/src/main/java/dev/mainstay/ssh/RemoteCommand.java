@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One script for one host's bash, run as root.
+ * A script that bash runs as root on one host.
  *
- * @param script the text of the script, which takes its arguments as {@code $1} and on; it holds no
- *     secret and nothing of the user's
- * @param arguments quoted by the transport, and by nobody else
- * @param stdin where everything secret or large goes
- * @param deadline how long the command may take in all
+ * @param script the text of the script, which receives its arguments as {@code $1} and following;
+ *     it contains no secrets and no user input
+ * @param arguments unquoted, because the transport quotes them
+ * @param stdin carries all secret or large input
+ * @param deadline the timeout for the whole command
  */
 public record RemoteCommand(String script, List<String> arguments, Stdin stdin, Duration deadline) {
   private static final Duration SHORT = Duration.ofSeconds(30);

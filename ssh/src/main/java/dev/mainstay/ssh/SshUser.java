@@ -4,10 +4,10 @@ import dev.mainstay.ssh.config.Destinations;
 import java.util.Optional;
 
 /**
- * What the person who runs Mainstay contributes to a login.
+ * The local user's settings and credentials for SSH logins.
  *
- * @param destinations their ssh_config, with their keys, agent and known_hosts
- * @param sudoPassword for accounts that may not use sudo without one
+ * @param destinations the user's ssh_config, including keys, agent and known_hosts
+ * @param sudoPassword for accounts whose sudo requires a password
  */
 public record SshUser(
     Destinations destinations,

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** What a remote command reads on its standard input, written as it is read. */
+/** The standard input of a remote command. It is streamed while the command reads it. */
 @FunctionalInterface
 public interface Stdin {
   /** An input that is at its end at once. */

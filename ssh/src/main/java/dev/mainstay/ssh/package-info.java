@@ -1,6 +1,6 @@
 /**
- * The transport port: commands on hosts. The adapter to Apache MINA SSHD lies in
- * dev.mainstay.ssh.mina.
+ * The interfaces for running commands on hosts over SSH. The implementation is in {@code
+ * dev.mainstay.ssh.mina}.
  */
 @NullMarked
 package dev.mainstay.ssh;

@@ -1,6 +1,7 @@
 package dev.mainstay.ssh.config;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.SshError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -12,7 +13,7 @@ import java.util.List;
 /**
  * Reads an ssh_config file together with the files that it includes.
  *
- * @param directory what relative paths of Include start from
+ * @param directory the base for relative Include paths
  */
 record ConfigFile(Path directory, Path home) {
   /** OpenSSH's own limit. */
@@ -29,8 +30,9 @@ record ConfigFile(Path directory, Path home) {
     }
     if (depth > MAX_DEPTH) {
       throw new Failure.Unreachable(
+          SshError.SSH_CONFIG_INVALID,
           file + ": Include is nested more than " + MAX_DEPTH + " levels deep",
-          "remove the Include that makes the file include itself",
+          "Remove the Include directive that makes the file include itself.",
           false);
     }
     try {
@@ -45,8 +47,9 @@ record ConfigFile(Path directory, Path home) {
       return directives;
     } catch (IOException unreadable) {
       throw new Failure.Unreachable(
+          SshError.SSH_CONFIG_UNREADABLE,
           file + " cannot be read: " + unreadable.getMessage(),
-          "check its permissions, or set " + SshConfig.VARIABLE + "=none to ignore ssh_config",
+          "Check its permissions, or set " + SshConfig.VARIABLE + "=none to ignore ssh_config.",
           false);
     }
   }

@@ -33,7 +33,7 @@ public record Destination(
       List<Path> certificates,
       boolean only,
       Optional<Path> agent) {
-    /** Who chose the files. */
+    /** Where the key files were specified. */
     public enum Origin {
       CLUSTER_FILE,
       SSH_CONFIG,
@@ -48,12 +48,12 @@ public record Destination(
    */
   public record TrustedKeys(List<Path> files, String host, int port) {}
 
-  /** What carries the connection where it is not direct. */
+  /** The proxy for a connection that is not direct. */
   public sealed interface Proxy {
-    /** Another SSH server forwards it. */
+    /** A jump host, which forwards the connection. */
     record Jump(Destination host) implements Proxy {}
 
-    /** A local shell command carries it on its standard input and output. */
+    /** A ProxyCommand, which carries the connection over its standard input and output. */
     record Command(String line) implements Proxy {}
   }
 }

@@ -4,6 +4,7 @@ import dev.mainstay.model.Address;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SshSpec;
+import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination.Identities;
 import dev.mainstay.ssh.config.Destination.Proxy;
 import dev.mainstay.ssh.config.Destination.TrustedKeys;
@@ -17,8 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Mutable (a cache): combines the cluster file with ssh_config. The cluster file has the role of
- * ssh's command line, so what it sets wins.
+ * Mutable (a cache): combines the cluster file with ssh_config. Settings in the cluster file take
+ * precedence, like options on the ssh command line.
  */
 public final class Destinations {
   private static final int MAX_JUMPS = 10;
@@ -37,7 +38,7 @@ public final class Destinations {
   /**
    * The equivalent of one ssh command line.
    *
-   * @param defaultUsers the accounts to try where nothing names one
+   * @param defaultUsers the accounts to try if no user is configured
    */
   private record Request(
       String alias,
@@ -106,7 +107,8 @@ public final class Destinations {
   private Destination compute(Request request, int depth) {
     String alias = request.alias();
     if (depth > MAX_JUMPS) {
-      throw invalid(alias, "ProxyJump forms a loop", "set ProxyJump none for the jump host itself");
+      throw invalid(
+          alias, "ProxyJump forms a loop", "Set `ProxyJump none` for the jump host itself.");
     }
     Options options = config.options(alias, request.user(), request.port());
     String written = options.hostName(alias);
@@ -180,7 +182,8 @@ public final class Destinations {
   private static Request hop(String alias, String text, Optional<Proxy> before) {
     Matcher hop = HOP.matcher(text);
     if (!hop.matches()) {
-      throw invalid(alias, "\"" + text + "\" is not a jump host", "write [USER@]HOST[:PORT]");
+      throw invalid(
+          alias, "\"" + text + "\" is not a jump host", "Use the form [USER@]HOST[:PORT].");
     }
     return new Request(
         Optional.ofNullable(hop.group("ipv6")).orElseGet(() -> hop.group("host")),
@@ -197,12 +200,13 @@ public final class Destinations {
             ? SshSpec.DEFAULT_PORT
             : text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
     if (port < 1 || port > 65_535) {
-      throw invalid(alias, "\"" + text + "\" is not a port", "write a number from 1 to 65535");
+      throw invalid(alias, "\"" + text + "\" is not a port", "Use a number from 1 to 65535.");
     }
     return port;
   }
 
   private static Failure invalid(String alias, String what, String advice) {
-    return new Failure.Unreachable("ssh_config for " + alias + ": " + what, advice, false);
+    return new Failure.Unreachable(
+        SshError.SSH_CONFIG_INVALID, "ssh_config for " + alias + ": " + what, advice, false);
   }
 }

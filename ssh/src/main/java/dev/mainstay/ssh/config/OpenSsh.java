@@ -1,6 +1,7 @@
 package dev.mainstay.ssh.config;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.SshError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,9 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 
 /**
- * Asks the installed OpenSSH client for the options of a host.
+ * Queries the installed OpenSSH client for the options of a host.
  *
- * @param arguments those that select the configuration file
+ * @param arguments the arguments that select the configuration file
  */
 record OpenSsh(List<String> arguments) {
   /** Match exec runs the user's own commands, which may take any time. */
@@ -66,8 +67,9 @@ record OpenSsh(List<String> arguments) {
       String printed = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
       if (!finished || ssh.exitValue() != 0) {
         throw new Failure.Unreachable(
-            "ssh -G " + alias + " failed: " + (finished ? printed.strip() : "it timed out"),
-            "correct your ssh_config, or set " + SshConfig.VARIABLE + "=none to ignore it",
+            SshError.SSH_CONFIG_INVALID,
+            "`ssh -G " + alias + "` failed: " + (finished ? printed.strip() : "it timed out"),
+            "Correct your ssh_config, or set " + SshConfig.VARIABLE + "=none to ignore it.",
             false);
       }
       return Optional.of(parse(printed));

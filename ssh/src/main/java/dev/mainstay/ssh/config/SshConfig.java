@@ -1,6 +1,7 @@
 package dev.mainstay.ssh.config;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.SshError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,8 +61,9 @@ public final class SshConfig {
     if (!chosen.isEmpty()) {
       if (!Files.isRegularFile(Path.of(chosen))) {
         throw new Failure.Usage(
-            VARIABLE + " names " + chosen + ", which is not a file",
-            "name an ssh_config file, or unset the variable");
+            SshError.SSH_CONFIG_UNREADABLE,
+            VARIABLE + " is set to " + chosen + ", which is not a file",
+            "Set the variable to an ssh_config file, or unset it.");
       }
       return new SshConfig(
           directory, environment, List.of(reader.read(Path.of(chosen))), List.of("-F", chosen));

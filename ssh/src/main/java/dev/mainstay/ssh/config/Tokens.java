@@ -2,6 +2,7 @@ package dev.mainstay.ssh.config;
 
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.UserPath;
+import dev.mainstay.ssh.SshError;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -36,8 +37,9 @@ record Tokens(
   String command(String text) {
     if (text.contains("%r") && !SAFE_IN_SHELL.matcher(user).matches()) {
       throw new Failure.Unreachable(
+          SshError.SSH_USER_NAME_UNSAFE,
           "the user name \"" + user + "\" cannot be passed to the ProxyCommand of " + alias,
-          "use an account whose name has only letters, digits and . _ - @",
+          "Use an account whose name contains only letters, digits and the characters . _ - @.",
           false);
     }
     return expand(text);

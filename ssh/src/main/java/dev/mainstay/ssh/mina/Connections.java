@@ -10,8 +10,8 @@ import org.apache.sshd.client.session.ClientSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable: the connections to one host, made again where they were lost. One is enough, unless its
- * server opens few sessions on each (MaxSessions).
+ * Mutable: the connections to one host, which are reopened if they are lost. One connection is
+ * enough unless the server limits the sessions per connection (MaxSessions).
  */
 final class Connections {
   private final Opener opener;
@@ -20,10 +20,10 @@ final class Connections {
   private final List<Connection> open = new CopyOnWriteArrayList<>();
   private volatile @Nullable Opened latest;
 
-  /** A connection that is logged in, and the fingerprint of the host at its other end. */
+  /** An authenticated connection and the fingerprint of the host's key. */
   record Opened(ClientSession session, String fingerprint) {}
 
-  /** Logs in, or says in a Failure why that cannot be. */
+  /** Logs in, or throws a Failure that explains why it cannot. */
   interface Opener {
     Opened open() throws InterruptedException;
   }
@@ -32,7 +32,7 @@ final class Connections {
     this.opener = opener;
   }
 
-  /** Mutable: one connection, and how many sessions its server opens on it. */
+  /** Mutable: one connection and the number of sessions that its server allows on it. */
   static final class Connection {
     private final ClientSession session;
     private int used;

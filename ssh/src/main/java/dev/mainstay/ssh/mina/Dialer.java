@@ -2,6 +2,7 @@ package dev.mainstay.ssh.mina;
 
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination;
 import dev.mainstay.ssh.config.Destination.Identities;
 import dev.mainstay.ssh.config.Destination.Proxy;
@@ -39,7 +40,7 @@ final class Dialer {
     ClientSession session(Destination jump) throws InterruptedException;
   }
 
-  /** Where to connect to, and what has to be closed with the connection. */
+  /** The addresses to connect to, and the tunnel or proxy to close with the connection. */
   private record Route(List<InetAddress> addresses, int port, Closeable carrier) {
     void close() {
       try {
@@ -194,9 +195,10 @@ final class Dialer {
       return new Route(addresses, login.destination.port(), () -> {});
     } catch (UnknownHostException unknown) {
       throw new Failure.Unreachable(
+          SshError.SSH_HOST_UNRESOLVED,
           login.node.label(),
           "the name " + login.host() + " cannot be resolved",
-          "check the name in the cluster file and in ~/.ssh/config",
+          "Check the name in the cluster file and in ~/.ssh/config.",
           true);
     }
   }
@@ -211,9 +213,15 @@ final class Dialer {
       return local(forward.getBoundAddress().getPort(), forward);
     } catch (IOException | IllegalStateException broken) {
       throw new Failure.Unreachable(
+          SshError.JUMP_FORWARDING_FAILED,
           login.node.label(),
-          "the jump host " + jump.alias() + " does not forward: " + LoginFailure.reason(broken),
-          "allow TCP forwarding for " + session.getUsername() + " in its sshd_config",
+          "the jump host "
+              + jump.alias()
+              + " cannot forward the connection: "
+              + LoginFailure.reason(broken),
+          "Allow TCP forwarding for "
+              + session.getUsername()
+              + " in the sshd_config of the jump host.",
           true);
     }
   }

@@ -1,9 +1,13 @@
 package dev.mainstay.ssh.mina;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.KnownHosts;
+import dev.mainstay.ssh.SshError;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
@@ -17,7 +21,7 @@ import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.signature.Signature;
 
-/** Holds a host to the key that is pinned for its node. */
+/** Verifies that a host presents the key that is pinned for its node. */
 final class HostKeys {
   private final KnownHosts knownHosts;
   private final HostKeyPolicy policy;
@@ -55,9 +59,10 @@ final class HostKeys {
     if (login.trusted.revoke(presented)) {
       login.refusal =
           new Failure.Unreachable(
+              SshError.HOST_KEY_REVOKED,
               label,
-              "its host key " + shown + " is marked @revoked in your known_hosts",
-              "give the host a new key, or check that this is the right host",
+              "its SSH host key " + shown + " is marked @revoked in your known_hosts",
+              "Check that this is the right host. If it is, generate a new host key on it.",
               false);
       return false;
     }
@@ -67,21 +72,20 @@ final class HostKeys {
       }
       login.refusal =
           Failure.Unreachable.provenOther(
+              SshError.HOST_KEY_CHANGED,
               label,
-              "another machine answers: its host key is "
-                  + shown
-                  + ", pinned for "
-                  + node.name()
-                  + " is "
-                  + login.pinned.stream()
-                      .map(KeyUtils::getFingerPrint)
-                      .collect(Collectors.joining(" or ")),
-              "nothing was changed. If the address is wrong, mend it in the file. If a node was"
-                  + " reinstalled, or another machine is to take its place: mainstay apply"
-                  + " --replace NAME. If it only got a new host key: remove the line '"
-                  + node.name()
-                  + " ...' from "
-                  + knownHosts.file());
+              "a different machine responds at this address: its SSH host key is %s, but the key pinned for %s is %s"
+                  .formatted(
+                      shown,
+                      node.name(),
+                      login.pinned.stream()
+                          .map(KeyUtils::getFingerPrint)
+                          .collect(Collectors.joining(" or "))),
+              Message.of(
+                  "Nothing was changed. If the address is wrong, correct it in the cluster file. If"
+                      + " the host was reinstalled or replaced, run %s. If only its host key"
+                      + " changed, remove the line that starts with \"%s \" from %s.",
+                  mainstay("apply --replace NAME"), node.name(), knownHosts.file()));
       return false;
     }
     if (login.trusted.vouchFor(presented)) {
@@ -110,14 +114,15 @@ final class HostKeys {
         ? policy.accepts(node, fingerprint)
         : policy.acceptsDespiteConflict(node, fingerprint))) {
       throw new Failure.Unreachable(
+          SshError.HOST_KEY_UNKNOWN,
           label,
-          "its host key " + shown + " is not known yet" + conflict,
-          "compare it with the host's own (there: ssh-keygen -lf"
-              + " /etc/ssh/ssh_host_ed25519_key.pub). Then answer yes on a terminal, pass"
-              + " --accept-new-host-keys, or "
+          "its SSH host key " + shown + " is not trusted yet" + conflict,
+          "Compare the fingerprint with the output of `ssh-keygen -lf"
+              + " /etc/ssh/ssh_host_ed25519_key.pub` on the host. If they match, confirm the key in"
+              + " a terminal, pass `--accept-new-host-keys`, or "
               + (login.isJumpHost()
-                  ? "log in once with ssh, which adds it to your known_hosts"
-                  : "write what is in that file as hostKey into the cluster file"),
+                  ? "log in once with `ssh` to add the key to your known_hosts."
+                  : "set hostKey in the cluster file to the content of that file."),
           false);
     }
     pin(node, key);
@@ -143,9 +148,11 @@ final class HostKeys {
       return UserKnownHosts.plain(parsed);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException broken) {
       throw new Failure.Unreachable(
+          SshError.PINNED_KEY_INVALID,
           label,
-          "the pinned host key is not a public key: " + key,
-          "write it as in known_hosts: ssh-ed25519 AAAA...",
+          "the pinned host key is not a valid public key: " + key,
+          "Write the key as in known_hosts: the key type, such as ssh-ed25519, and then the Base64"
+              + " key.",
           false);
     }
   }

@@ -10,12 +10,15 @@ import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.AttributeRepository;
 import org.jspecify.annotations.Nullable;
 
-/** Mutable: what a session is for, carried along so that its host key can be judged. */
+/**
+ * Mutable: the state of one login attempt. It is attached to the session so that the host key can
+ * be verified.
+ */
 final class Login {
   static final AttributeRepository.AttributeKey<Login> KEY =
       new AttributeRepository.AttributeKey<>();
 
-  /** Whose keys a login offers first; sshd hears only six. */
+  /** Which keys a login offers first. By default, sshd allows only six attempts. */
   enum First {
     KEY_FILE,
     AGENT

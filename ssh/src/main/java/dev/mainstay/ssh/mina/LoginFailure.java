@@ -1,6 +1,7 @@
 package dev.mainstay.ssh.mina;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination.Identities;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 
-/** What to tell of a login that failed. */
+/** Turns a failed login into a message with advice. */
 final class LoginFailure {
   /** What MINA says where no key was accepted, and what sshd says before it has heard them all. */
   private static final String NO_MORE_KEYS = "No more authentication methods";
@@ -28,19 +29,23 @@ final class LoginFailure {
 
   static Failure silentAgent(Login login, Duration waited) {
     return new Failure.Unreachable(
+        SshError.SSH_AGENT_TIMEOUT,
         login.node.label(),
-        "the SSH agent was asked for a key, and did not answer within " + waited.toSeconds() + " s",
-        "confirm or touch what it asks for in time, name a key file in ssh.key, or leave the"
-            + " agent out: unset SSH_AUTH_SOCK",
+        "the SSH agent did not respond within " + waited.toSeconds() + " s",
+        "If the agent asks you to confirm or to touch a security key, do so in time. Otherwise, set"
+            + " ssh.key to a key file, or unset SSH_AUTH_SOCK to bypass the agent.",
         true);
   }
 
   static Failure proxyCommand(Login login, String errors) {
     return new Failure.Unreachable(
+        SshError.PROXY_COMMAND_FAILED,
         login.node.label(),
         "its ProxyCommand did not connect to an SSH server"
             + (errors.isEmpty() ? "" : ": " + errors),
-        "check the ProxyCommand in your ssh_config: ssh -v " + login.destination.alias(),
+        "Check the ProxyCommand in your ssh_config. To debug it, run `ssh -v "
+            + login.destination.alias()
+            + "`.",
         true);
   }
 
@@ -53,34 +58,37 @@ final class LoginFailure {
     String at = login.endpoint();
     if (why.contains(TOO_MANY_KEYS)) {
       return new Failure.Unreachable(
+          SshError.SSH_TOO_MANY_KEYS,
           label,
-          user + " may not log in: too many keys were offered: " + why,
-          "name the right key in ssh.key, which is offered first, or leave only that one in the"
-              + " agent (ssh-add -D, then ssh-add KEY)",
+          "cannot log in as " + user + ", because too many keys were offered: " + why,
+          "Set ssh.key to the right key, so that it is offered first. Alternatively, keep only that"
+              + " key in the agent: run `ssh-add -D`, then `ssh-add KEY`.",
           false);
     }
     if (connected && why.contains(NO_MORE_KEYS)) {
       return new Failure.Unreachable(
+          SshError.SSH_KEY_REJECTED,
           label,
-          user + " may not log in: no key was accepted",
+          "cannot log in as " + user + ": no key was accepted",
           unusableKeys(login)
-              + "Put your public key into ~"
+              + "Add your public key to ~"
               + login.user
-              + "/.ssh/authorized_keys on the host, or name the right key in "
+              + "/.ssh/authorized_keys on the host, or specify the right key in "
               + (login.isJumpHost()
-                  ? "ssh.jump.key or ssh_config. A jump host does not use ssh.user and ssh.key"
-                  : "ssh.key")
+                  ? "ssh.jump.key or ssh_config. A jump host does not use ssh.user and ssh.key."
+                  : "ssh.key.")
               + (login.user.equals("root") && !login.isJumpHost()
-                  ? ". Where root may not log in at all: ssh: {user: NAME}, an account with sudo"
+                  ? " If root logins are disabled, set ssh.user to an account with sudo."
                   : ""),
           false);
     }
     if (why.contains("refused")) {
       return new Failure.Unreachable(
+          SshError.SSH_CONNECTION_REFUSED,
           label,
-          "nothing listens on " + at,
-          "is sshd running there, and is ssh.port right? After logins that failed, fail2ban there"
-              + " refuses this machine for a while",
+          "the connection to " + at + " was refused",
+          "Check that sshd is running on the host and that ssh.port is correct. After failed"
+              + " logins, fail2ban may block this machine for a while.",
           true);
     }
     if (why.contains("timeout")
@@ -88,9 +96,13 @@ final class LoginFailure {
         || why.contains("imed out")
         || why.contains("No route to host")) {
       return new Failure.Unreachable(
+          SshError.SSH_HOST_UNREACHABLE,
           label,
-          "no answer from " + at + " (" + why + ")",
-          "is the host on, is the address right, does a firewall drop port " + port + "?",
+          "no response from " + at + " (" + why + ")",
+          "Check that the host is running, that the address is correct, and that no firewall blocks"
+              + " port "
+              + port
+              + ".",
           true);
     }
     if (connected
@@ -98,25 +110,29 @@ final class LoginFailure {
         && login.greeting.isBlank()
         && login.destination.proxy().isPresent()) {
       return new Failure.Unreachable(
+          SshError.JUMP_FORWARDING_FAILED,
           label,
           "the jump host did not connect to " + at,
-          "check that the host is running, that the jump host can reach it, and that the jump host"
-              + " allows TCP forwarding (AllowTcpForwarding, PermitOpen)",
+          "Check that the host is running, that the jump host can reach it, and that the jump host"
+              + " allows TCP forwarding (AllowTcpForwarding, PermitOpen).",
           true);
     }
     if (connected && !login.isMet) {
       return new Failure.Unreachable(
+          SshError.SSH_CONNECTION_DROPPED,
           label,
-          "its SSH server hung up at once"
+          "its SSH server closed the connection immediately"
               + (login.greeting.isBlank() ? "" : ": " + login.greeting.strip()),
-          "wait some minutes: after logins that failed it may refuse this machine for a while"
-              + " (PerSourcePenalties, MaxStartups in its sshd_config; fail2ban)",
+          "Wait a few minutes, then try again. After failed logins, the host may block this machine"
+              + " for a while (PerSourcePenalties or MaxStartups in sshd_config, or fail2ban).",
           true);
     }
     return new Failure.Unreachable(
+        SshError.SSH_LOGIN_FAILED,
         label,
         "cannot log in at " + at + ": " + why,
-        "try: ssh -p " + port + " " + login.user + "@" + login.destination.alias(),
+        "To investigate, run `ssh -p %s %s@%s`."
+            .formatted(port, login.user, login.destination.alias()),
         true);
   }
 
@@ -132,7 +148,7 @@ final class LoginFailure {
     for (PrivateKeys.Key key : login.keys) {
       if (key.pair().isEmpty()) {
         text.append(key.file())
-            .append(" can only be used through the SSH agent: check ssh-add -l. ");
+            .append(" can only be used through the SSH agent. Check that `ssh-add -l` lists it. ");
       }
       if (key.certificates().stream()
           .anyMatch(one ->

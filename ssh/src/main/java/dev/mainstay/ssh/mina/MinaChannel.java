@@ -13,7 +13,7 @@ import org.apache.sshd.common.channel.ChannelPipedSink;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.apache.sshd.core.CoreModuleProperties;
 
-/** A channel of SSH's own kind direct-tcpip (RFC 4254, 7.2). */
+/** An SSH channel of type direct-tcpip (RFC 4254, 7.2). */
 final class MinaChannel implements Channel {
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -42,8 +42,8 @@ final class MinaChannel implements Channel {
   }
 
   /**
-   * Passes the other end's end on to who reads: MINA's channel takes note of it, and lets the
-   * reader wait for the end of both directions, which may never come.
+   * Signals the remote EOF to the reader. MINA only records it, and would keep the reader waiting
+   * until both directions are closed, which may never happen.
    */
   private record EndOfInput(ChannelDirectTcpip channel) implements ChannelListener {
     private static final String EOF = "SSH_MSG_CHANNEL_EOF";

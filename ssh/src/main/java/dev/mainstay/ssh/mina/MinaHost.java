@@ -1,12 +1,16 @@
 package dev.mainstay.ssh.mina;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Channel;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.SshError;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -29,7 +33,9 @@ import org.apache.sshd.common.channel.exception.SshChannelOpenException;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.jspecify.annotations.Nullable;
 
-/** Mutable: one login, made again before the next command where it was lost. */
+/**
+ * Mutable: the login to one host. If the connection is lost, it reconnects before the next command.
+ */
 final class MinaHost implements Host {
   private static final Duration OPEN_DEADLINE = Duration.ofSeconds(15);
   // what images for clouds tell root
@@ -106,10 +112,11 @@ final class MinaHost implements Host {
     String said = instead.tail(3);
     Matcher other = OTHER_ACCOUNT.matcher(said);
     return new Failure.Unreachable(
+        SshError.SSH_COMMANDS_BLOCKED,
         label(),
-        "%s may log in, and run no commands: %s"
+        "%s can log in but cannot run commands: %s"
             .formatted(connections.user(), said.isEmpty() ? "exit status " + instead.exit() : said),
-        "name an account that may in the cluster file: ssh: {user: %s}"
+        "In the cluster file, specify an account that can run commands: `ssh: {user: %s}`."
             .formatted(other.find() ? other.group(1) : "NAME"),
         false);
   }
@@ -135,17 +142,22 @@ final class MinaHost implements Host {
     return switch (refused.getReasonCode()) {
       case SshConstants.SSH_OPEN_ADMINISTRATIVELY_PROHIBITED ->
           new Failure.Unreachable(
+              SshError.SSH_FORWARDING_DISABLED,
               label(),
-              "its SSH server does not forward to 127.0.0.1:" + port,
-              "allow it in sshd_config: AllowTcpForwarding local, PermitOpen 127.0.0.1:" + port,
+              "its SSH server does not allow forwarding to 127.0.0.1:" + port,
+              "Set `AllowTcpForwarding local` and `PermitOpen 127.0.0.1:"
+                  + port
+                  + "` in the host's sshd_config.",
               false);
       case SshConstants.SSH_OPEN_CONNECT_FAILED ->
           new Failure.Unreachable(
+              SshError.FORWARDED_PORT_CLOSED,
               label(),
-              "nothing listens on its 127.0.0.1:" + port,
-              "mainstay status shows how it is",
+              "nothing is listening on 127.0.0.1:" + port + " on the host",
+              Message.of("Run %s to check the node.", mainstay("status")),
               true);
-      default -> lost("no channel to its 127.0.0.1:" + port + ": " + refused.getMessage());
+      default ->
+          lost("cannot open an SSH tunnel to 127.0.0.1:" + port + ": " + refused.getMessage());
     };
   }
 
@@ -175,7 +187,7 @@ final class MinaHost implements Host {
     }
     Privilege.requirePasswordToHelp(label(), user, plain);
     if (sudoPassword.isEmpty()) {
-      throw Privilege.denied(label(), user + " is not root, and sudo wants a password", plain);
+      throw Privilege.denied(label(), user + " is not root, and sudo requires a password", plain);
     }
     Output asked =
         execute(
@@ -205,9 +217,10 @@ final class MinaHost implements Host {
       if (!closed) {
         feeder.interrupt();
         throw new Failure.Failed(
+            SshError.REMOTE_COMMAND_TIMEOUT,
             label(),
-            "not done within " + command.deadline().toSeconds() + " s",
-            "look at the host; the command may still be running there");
+            "the command did not finish within " + command.deadline().toSeconds() + " s",
+            "Check the host. The command may still be running there.");
       }
       Integer exit = channel.getExitStatus();
       if (exit != null) {
@@ -217,7 +230,7 @@ final class MinaHost implements Host {
         return new Output(
             ENDED_BY_SIGNAL, "", stderr.toString(StandardCharsets.UTF_8) + channel.getExitSignal());
       }
-      throw lost("the connection was lost in the middle of a command");
+      throw lost("the connection was lost while a command was running");
     } catch (IllegalStateException closed) {
       // what MINA says of a session that was closed since it was looked at
       throw lost("the connection was lost: " + LoginFailure.reason(closed));
@@ -249,9 +262,11 @@ final class MinaHost implements Host {
       }
       if (System.nanoTime() - began > Math.min(patience.toNanos(), deadline.toNanos())) {
         throw new Failure.Unreachable(
+            SshError.SSH_SESSION_LIMIT,
             label(),
-            "its SSH server opens no session for a command",
-            "raise MaxSessions in its sshd_config, and see who holds the others",
+            "its SSH server refuses to open a session for a command",
+            "Increase MaxSessions in the host's sshd_config, and check what is using the other"
+                + " sessions.",
             false);
       }
       Thread.sleep(FULL_PAUSE);
@@ -293,7 +308,9 @@ final class MinaHost implements Host {
     }
   }
 
-  /** The caller's own, who may hand it to a channel that is refused first. */
+  /**
+   * Keeps the caller's stream open, so that it can be reused after the server refuses a channel.
+   */
   private static final class NotClosed extends FilterOutputStream {
     NotClosed(OutputStream out) {
       super(out);
@@ -362,7 +379,7 @@ final class MinaHost implements Host {
     }
   }
 
-  /** Mutable: the way to a command, which may end before it has read all. */
+  /** Mutable: the standard input of a command, which may exit before it has read everything. */
   private static final class CommandInput extends FilterOutputStream {
     boolean hasEnded;
 
@@ -402,17 +419,22 @@ final class MinaHost implements Host {
     }
     Failure failure =
         new Failure.Failed(
+            SshError.UPLOAD_SOURCE_UNREADABLE,
             label(),
-            "what was to be sent there could not be read: " + LoginFailure.reason(unread),
-            "part of it may have arrived; look at this machine's disk, then run the same command"
-                + " again");
+            "cannot read the data to send to the host: " + LoginFailure.reason(unread),
+            "The host may have received part of the data. Check the disk of this machine, then run"
+                + " the same command again.");
     failure.initCause(unread);
     return failure;
   }
 
   private Failure lost(String why) {
     return new Failure.Unreachable(
-        label(), why, "is the host on? then run the same command again", true);
+        SshError.SSH_CONNECTION_LOST,
+        label(),
+        why,
+        "Check that the host is running, then run the same command again.",
+        true);
   }
 
   void close() {

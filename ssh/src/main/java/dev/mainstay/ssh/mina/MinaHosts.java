@@ -29,10 +29,10 @@ import org.apache.sshd.client.SshClient;
 import org.apache.sshd.client.session.ClientSession;
 
 /**
- * Mutable: all logins of one process, over one MINA client.
+ * Mutable: all SSH logins of one process, which share one MINA client.
  *
- * <p>A host's key is looked up by the node's name and never by its address, so that a moved host is
- * still checked and another machine at its address is refused.
+ * <p>Host keys are looked up by node name, never by address. A host that moved is therefore still
+ * verified, and a different machine at its address is rejected.
  */
 public final class MinaHosts implements Hosts {
   private static final Duration AGAIN = Duration.ofSeconds(5);
@@ -47,7 +47,7 @@ public final class MinaHosts implements Hosts {
   private final Map<Object, Missed> missed = new ConcurrentHashMap<>();
   private final Map<Destination, MinaHost> jumps = new ConcurrentHashMap<>();
 
-  /** A login that failed, and when that was, in {@link System#nanoTime}. */
+  /** A failed login and its time, from {@link System#nanoTime}. */
   private record Missed(Failure.Unreachable failure, long nanos) {}
 
   /** Starts a client with no login yet. */

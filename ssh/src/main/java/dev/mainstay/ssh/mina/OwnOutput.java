@@ -6,9 +6,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Mutable: lets through what a script prints, and drops what a login shell's own files print before
- * it. Bash reads {@code ~/.bashrc} also where sshd starts it for a command (bash(1), INVOCATION),
- * and greets there whoever its owner wished to greet.
+ * Mutable: passes on the output of a script, and drops what the login shell prints before it. Bash
+ * reads {@code ~/.bashrc} even when sshd starts it for a command (bash(1), INVOCATION), and that
+ * file may print a greeting.
  */
 final class OwnOutput extends FilterOutputStream {
   /** Its first byte occurs in it once, so that a mismatch never hides the beginning of another. */

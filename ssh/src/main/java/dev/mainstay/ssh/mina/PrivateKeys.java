@@ -3,6 +3,7 @@ package dev.mainstay.ssh.mina;
 import dev.mainstay.model.Failure;
 import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination.Identities;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,9 +45,9 @@ final class PrivateKeys {
   /**
    * A key file.
    *
-   * @param pair empty where the file has a passphrase, is a public key, or holds no key
-   * @param publicKey by which the key is found in the agent
-   * @param problem why there is no pair
+   * @param pair empty if the file has a passphrase, is a public key, or contains no key
+   * @param publicKey identifies the key in the agent
+   * @param problem why there is no key pair
    */
   record Key(
       Path file,
@@ -119,7 +120,7 @@ final class PrivateKeys {
           SecurityUtils.loadKeyPairIdentities(
               null, NamedResource.ofName(file.toString()), in, password);
       if (found == null || !found.iterator().hasNext()) {
-        throw new IOException("it holds no private key");
+        throw new IOException("it contains no private key");
       }
       KeyPair pair = found.iterator().next();
       return new Key(file, Optional.of(pair), Optional.of(pair.getPublic()), List.of(), "");
@@ -194,24 +195,36 @@ final class PrivateKeys {
   private static Failure unusable(Key key, String label) {
     String file = key.file().toString();
     String advice =
-        "give an OpenSSH private key; one with a passphrase goes into ssh-agent (ssh-add)";
+        "Specify an OpenSSH private key. If the key has a passphrase, add it to the SSH agent with"
+            + " `ssh-add`.";
     if (file.endsWith(".ppk")) {
-      advice = "it is PuTTY's: puttygen " + file + " -O private-openssh -o id_mainstay";
+      advice =
+          "This is a PuTTY key. Convert it with `puttygen "
+              + file
+              + " -O private-openssh -o id_mainstay`.";
     } else if (file.endsWith(".pub")) {
-      advice = "start the SSH agent that has this key, or name the private key: leave .pub out";
+      advice =
+          "Start the SSH agent that has this key, or specify the private key by removing .pub from"
+              + " the path.";
     }
     return new Failure.Unreachable(
-        label, "cannot use the key " + file + ": " + key.problem(), advice, false);
+        SshError.SSH_KEY_UNUSABLE,
+        label,
+        "cannot use the key " + file + ": " + key.problem(),
+        advice,
+        false);
   }
 
   private static void checkFile(Path key, String label) {
     if (!Files.isReadable(key) || Files.isDirectory(key)) {
       throw new Failure.Unreachable(
+          SshError.SSH_KEY_NOT_FOUND,
           label,
           "the key file "
               + key
-              + (Files.isDirectory(key) ? " is a folder" : " does not exist or cannot be read"),
-          "set ssh.key to your private key, or leave it out to use ssh-agent and ~/.ssh",
+              + (Files.isDirectory(key) ? " is a directory" : " does not exist or cannot be read"),
+          "Set ssh.key to your private key file, or remove the setting to use the SSH agent and the"
+              + " keys in ~/.ssh.",
           false);
     }
     if (key.toString().endsWith(".pub")) {
@@ -222,7 +235,11 @@ final class PrivateKeys {
       if (mode.contains(PosixFilePermission.GROUP_READ)
           || mode.contains(PosixFilePermission.OTHERS_READ)) {
         throw new Failure.Unreachable(
-            label, "the key file " + key + " can be read by others", "chmod 600 " + key, false);
+            SshError.SSH_KEY_PERMISSIONS,
+            label,
+            "the key file " + key + " is readable by other users",
+            "Run `chmod 600 " + key + "`.",
+            false);
       }
     } catch (IOException | UnsupportedOperationException noPosix) {
       // a file system without modes: nothing to hold against the key

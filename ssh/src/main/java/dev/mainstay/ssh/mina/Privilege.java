@@ -2,8 +2,9 @@ package dev.mainstay.ssh.mina;
 
 import dev.mainstay.model.Failure;
 import dev.mainstay.ssh.Output;
+import dev.mainstay.ssh.SshError;
 
-/** How an account becomes root, and what to tell the user where it cannot. */
+/** How an account becomes root, and the failures to report if it cannot. */
 enum Privilege {
   IS_ROOT(""),
   SUDO("sudo -n -- "),
@@ -32,27 +33,30 @@ enum Privilege {
     }
     if (said.contains("must have a tty")) {
       throw new Failure.Unreachable(
+          SshError.SUDO_REQUIRES_TTY,
           label,
           "sudo requires a terminal for " + user + ": " + refusal.tail(1),
-          "run visudo on the host and add this line: Defaults:" + user + " !requiretty",
+          "Run `visudo` on the host and add the line `Defaults:" + user + " !requiretty`.",
           false);
     }
   }
 
   static Failure wrongPassword(String label, String user, Output output) {
     return new Failure.Unreachable(
+        SshError.SUDO_PASSWORD_REJECTED,
         label,
-        "sudo does not take the password of " + user + ": " + output.tail(2),
-        "check the password, and that sudoers allows this user to run every command",
+        "sudo rejected the password of " + user + ": " + output.tail(2),
+        "Check the password, and check that sudoers allows this user to run all commands.",
         false);
   }
 
   static Failure denied(String label, String what, Output output) {
     return new Failure.Unreachable(
+        SshError.ROOT_ACCESS_REQUIRED,
         label,
         what + (output.stderr().isBlank() ? "" : ": " + output.tail(2)),
-        "log in as root (ssh.user), allow sudo without a password, or pass --ask-sudo-password"
-            + " (or MAINSTAY_SUDO_PASSWORD in the environment)",
+        "Log in as root (ssh.user), allow sudo without a password, or provide the password with"
+            + " `--ask-sudo-password` or MAINSTAY_SUDO_PASSWORD.",
         false);
   }
 }

@@ -11,9 +11,9 @@ import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
 /**
- * The user's SSH agent over its Unix socket: a length of four bytes, then a message
- * (draft-ietf-sshm-ssh-agent). MINA's own client needs native code; the JDK does not. Mutable: a
- * connection that is asked one thing at a time.
+ * Mutable: a connection to the user's SSH agent over its Unix socket, with one request at a time.
+ * Each message is preceded by its length in four bytes (draft-ietf-sshm-ssh-agent). MINA's own
+ * agent client needs native code; this class needs only the JDK.
  */
 final class UnixAgent extends AbstractAgentProxy {
   private static final int MAX_MESSAGE = 1 << 20;
@@ -58,7 +58,8 @@ final class UnixAgent extends AbstractAgentProxy {
     }
     int length = read(Integer.BYTES).getInt();
     if (length <= 0 || length > MAX_MESSAGE) {
-      throw new IOException("the SSH agent answered with " + length + " bytes");
+      throw new IOException(
+          "the SSH agent sent a response with an invalid length of " + length + " bytes");
     }
     return new ByteArrayBuffer(read(length).array());
   }

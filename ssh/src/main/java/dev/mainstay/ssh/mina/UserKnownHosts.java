@@ -26,9 +26,9 @@ final class UserKnownHosts {
   private final Map<Path, List<KnownHostEntry>> files = new ConcurrentHashMap<>();
 
   /**
-   * What the files have for one host.
+   * The known_hosts entries for one host.
    *
-   * @param authorities the keys of {@code @cert-authority} lines
+   * @param authorities the CA keys from {@code @cert-authority} lines
    */
   record Entries(
       String host, List<PublicKey> keys, List<PublicKey> authorities, List<PublicKey> revoked) {

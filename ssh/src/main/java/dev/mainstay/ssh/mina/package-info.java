@@ -1,4 +1,6 @@
-/** The transport over Apache MINA SSHD; no type of MINA leaves this package. */
+/**
+ * Implements the SSH transport with Apache MINA SSHD. No MINA type is exposed outside this package.
+ */
 @NullMarked
 package dev.mainstay.ssh.mina;
 

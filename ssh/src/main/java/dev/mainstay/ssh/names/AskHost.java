@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Asks a host for its address where the control machine cannot resolve it: the name exists only
- * behind a jump host, or the login goes through a tunnel on loopback.
+ * Queries a host for its own address if the control machine cannot resolve it. That happens if the
+ * name exists only behind a jump host, or if the login goes through a tunnel on loopback.
  */
 final class AskHost {
   /** Prints "own ADDRESS" for its addresses, and "named ADDRESS" for those of the name $1. */
@@ -38,10 +38,12 @@ final class AskHost {
     } catch (Failure failure) {
       return new Answer(
           List.of(),
-          "the address of %s is not known, and the host cannot be asked: %s"
+          "cannot resolve %s, and cannot query the host for its address: %s"
               .formatted(query.name(), failure.what()),
           failure.isOtherMachine()
-              ? "to replace the node, write the new host's address: " + node.lineWith("IP")
+              ? "To replace the node, specify the address of the new host: `"
+                  + node.lineWith("IP")
+                  + "`."
               : failure.advice());
     }
     List<Address> own = addresses(printed, "own ");
@@ -54,14 +56,15 @@ final class AskHost {
     }
     return new Answer(
         List.of(),
-        "%s does not resolve to an address of the host, which has %s"
+        "%s does not resolve to any of the host's addresses (%s)"
             .formatted(
                 query.name(),
                 own.isEmpty()
                     ? "none"
                     : own.stream().map(Address::value).collect(Collectors.joining(", "))),
-        "write the address at which the other nodes reach it: "
-            + node.lineWith(own.stream().findFirst().map(Address::value).orElse("IP")));
+        "Specify the address at which the other nodes reach it: `"
+            + node.lineWith(own.stream().findFirst().map(Address::value).orElse("IP"))
+            + "`.");
   }
 
   private static List<Address> addresses(String printed, String key) {

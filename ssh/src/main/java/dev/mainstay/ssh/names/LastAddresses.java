@@ -1,7 +1,7 @@
 package dev.mainstay.ssh.names;
 
 import dev.mainstay.model.Address;
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

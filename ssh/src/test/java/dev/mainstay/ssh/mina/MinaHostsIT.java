@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
@@ -59,7 +60,6 @@ import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -273,7 +273,7 @@ final class MinaHostsIT {
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server));
     assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessageContaining("opens no session for a command");
+        .hasMessageContaining("refuses to open a session for a command");
   }
 
   @Test
@@ -416,7 +416,7 @@ final class MinaHostsIT {
     Failure failure = refusal(hosts(HostKeyPolicy.REFUSE), node(server));
     assertThat(failure)
         .hasMessageContaining(KeyUtils.getFingerPrint(hostKey.getPublic()))
-        .hasMessageContaining("not known yet");
+        .hasMessageContaining("not trusted yet");
     assertThat(failure.isRetryable()).isFalse();
     assertThat(known.file()).doesNotExist();
     assertThat(server.logins).hasValue(0);
@@ -466,7 +466,7 @@ final class MinaHostsIT {
     TestServer server = server(other);
     Failure failure = refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(server));
     assertThat(failure)
-        .hasMessageContaining("another machine answers")
+        .hasMessageContaining("a different machine responds")
         .hasMessageContaining(KeyUtils.getFingerPrint(other.getPublic()))
         .hasMessageContaining(KeyUtils.getFingerPrint(hostKey.getPublic()));
     assertThat(failure.isRetryable()).isFalse();
@@ -526,7 +526,8 @@ final class MinaHostsIT {
     known.pin(M1, "ssh-ed25519 garbage");
     Failure failure = refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(server()));
     assertThat(failure)
-        .hasMessage("m1 (127.0.0.1): the pinned host key is not a public key: ssh-ed25519 garbage");
+        .hasMessage(
+            "m1 (127.0.0.1): the pinned host key is not a valid public key: ssh-ed25519 garbage");
     assertThat(failure.isRetryable()).isFalse();
   }
 
@@ -544,7 +545,7 @@ final class MinaHostsIT {
                     server.port(),
                     Optional.empty(),
                     Optional.empty())));
-    assertThat(failure).hasMessageContaining("root may not log in: no key was accepted");
+    assertThat(failure).hasMessageContaining("cannot log in as root: no key was accepted");
     assertThat(failure.isRetryable()).isFalse();
   }
 
@@ -571,7 +572,8 @@ final class MinaHostsIT {
       port = free.getLocalPort();
     }
     Failure failure = refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(ssh(port)));
-    assertThat(failure).hasMessageContaining("nothing listens on 127.0.0.1:" + port);
+    assertThat(failure)
+        .hasMessageContaining("the connection to 127.0.0.1:" + port + " was refused");
     assertThat(failure.isRetryable()).isTrue();
   }
 
@@ -580,8 +582,8 @@ final class MinaHostsIT {
     Files.setPosixFilePermissions(userKey, PosixFilePermissions.fromString("rw-r--r--"));
     TestServer server = server();
     Failure failure = refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(server));
-    assertThat(failure).hasMessageContaining("can be read by others");
-    assertThat(failure.advice()).isEqualTo("chmod 600 " + userKey);
+    assertThat(failure).hasMessageContaining("is readable by other users");
+    assertThat(failure.advice()).isEqualTo("Run `chmod 600 " + userKey + "`.");
     assertThat(server.logins).hasValue(0);
   }
 
@@ -601,9 +603,9 @@ final class MinaHostsIT {
 
   /** An agent of OpenSSH's with {@code keys} and the certificates that lie beside them. */
   private Path agent(Path... keys) throws Exception {
-    Assumptions.assumeTrue(
-        Files.isExecutable(Path.of("/usr/bin/ssh-agent"))
-            && Files.isExecutable(Path.of("/usr/bin/ssh-add")));
+    assertThat(List.of(Path.of("/usr/bin/ssh-agent"), Path.of("/usr/bin/ssh-add")))
+        .as("this test needs ssh-agent and ssh-add: install the Debian package openssh-client")
+        .allMatch(Files::isExecutable);
     Path socket = folder.resolve("agent");
     Process agent =
         new ProcessBuilder("/usr/bin/ssh-agent", "-D", "-a", socket.toString())
@@ -672,7 +674,7 @@ final class MinaHostsIT {
         }
       }
       assertThat(ended.get(10, TimeUnit.SECONDS))
-          .hasMessageContaining("the SSH agent was asked for a key, and did not answer");
+          .hasMessageContaining("the SSH agent did not respond");
     }
   }
 
@@ -788,7 +790,7 @@ final class MinaHostsIT {
       assertThatThrownBy(() -> hosts.login(node))
           .isInstanceOf(Failure.Unreachable.class)
           .hasMessageContaining("jump-127-0-0-1-" + port)
-          .hasMessageContaining("not known yet");
+          .hasMessageContaining("not trusted yet");
     }
     assertThat(asked).hasValue(1);
   }
@@ -954,14 +956,15 @@ final class MinaHostsIT {
     Echo echo = echo();
     Failure.Unreachable closed =
         catchThrowableOfType(Failure.Unreachable.class, () -> host.open(echo.port(), SOON));
-    assertThat(closed).hasMessageContaining("does not forward to 127.0.0.1:" + echo.port());
+    assertThat(closed)
+        .hasMessageContaining("does not allow forwarding to 127.0.0.1:" + echo.port());
     assertThat(closed.advice()).contains("AllowTcpForwarding");
     server.allowForwarding();
     int port = echo.port();
     echo.close();
     assertThatThrownBy(() -> host.open(port, SOON))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessage("m1 (127.0.0.1): nothing listens on its 127.0.0.1:" + port);
+        .hasMessage("m1 (127.0.0.1): nothing is listening on 127.0.0.1:" + port + " on the host");
   }
 
   // running commands
@@ -1054,7 +1057,8 @@ final class MinaHostsIT {
         .isInstanceOf(Failure.Failed.class)
         .hasMessageStartingWith("m1 (127.0.0.1): ")
         .hasMessageContaining("the disk is gone");
-    Failure reason = new Failure.Failed("the backup cannot be decrypted", "");
+    Failure reason =
+        new Failure.Failed(GeneralError.LOCAL_IO, "the backup cannot be decrypted", "");
     Stdin refused =
         _ -> {
           throw reason;
@@ -1080,7 +1084,7 @@ final class MinaHostsIT {
     assertThatThrownBy(
             () -> host.run(RemoteCommand.of("exec sleep 600").within(Duration.ofSeconds(1))))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessage("m1 (127.0.0.1): not done within 1 s");
+        .hasMessage("m1 (127.0.0.1): the command did not finish within 1 s");
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
     assertThat(host.run(RemoteCommand.of("echo on")).stdout()).isEqualTo("on\n");
     assertThat(server.logins).hasValue(1);
@@ -1112,7 +1116,7 @@ final class MinaHostsIT {
         .isInstanceOfSatisfying(
             Failure.Unreachable.class, lost -> assertThat(lost.isRetryable()).isTrue())
         .hasMessageContaining("m1 (127.0.0.1): ")
-        .hasMessageContaining("lost in the middle");
+        .hasMessageContaining("lost while a command was running");
     assertThat(host.run(RemoteCommand.of("echo again")).stdout()).isEqualTo("again\n");
     assertThat(server.logins).hasValue(2);
   }
@@ -1216,13 +1220,13 @@ final class MinaHostsIT {
     server.before("echo 'Please login as the user \"debian\".'; exit 142\n");
     assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessageContaining("run no commands: Please login as the user \"debian\".")
+        .hasMessageContaining("cannot run commands: Please login as the user \"debian\".")
         .extracting(failure -> ((Failure) failure).advice())
         .asString()
         .contains("ssh: {user: debian}");
     server.before("echo 'This account is currently not available.'; exit 1\n");
     assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
-        .hasMessageContaining("root may log in, and run no commands: This account is currently")
+        .hasMessageContaining("root can log in but cannot run commands: This account is currently")
         .extracting(failure -> ((Failure) failure).advice())
         .asString()
         .contains("ssh: {user: NAME}");
@@ -1234,7 +1238,8 @@ final class MinaHostsIT {
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server, "backup"));
     server.before("echo 'This account is currently not available.'; exit 1\n");
     assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
-        .hasMessageContaining("backup may log in, and run no commands: This account is currently");
+        .hasMessageContaining(
+            "backup can log in but cannot run commands: This account is currently");
   }
 
   @Test
@@ -1318,7 +1323,7 @@ final class MinaHostsIT {
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server, "admin"));
     assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessageContaining("admin is not root, and sudo wants a password");
+        .hasMessageContaining("admin is not root, and sudo requires a password");
   }
 
   @Test
@@ -1330,7 +1335,7 @@ final class MinaHostsIT {
     Host host = hosts.login(node(server, "admin"));
     assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessageContaining("sudo does not take the password of admin")
+        .hasMessageContaining("sudo rejected the password of admin")
         .hasMessageContaining("not in the sudoers file")
         .hasMessageNotContaining("ecret");
   }
@@ -1355,6 +1360,6 @@ final class MinaHostsIT {
         .untilAsserted(() ->
             assertThatThrownBy(() -> host.run(RemoteCommand.of("true")))
                 .isInstanceOf(Failure.Unreachable.class)
-                .hasMessageContaining("nothing listens"));
+                .hasMessageContaining("was refused"));
   }
 }

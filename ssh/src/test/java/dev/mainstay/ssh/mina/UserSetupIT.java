@@ -165,7 +165,7 @@ final class UserSetupIT {
     configure(server, "IdentityFile ~/.ssh/key");
     Path danger = home.resolve("ran-out-of-context");
     assertThatThrownBy(() -> login(ALIAS).run(RemoteCommand.of("true\ntouch " + danger + "\n")))
-        .hasMessageContaining("run no commands");
+        .hasMessageContaining("cannot run commands");
     assertThat(danger).doesNotExist();
   }
 
@@ -301,7 +301,7 @@ final class UserSetupIT {
     TestServer server = server("key");
     configure(server, "IdentityFile ~/.ssh/key");
     trust("192.0.2.99", hostKey.getPublic());
-    assertThatThrownBy(() -> login(ALIAS)).hasMessageContaining("is not known yet");
+    assertThatThrownBy(() -> login(ALIAS)).hasMessageContaining("is not trusted yet");
     trust("[127.0.0.1]:" + server.port(), publicKey("key"));
     assertThatThrownBy(() -> login(ALIAS)).hasMessageContaining("has a different key");
     trust("@revoked *", hostKey.getPublic());
@@ -342,7 +342,7 @@ final class UserSetupIT {
             .sign(authority));
     trust("@cert-authority *.example.com", authority.getPublic());
     configure(server, "IdentityFile ~/.ssh/key\nHostKeyAlias m2.example.com");
-    assertThatThrownBy(() -> login(ALIAS)).hasMessageContaining("is not known yet");
+    assertThatThrownBy(() -> login(ALIAS)).hasMessageContaining("is not trusted yet");
     configure(server, "IdentityFile ~/.ssh/key\nHostKeyAlias m1.example.com");
     assertWorks(ALIAS);
     assertThat(home.resolve("pinned"))
@@ -381,7 +381,8 @@ final class UserSetupIT {
     server.runInstead(OwnOutput.BEGIN + "echo own 10.0.2.15; echo own 192.168.56.11");
     assertThat(readClusterFile().problems().toString())
         .contains(
-            "which has 10.0.2.15, 192.168.56.11", "m1: {address: 10.0.2.15, ssh: {address: box}}");
+            "addresses (10.0.2.15, 192.168.56.11)",
+            "m1: {address: 10.0.2.15, ssh: {address: box}}");
     server.runInstead(
         OwnOutput.BEGIN + "echo own 10.0.2.15; echo own 10.0.3.1; echo named 10.0.3.1");
     assertThat(resolved()).isEqualTo("10.0.3.1");
