@@ -42,7 +42,7 @@ case $component in
     tencent=github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud
     more=$tencent/common@v1.3.210
     replace="$tencent/vpc => $tencent/vpc v1.3.75" ;;
-  *) echo "pin.sh: no component $component" >&2; exit 2 ;;
+  *) echo "pin.sh: unknown component: $component" >&2; exit 2 ;;
 esac
 
 source=$(cd / && go mod download -json "$module@v$version" | sed -n 's/^\t"Dir": "\(.*\)",$/\1/p')

@@ -9,16 +9,17 @@ import java.util.regex.Pattern;
 /**
  * One file of a bundle.
  *
- * @param name {@code kubeadm}; of an image its repository, {@code registry.k8s.io/kube-proxy}
- * @param version as upstream spells it: {@code v1.36.3}, an image's tag
- * @param arch {@code amd64}
+ * @param name such as {@code kubeadm}; for an image, its repository: {@code
+ *     registry.k8s.io/kube-proxy}
+ * @param version in upstream's spelling, such as {@code v1.36.3} or an image tag
+ * @param arch such as {@code amd64}
  * @param sha256 64 lower-case hexadecimal digits
- * @param size bytes
- * @param origin where it came from, for people: a Go module and the compiler, a URL, a Debian suite
- * @param kind what it is
- * @param file its path relative to the bundle's directory, with {@code /} between names
- * @param offset where it begins in that file: 0, or its place in the archive of an image that has
- *     the same program
+ * @param size in bytes
+ * @param origin a description of its source: a Go module and the compiler, a URL, or a Debian suite
+ * @param kind determines how a host installs it
+ * @param file its path relative to the bundle's directory, separated by {@code /}
+ * @param offset where it starts in that file: 0, or its position in an image archive that contains
+ *     the same binary
  * @param destination its absolute path on a host; empty for images
  * @param roles the nodes that need it; never empty
  */

@@ -1,6 +1,6 @@
 package dev.mainstay.bundle;
 
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -56,7 +56,7 @@ public final class ArtifactLock {
    */
   public void verify(Bundle bundle) {
     if (bundle.manifest().source() == Source.FETCH) {
-      String advice = "delete the cached bundle " + bundle.directory() + " to download it again";
+      String advice = "Delete the cached bundle " + bundle.directory() + " to download it again.";
       bundle.manifest().artifacts().forEach(artifact -> verify(artifact, advice));
     }
   }
@@ -67,7 +67,7 @@ public final class ArtifactLock {
    * @throws BundleException if it differs from its entry
    */
   public void verify(Artifact artifact) {
-    verify(artifact, "nothing was installed. Find out why " + artifact.origin() + " changed");
+    verify(artifact, "Nothing was installed. Find out why " + artifact.origin() + " changed.");
   }
 
   private synchronized void verify(Artifact artifact, String advice) {
@@ -85,9 +85,10 @@ public final class ArtifactLock {
       added.put(name, digest);
     } else if (!expected.equals(digest)) {
       throw new BundleException(
+          BundleError.LOCKED_DIGEST_MISMATCH,
           file.map(Path::toString).orElse("bundle"),
           "%s has the digest %s, but the lock file recorded %s".formatted(name, digest, expected),
-          advice + ".\nIf you trust the new content, remove its entry from the lock file");
+          advice + " If you trust the new content, remove its entry from the lock file.");
     }
   }
 
@@ -125,8 +126,9 @@ public final class ArtifactLock {
 
   private static BundleException unreadable(Path file, String reason) {
     return new BundleException(
+        BundleError.LOCK_FILE_UNREADABLE,
         file.toString(),
         "cannot read the lock file: " + reason,
-        "restore it from version control, or delete it to trust the next download");
+        "Restore it from version control, or delete it to trust the next download.");
   }
 }

@@ -1,15 +1,15 @@
 package dev.mainstay.bundle;
 
-import dev.mainstay.model.FileModes;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.storage.FileModes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A folder from which a web server gives artifacts to hosts. Files are named by digest, so that one
- * folder holds any number of versions and architectures.
+ * A directory from which a web server serves artifacts to hosts. Files are named by digest, so one
+ * directory can hold any number of versions and architectures.
  */
 public final class ArtifactMirror {
   private ArtifactMirror() {}
@@ -28,12 +28,16 @@ public final class ArtifactMirror {
    */
   public static long export(Bundle bundle, Path folder) {
     if (Files.isRegularFile(folder)) {
-      throw new BundleException(folder.toString(), "is a file", "name a folder");
+      throw new BundleException(
+          BundleError.BUNDLE_EXPORT_FAILED,
+          folder.toString(),
+          "this path is a file, not a directory",
+          "Specify a directory.");
     }
     List<Problem> problems = bundle.verify();
     if (!problems.isEmpty()) {
       Problem first = problems.getFirst();
-      throw new BundleException(first.where(), first.what(), first.advice());
+      throw new BundleException(first.code(), first.where(), first.what(), first.remedy());
     }
     long bytes = 0;
     try {
@@ -46,9 +50,10 @@ public final class ArtifactMirror {
       }
     } catch (IOException e) {
       throw new BundleException(
+          BundleError.BUNDLE_EXPORT_FAILED,
           folder.toString(),
-          "cannot be written: " + e.getMessage(),
-          "check its path, permissions and free space",
+          "cannot write to the directory: " + e.getMessage(),
+          "Check its path, its permissions and the free disk space.",
           e);
     }
     return bytes;

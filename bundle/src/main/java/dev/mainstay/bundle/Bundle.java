@@ -1,7 +1,10 @@
 package dev.mainstay.bundle;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
 import java.io.BufferedOutputStream;
@@ -26,8 +29,8 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.input.BoundedInputStream;
 
 /**
- * All artifacts of one Kubernetes version: a directory with {@code manifest.json} and the files.
- * Where hosts have several kinds of processors there is one for each, joined by {@link #with}.
+ * All artifacts of one Kubernetes version: a directory with {@code manifest.json} and the files. If
+ * hosts have different architectures, there is one bundle for each, combined by {@link #with}.
  */
 public final class Bundle {
   static final String MANIFEST = "manifest.json";
@@ -64,12 +67,20 @@ public final class Bundle {
           Map.of());
     } catch (NoSuchFileException e) {
       throw new BundleException(
+          BundleError.BUNDLE_NOT_FOUND,
           directory.toString(),
-          "no bundle is there: it has no " + MANIFEST,
-          "make one: mainstay bundle build (from source) or mainstay bundle fetch (downloads)",
+          "this directory is not a bundle, because it has no " + MANIFEST,
+          Message.of(
+              "Run %s to download a bundle, or %s to build one from source.",
+              mainstay("bundle fetch"), mainstay("bundle build")),
           e);
     } catch (IOException e) {
-      throw new BundleException(file.toString(), "cannot be read: " + e, "", e);
+      throw new BundleException(
+          BundleError.BUNDLE_UNREADABLE,
+          file.toString(),
+          "cannot read the file: " + e,
+          "Check its permissions.",
+          e);
     }
   }
 
@@ -129,7 +140,8 @@ public final class Bundle {
       return BoundedInputStream.builder().setInputStream(file).setMaxCount(artifact.size()).get();
     } catch (EOFException e) {
       file.close();
-      throw new IOException(path(artifact) + " is cut short, and lacks " + artifact.name(), e);
+      throw new IOException(
+          path(artifact) + " is truncated and does not contain " + artifact.name(), e);
     } catch (IOException e) {
       file.close();
       throw e;
@@ -208,18 +220,22 @@ public final class Bundle {
 
   private void problem(Artifact artifact, List<Problem> problems) {
     Path file = path(artifact);
-    String advice = "remove " + directory + " and make the bundle anew";
+    String advice = "Delete " + directory + ", then fetch or build the bundle again.";
     try {
       if (!Files.isRegularFile(file)) {
-        problems.add(Problem.error(file.toString(), "missing", advice));
+        problems.add(
+            Problem.error(
+                BundleError.BUNDLE_CORRUPTED, file.toString(), "the file is missing", advice));
         return;
       }
       long size = size(artifact);
       if (size != artifact.size()) {
         problems.add(
             Problem.error(
+                BundleError.BUNDLE_CORRUPTED,
                 file.toString(),
-                "%d bytes, the manifest says %d".formatted(size, artifact.size()),
+                "the file has %d bytes, but the manifest specifies %d"
+                    .formatted(size, artifact.size()),
                 advice));
         return;
       }
@@ -230,12 +246,16 @@ public final class Bundle {
       if (!sha256.equals(artifact.sha256())) {
         problems.add(
             Problem.error(
+                BundleError.BUNDLE_CORRUPTED,
                 file.toString(),
-                "its sha256 is %s, the manifest says %s".formatted(sha256, artifact.sha256()),
+                "the file has the SHA-256 digest %s, but the manifest specifies %s"
+                    .formatted(sha256, artifact.sha256()),
                 advice));
       }
     } catch (IOException e) {
-      problems.add(Problem.error(file.toString(), "cannot be read: " + e, advice));
+      problems.add(
+          Problem.error(
+              BundleError.BUNDLE_CORRUPTED, file.toString(), "cannot read the file: " + e, advice));
     }
   }
 }

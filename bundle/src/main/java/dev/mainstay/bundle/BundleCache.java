@@ -26,10 +26,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bundles of one user, one directory each, named by Kubernetes version, source and the key of
- * the pins: {@code v1.36.3-build-0123456789abcdef}, followed by overridden versions: {@code
- * _runc-1.6.1}. A directory under such a name is whole: it is made under another name, under a lock
- * that one process holds, written through to the disk and then renamed.
+ * The bundle cache of one user. Each bundle has a directory that is named after its Kubernetes
+ * version, its source and the key of its pins: {@code v1.36.3-build-0123456789abcdef}. Overridden
+ * versions are appended: {@code _runc-1.6.1}.
+ *
+ * <p>A directory with such a name is always complete. One process at a time, holding a lock,
+ * creates it under a temporary name, flushes it to disk and renames it.
  */
 public final class BundleCache {
   private static final boolean IS_WINDOWS = File.separatorChar == '\\';
@@ -208,9 +210,10 @@ public final class BundleCache {
       return channel.lock();
     } catch (OverlappingFileLockException e) {
       throw new BundleException(
+          BundleError.BUNDLE_CACHE_BUSY,
           directory.toString(),
-          "this very process is already making a bundle there",
-          "make one after the other",
+          "this process is already creating a bundle in this cache",
+          "Create one bundle at a time.",
           e);
     }
   }
@@ -256,9 +259,10 @@ public final class BundleCache {
 
   private BundleException unusable(Exception cause) {
     return new BundleException(
+        BundleError.BUNDLE_UNREADABLE,
         directory.toString(),
-        "the cache of bundles cannot be read: " + cause.getMessage(),
-        "",
+        "cannot read the bundle cache: " + cause.getMessage(),
+        "Check the permissions of the directory.",
         cause);
   }
 

@@ -1,51 +1,59 @@
 package dev.mainstay.bundle;
 
+import dev.mainstay.model.ErrorCode;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Reportable;
+
 /**
- * A bundle could not be made or read. The message is whole by itself: where, what was tried and
- * what came back, what to do.
+ * A bundle could not be created or read. {@link #getMessage()} contains the location, what happened
+ * and the advice. {@link #report()} adds the code.
  */
-public sealed class BundleException extends RuntimeException {
+public sealed class BundleException extends RuntimeException implements Reportable {
+  private final ErrorCode code;
   private final String where;
   private final String what;
-  private final String advice;
+  private final Message remedy;
 
   /**
-   * @param where the file, URL or part that it is about
-   * @param what what was tried and what came back
-   * @param advice what to do; empty where nothing can be advised
+   * @param where the file, URL or component that the failure concerns
+   * @param what what was tried and what the result was
+   * @param advice what to do; may be empty
    */
-  public BundleException(String where, String what, String advice) {
+  public BundleException(ErrorCode code, String where, String what, CharSequence advice) {
     super(
-        where + ": " + what + (advice.isEmpty() ? "" : "\n    " + advice.replace("\n", "\n    ")));
+        where + ": " + what + (advice.isEmpty() ? "" : "\n    " + Message.from(advice).indented()));
+    this.code = code;
     this.where = where;
     this.what = what;
-    this.advice = advice;
+    this.remedy = Message.from(advice);
   }
 
-  public BundleException(String where, String what, String advice, Throwable cause) {
-    this(where, what, advice);
+  public BundleException(
+      ErrorCode code, String where, String what, CharSequence advice, Throwable cause) {
+    this(code, where, what, advice);
     initCause(cause);
   }
 
   /**
-   * Upstream cannot be reached, or it or what answers in its place does not give the file out. The
-   * bundle may still be had in another way, which is not so after other failures.
+   * A download failed because the server is unreachable or does not serve the file. Unlike after
+   * other failures, the bundle may still be available from another source.
    */
   public static sealed class Unreachable extends BundleException {
-    /** As {@link BundleException#BundleException(String, String, String)}. */
-    public Unreachable(String where, String what, String advice) {
-      super(where, what, advice);
+
+    public Unreachable(ErrorCode code, String where, String what, CharSequence advice) {
+      super(code, where, what, advice);
     }
 
-    public Unreachable(String where, String what, String advice, Throwable cause) {
-      super(where, what, advice, cause);
+    public Unreachable(
+        ErrorCode code, String where, String what, CharSequence advice, Throwable cause) {
+      super(code, where, what, advice, cause);
     }
   }
 
   /** The server responded that it does not have the file. */
   public static final class NotFound extends Unreachable {
-    public NotFound(String where, String what, String advice) {
-      super(where, what, advice);
+    public NotFound(ErrorCode code, String where, String what, CharSequence advice) {
+      super(code, where, what, advice);
     }
   }
 
@@ -57,7 +65,23 @@ public sealed class BundleException extends RuntimeException {
     return what;
   }
 
+  /** What to do next; may be empty. */
+  public Message remedy() {
+    return remedy;
+  }
+
+  /** The remedy as plain text. */
   public String advice() {
-    return advice;
+    return remedy.toString();
+  }
+
+  @Override
+  public ErrorCode code() {
+    return code;
+  }
+
+  @Override
+  public Message report() {
+    return Message.report(where + ": " + what, remedy, code);
   }
 }

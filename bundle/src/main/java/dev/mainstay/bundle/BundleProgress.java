@@ -3,7 +3,10 @@ package dev.mainstay.bundle;
 import java.time.Duration;
 import java.util.List;
 
-/** Hears how far the making of a bundle is. Called from several threads, never at the same time. */
+/**
+ * Receives progress reports while a bundle is created. Calls come from several threads, but never
+ * at the same time.
+ */
 public interface BundleProgress {
   /** The total of a part that cannot be told before its end, such as a compilation. */
   long UNKNOWN = -1;

@@ -1,6 +1,9 @@
 package dev.mainstay.bundle;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Architecture;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.UpstreamSpec;
 import java.util.ArrayList;
@@ -9,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Compares a bundle, which an earlier Mainstay may have made, with what a new one would have. */
+/**
+ * Compares a cached bundle, possibly from an earlier Mainstay release, with what a new one would
+ * contain.
+ */
 public final class BundleUpdates {
   /** The artifact that has each component's version. Kubernetes determines the other versions. */
   private static final Map<String, String> ARTIFACTS =
@@ -51,11 +57,17 @@ public final class BundleUpdates {
         ? Optional.empty()
         : Optional.of(
             Problem.warning(
+                BundleError.BUNDLE_UPDATE_AVAILABLE,
                 "bundle",
-                "this plan uses a cached %s bundle of Kubernetes %s. A newer bundle has: %s"
+                "this plan uses a cached %s bundle of Kubernetes %s, but a new bundle would have %s"
                     .formatted(manifest.arch(), manifest.kubernetes(), String.join("; ", updates)),
-                "to update the nodes, run mainstay bundle %s --kubernetes %s --arch %s, then apply"
-                    .formatted(manifest.source().word(), manifest.kubernetes(), manifest.arch())));
+                Message.of(
+                    "To update the nodes, run %s, then %s.",
+                    mainstay(
+                        "bundle %s --kubernetes %s --arch %s"
+                            .formatted(
+                                manifest.source().word(), manifest.kubernetes(), manifest.arch())),
+                    mainstay("apply"))));
   }
 
   private static List<String> components(Manifest manifest, Pins pins) {

@@ -15,20 +15,20 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One program run on this machine.
+ * A command that runs on the control machine.
  *
- * @param line the program and its arguments; no shell is between
- * @param directory where it runs
- * @param environment all of its environment
+ * @param line the program and its arguments, which are not passed through a shell
+ * @param directory the working directory
+ * @param environment the complete environment
  */
 public record Command(List<String> line, Path directory, Map<String, String> environment) {
   private static final int TAIL = 20;
 
   /**
-   * How a program ended.
+   * The result of a command.
    *
    * @param status its exit status
-   * @param tail the last lines of its output and errors
+   * @param tail the last lines of its standard output and standard error
    */
   public record Ended(int status, String tail) {
     public boolean isGood() {
@@ -96,7 +96,11 @@ public record Command(List<String> line, Path directory, Map<String, String> env
 
   void require(Ended ended, String advice) {
     if (!ended.isGood()) {
-      throw new BundleException(name(), "exited " + ended.status() + ":\n" + ended.tail(), advice);
+      throw new BundleException(
+          BundleError.BUILD_TOOL_FAILED,
+          name(),
+          "the command exited with status " + ended.status() + ":\n" + ended.tail(),
+          advice);
     }
   }
 

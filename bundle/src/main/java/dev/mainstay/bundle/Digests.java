@@ -22,7 +22,7 @@ public final class Digests {
     try {
       return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("each JDK has " + algorithm, e);
+      throw new IllegalStateException("every JDK must support " + algorithm, e);
     }
   }
 

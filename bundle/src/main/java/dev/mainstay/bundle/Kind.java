@@ -2,7 +2,7 @@ package dev.mainstay.bundle;
 
 import java.util.Locale;
 
-/** What an artifact is, which decides how a host takes it. */
+/** The kind of an artifact, which determines how a host installs it. */
 public enum Kind {
   /** An executable file that is copied to its destination with mode 0755. */
   BINARY,

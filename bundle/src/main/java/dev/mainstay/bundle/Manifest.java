@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a bundle holds; {@code manifest.json} in its directory.
+ * The contents of a bundle, as listed in its {@code manifest.json}.
  *
  * @param kubernetes the version that it installs
- * @param arch the hosts' architecture in Debian's and Go's word, {@code amd64}
- * @param source how it came to be
- * @param pins the digest of the pinned versions and recipes that it was made from; with another one
- *     it has to be made anew
+ * @param arch the hosts' architecture as Debian and Go name it, such as {@code amd64}
+ * @param source whether it was built or downloaded
+ * @param pins the digest of the pinned versions and recipes that it was created from; if those
+ *     change, the bundle has to be recreated
  * @param artifacts sorted by file and offset
  */
 public record Manifest(

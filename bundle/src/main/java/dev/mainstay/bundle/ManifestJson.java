@@ -1,6 +1,9 @@
 package dev.mainstay.bundle;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,8 +19,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The form of {@code manifest.json}. The same manifest always gives the same bytes, because a
- * bundle's digest is taken over them.
+ * Reads and writes {@code manifest.json}. The same manifest always produces the same bytes, because
+ * the digest of a bundle is computed from them.
  */
 final class ManifestJson {
   /** Raised when a reader of the old form could not use the new one. */
@@ -75,9 +78,15 @@ final class ManifestJson {
       int format = root.path("format").asInt(0);
       if (format != FORMAT && format != SECOND && format != FIRST) {
         throw new BundleException(
+            BundleError.BUNDLE_FORMAT_UNSUPPORTED,
             where,
-            "its format is " + format + ", this Mainstay reads up to format " + FORMAT,
-            "use the Mainstay that made it, or make the bundle anew: mainstay bundle build");
+            "the bundle has format "
+                + format
+                + ", but this Mainstay release reads only formats up to "
+                + FORMAT,
+            Message.of(
+                "Use the Mainstay release that created the bundle, or run %s to recreate it.",
+                mainstay("bundle build")));
       }
       List<Artifact> artifacts = new ArrayList<>();
       for (JsonNode node : root.path("artifacts")) {
@@ -93,9 +102,12 @@ final class ManifestJson {
           artifacts);
     } catch (JacksonException | IllegalArgumentException e) {
       throw new BundleException(
+          BundleError.BUNDLE_CORRUPTED,
           where,
-          "it is not a bundle's manifest: " + e.getMessage(),
-          "remove the directory and make the bundle anew: mainstay bundle build",
+          "the file is not a valid bundle manifest: " + String.valueOf(e.getMessage()),
+          Message.of(
+              "Delete the directory, then run %s to recreate the bundle.",
+              mainstay("bundle build")),
           e);
     }
   }
@@ -122,7 +134,7 @@ final class ManifestJson {
   private static String text(JsonNode node, String key) {
     JsonNode value = node.path(key);
     if (!value.isString()) {
-      throw new IllegalArgumentException("no text under \"" + key + "\"");
+      throw new IllegalArgumentException("there is no string under \"" + key + "\"");
     }
     return value.asString();
   }

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mutable: the parts of one making of a bundle, and their times. Safe for several threads. */
+/**
+ * Mutable, thread-safe: tracks the progress and duration of each part while a bundle is created.
+ */
 public final class Parts {
   /** A report more often than this tells nobody anything. */
   private static final long REPORT_NANOS = Duration.ofMillis(200).toNanos();
@@ -17,7 +19,7 @@ public final class Parts {
     this.progress = progress;
   }
 
-  /** Work that gives {@code bytes} when it is done. */
+  /** The work of one part. */
   @FunctionalInterface
   public interface Work<T> {
     public T run(Part part) throws IOException, InterruptedException;

@@ -16,19 +16,22 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The versions of everything that goes with one Kubernetes version, as data in the folder {@code
- * pins}: {@code versions} lists the Kubernetes versions, {@code vX.Y.Z.json} names what goes with
- * one, and {@code COMPONENT-VERSION/} has the {@code go.mod} and {@code go.sum} that pin each
- * module of a component down to its checksum. A version is added by adding files there; no code
- * changes. Any other patch release takes the pins of the nearest pinned release of its minor.
+ * The pinned versions of all components that go with one Kubernetes version.
+ *
+ * <p>They are resources in the directory {@code pins}. {@code versions} lists the Kubernetes
+ * versions, and {@code vX.Y.Z.json} lists the component versions for one of them. {@code
+ * COMPONENT-VERSION/} has the {@code go.mod} and {@code go.sum} that pin every module of a
+ * component by checksum. Adding a version only requires adding files there. Any other patch release
+ * uses the pins of the nearest pinned release of its minor version.
  *
  * @param kubernetes the Kubernetes version
- * @param modules version of each Go component, by its name; what a build compiles
- * @param images the tags that kubeadm asks for of the images that are not of Kubernetes' own
- *     version
- * @param releases upstream's release of a component where its number differs from the module's
+ * @param modules the version of each Go component that a build compiles, by name
+ * @param images the tags that kubeadm expects for images that are versioned separately from
+ *     Kubernetes
+ * @param releases the upstream release of each component whose release number differs from its
+ *     module version
  * @param overrides the versions that the cluster file sets, by component
- * @param templates for each component without a go.mod of its version, the version that has one
+ * @param templates for each component whose version has no go.mod, the version whose go.mod is used
  */
 public record Pins(
     KubernetesVersion kubernetes,
@@ -99,10 +102,14 @@ public record Pins(
     return find(version)
         .orElseThrow(() ->
             new BundleException(
+                BundleError.BUNDLE_VERSION_UNSUPPORTED,
                 "Kubernetes " + version,
-                "this Mainstay does not support that minor version",
-                "choose a patch release of 1.%d to 1.%d"
-                    .formatted(versions().getFirst().minor(), versions().getLast().minor())));
+                "this Mainstay release does not support that minor version",
+                "Choose a patch release of 1."
+                    + versions().getFirst().minor()
+                    + " to 1."
+                    + versions().getLast().minor()
+                    + "."));
   }
 
   /** These pins with the cluster file's {@code upstream.versions}. */
@@ -212,7 +219,8 @@ public record Pins(
   private String pinned(Map<String, String> versions, String name) {
     String version = versions.get(name);
     if (version == null) {
-      throw new IllegalStateException("pins of Kubernetes " + kubernetes + " lack " + name);
+      throw new IllegalStateException(
+          "the pins of Kubernetes " + kubernetes + " have no entry for " + name);
     }
     return version;
   }

@@ -2,7 +2,7 @@ package dev.mainstay.bundle;
 
 import java.util.Locale;
 
-/** How a bundle came to be. Both ways give the same artifacts in the same layout. */
+/** How a bundle was created. Both sources produce the same artifacts in the same layout. */
 public enum Source {
   /** Compiled from pinned Go modules. */
   BUILD,

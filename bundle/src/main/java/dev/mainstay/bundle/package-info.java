@@ -1,6 +1,6 @@
 /**
- * All artifacts of one Kubernetes version: what belongs to them, and the cache that keeps them. It
- * knows nothing of hosts.
+ * Bundles, which contain all artifacts of one Kubernetes version, and the cache that stores them.
+ * This package does not access hosts.
  */
 @NullMarked
 package dev.mainstay.bundle;

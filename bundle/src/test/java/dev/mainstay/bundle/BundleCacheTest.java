@@ -187,7 +187,7 @@ class BundleCacheTest {
                 () -> {},
                 empty -> make(Source.FETCH).manifest()))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining("already making a bundle");
+        .hasMessageContaining("already creating a bundle");
   }
 
   private Bundle make(Source source) throws IOException, InterruptedException {

@@ -40,9 +40,10 @@ class BundleTest {
     assertThat(bundle.verify())
         .extracting(Problem::what)
         .satisfiesExactly(
-            what -> assertThat(what).startsWith("its sha256 is "),
-            what -> assertThat(what).isEqualTo("7 bytes, the manifest says 6"),
-            what -> assertThat(what).isEqualTo("missing"));
+            what -> assertThat(what).startsWith("the file has the SHA-256 digest "),
+            what ->
+                assertThat(what).isEqualTo("the file has 7 bytes, but the manifest specifies 6"),
+            what -> assertThat(what).isEqualTo("the file is missing"));
     assertThat(bundle.verify()).allMatch(Problem::isError);
   }
 
@@ -55,7 +56,7 @@ class BundleTest {
     assertThat(ArtifactMirror.export(bundle, mirror)).isEqualTo(Files.size(file));
     Files.writeString(bundle.path(kubelet), "Kubelet");
     assertThatThrownBy(() -> ArtifactMirror.export(bundle, mirror))
-        .hasMessageContaining("its sha256 is");
+        .hasMessageContaining("the file has the SHA-256 digest");
     try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
       assertThat(in).hasContent("kubelet");
     }
@@ -92,7 +93,7 @@ class BundleTest {
     Files.writeString(directory.resolve("bin/etcd.tar"), "beforeetc");
     assertThat(bundle.verify())
         .extracting(Problem::what)
-        .containsExactly("3 bytes, the manifest says 7");
+        .containsExactly("the file has 3 bytes, but the manifest specifies 7");
   }
 
   @Test
@@ -146,7 +147,7 @@ class BundleTest {
   void saysWhereABundleIsMissed() {
     assertThatThrownBy(() -> Bundle.open(directory))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining(directory + ": no bundle is there")
+        .hasMessageContaining(directory + ": this directory is not a bundle")
         .hasMessageContaining("mainstay bundle build");
   }
 

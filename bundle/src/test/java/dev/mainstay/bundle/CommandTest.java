@@ -32,7 +32,7 @@ class CommandTest {
   void quotesWhatAFailedProgramSaid() {
     assertThatThrownBy(() -> shell("echo no such suite; exit 100").lines("try another"))
         .isInstanceOf(BundleException.class)
-        .hasMessage("sh -c: exited 100:\nno such suite\n    try another");
+        .hasMessage("sh -c: the command exited with status 100:\nno such suite\n    try another");
   }
 
   @Test

@@ -102,8 +102,9 @@ class PinsTest {
   void sayWhichVersionsThereAre() {
     assertThatThrownBy(() -> Pins.of(new KubernetesVersion(1, 2, 3)))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining("Kubernetes 1.2.3: this Mainstay does not support that minor version")
-        .hasMessageContaining("choose a patch release of 1.34 to 1.37");
+        .hasMessageContaining(
+            "Kubernetes 1.2.3: this Mainstay release does not support that minor version")
+        .hasMessageContaining("Choose a patch release of 1.34 to 1.37");
   }
 
   @Test

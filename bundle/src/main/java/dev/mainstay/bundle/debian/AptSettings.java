@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * How this machine's apt is told to reach archives, such as through a proxy, and to check them:
- * another apt that reads the same archives needs the same.
+ * Selects the settings of this machine's apt that another apt needs to read the same archives, such
+ * as proxies and validity checks.
  */
 public final class AptSettings {
   private static final Pattern TAKEN =

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.debian;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -110,9 +111,10 @@ public final class DebFiles {
       at = links.getOrDefault(at, links.getOrDefault(parent, parent) + at.substring(slash));
     }
     throw new BundleException(
+        BundleError.UPSTREAM_LAYOUT_CHANGED,
         "Debian packages",
-        "none of them contains /" + path,
-        "Debian has changed its packages; update Mainstay, or report this");
+        "no package contains /" + path,
+        "Debian has changed its packages. Update Mainstay, or report this as a bug.");
   }
 
   private static String normalized(String path) {

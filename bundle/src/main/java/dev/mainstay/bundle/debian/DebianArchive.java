@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.debian;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Upstream;
@@ -115,9 +116,10 @@ public final class DebianArchive {
     Entry entry = index.get(name);
     if (entry == null) {
       throw new BundleException(
+          BundleError.DEBIAN_MIRROR_INCOMPLETE,
           upstream.debian().toString(),
           "the archive has no package " + name + " for " + architecture,
-          "use a complete mirror of Debian's main component");
+          "Use a complete mirror of Debian's main component.");
     }
     return entry;
   }
@@ -143,10 +145,11 @@ public final class DebianArchive {
         new SignedRelease(address, downloads.bytes(address, Map.of(), "Debian " + suite));
     if (!release.field("Codename").equals(suite)) {
       throw new BundleException(
+          BundleError.UNEXPECTED_SERVER_RESPONSE,
           address.toString(),
           "this is the release file of \"%s\", not of %s"
               .formatted(release.field("Codename"), suite),
-          "check the mirror");
+          "Check the URL of the mirror.");
     }
     for (String suffix : List.of(".xz", ".gz", "")) {
       String path = "main/binary-" + architecture + "/Packages" + suffix;
@@ -159,9 +162,10 @@ public final class DebianArchive {
       }
     }
     throw new BundleException.Unreachable(
+        BundleError.DEBIAN_MIRROR_INCOMPLETE,
         base,
         "the archive has no package index for " + architecture,
-        "use a mirror that has Debian " + suite + " for that architecture");
+        "Use a mirror that has Debian " + suite + " for that architecture.");
   }
 
   private Optional<Path> packageIndex(String base, String path, SignedRelease release)

@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The mirror of Debian's archive that this machine's own apt uses, or else Debian's own.
+ * The Debian mirror that this machine's apt uses, or Debian's official archive if there is none.
  *
- * @param archive the archive's URI
- * @param security the security archive's URI; empty where apt uses a mirror and no such archive
- * @param checks how apt checks them, as options of sources.list(5), beside Debian's own keys: a
- *     mirror may be signed by its owner's key, or be a snapshot whose dates are over
+ * @param archive the URI of the archive
+ * @param security the URI of the security archive; empty if apt uses a mirror without one
+ * @param checks sources.list(5) options for verification, in addition to Debian's keys; a mirror
+ *     may be signed with its owner's key, or be a snapshot whose release files have expired
  */
 public record DebianMirror(String archive, Optional<String> security, Map<String, String> checks) {
   static final DebianMirror OFFICIAL =

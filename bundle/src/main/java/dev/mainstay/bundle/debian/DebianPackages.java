@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.debian;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Command;
 import dev.mainstay.model.Architecture;
@@ -14,9 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Debian packages, downloaded by apt into a private root: own sources, own lists, own cache and an
- * empty package database. So apt works out all dependencies as for an empty machine, checks the
- * archive's signatures with Debian's keys, and leaves the packages of this machine alone.
+ * Downloads Debian packages with apt in a private root, which has its own sources, lists and cache
+ * and an empty package database. apt therefore resolves all dependencies as it would for an empty
+ * machine. It verifies the archive's signatures with Debian's keys, and does not touch the packages
+ * of this machine.
  */
 public final class DebianPackages {
   private static final Path KEYRING = Path.of("/usr/share/keyrings/debian-archive-keyring.gpg");
@@ -63,7 +65,10 @@ public final class DebianPackages {
       Deb found = packages.get(name);
       if (found == null) {
         throw new BundleException(
-            "Debian " + suite, "the package " + name + " was not downloaded", "");
+            BundleError.DEBIAN_MIRROR_INCOMPLETE,
+            "Debian " + suite,
+            "the package " + name + " was not downloaded",
+            "");
       }
       return found;
     }
@@ -85,9 +90,10 @@ public final class DebianPackages {
     apt("dpkg-deb");
     if (!Files.isReadable(KEYRING)) {
       throw new BundleException(
+          BundleError.BUILD_TOOL_MISSING,
           KEYRING.toString(),
-          "Debian's archive keys are not there; packages cannot be checked without them",
-          "install them: apt-get install debian-archive-keyring");
+          "Debian's archive keyring is missing, so packages cannot be verified",
+          "Run `apt-get install debian-archive-keyring`.");
     }
   }
 
@@ -105,7 +111,7 @@ public final class DebianPackages {
     env.put("APT_CONFIG", root.resolve("apt.conf").toString());
     env.put("LC_ALL", "C.UTF-8");
     env.put("DEBIAN_FRONTEND", "noninteractive");
-    String advice = "check that this machine reaches the Debian archive: apt-get update";
+    String advice = "Run `apt-get update` to check that this machine can reach the Debian archive.";
     new Command(
             List.of(apt("apt-get"), "-q", "-o", "APT::Update::Error-Mode=any", "update"), root, env)
         .lines(advice);
@@ -188,7 +194,8 @@ public final class DebianPackages {
                 environment)
             .lines("");
     if (fields.size() != 2) {
-      throw new BundleException(file.toString(), "it is not a Debian package", "");
+      throw new BundleException(
+          BundleError.BUILD_TOOL_FAILED, file.toString(), "the file is not a Debian package", "");
     }
     return new Deb(fields.get(0), fields.get(1), file);
   }
@@ -198,12 +205,12 @@ public final class DebianPackages {
         .map(Path::toString)
         .orElseThrow(() ->
             new BundleException(
+                BundleError.BUILD_TOOL_MISSING,
                 "this machine",
-                "it has no "
-                    + program
-                    + ", which downloads and checks the Debian packages for"
-                    + " the hosts",
-                "make the bundle on a Debian or Ubuntu machine, and copy it: it is one"
-                    + " directory"));
+                program
+                    + " is not installed, but is needed to download and verify the Debian packages"
+                    + " for the hosts",
+                "Create the bundle on a Debian or Ubuntu machine, then copy its directory to this"
+                    + " machine."));
   }
 }

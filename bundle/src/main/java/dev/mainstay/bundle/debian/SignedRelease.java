@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.debian;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.download.Checksum;
 import java.io.ByteArrayInputStream;
@@ -41,9 +42,10 @@ final class SignedRelease {
     Matcher form = FORM.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
     if (!form.matches()) {
       throw new BundleException.Unreachable(
+          BundleError.UNEXPECTED_SERVER_RESPONSE,
           source.toString(),
           "this is not a signed Debian release file",
-          "check the mirror's URL; a proxy may have answered with its own page");
+          "Check the URL of the mirror. A proxy may have responded with its own page.");
     }
     this.source = source;
     this.lines =
@@ -74,7 +76,7 @@ final class SignedRelease {
    * @param keyring need not be trusted: all other keys in it are ignored
    */
   void verify(byte[] keyring, Set<String> fingerprints) {
-    String reason = "it has no valid signature by Debian's archive keys";
+    String reason = "the file has no valid signature from Debian's archive keys";
     try {
       List<PGPPublicKey> keys = new ArrayList<>();
       new BcPGPPublicKeyRingCollection(keyring)
@@ -86,13 +88,14 @@ final class SignedRelease {
         }
       }
     } catch (IOException | PGPException e) {
-      reason = "its signature cannot be checked: " + e.getMessage();
+      reason = "the file's signature cannot be verified: " + e.getMessage();
     }
     throw new BundleException(
+        BundleError.DEBIAN_SIGNATURE_INVALID,
         source.toString(),
         reason,
-        "use a mirror that serves Debian's archive unchanged, or install a Mainstay package, which"
-            + " contains the host tools");
+        "Use a mirror that serves Debian's archive unchanged, or install a Mainstay package, which"
+            + " contains the host tools.");
   }
 
   private boolean isSignedBy(PGPPublicKey key) throws IOException, PGPException {

@@ -1,4 +1,4 @@
-/** Debian's packages: which mirror has them, and what is in them. */
+/** Finds a Debian mirror, and downloads, verifies and unpacks Debian packages. */
 @NullMarked
 package dev.mainstay.bundle.debian;
 

@@ -19,9 +19,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Mutable: the {@code Authorization} header of each request. A file mirror gets its credentials
- * with the first request, because some answer 404 without them. A registry first says whether it
- * wants them directly or a token (https://distribution.github.io/distribution/spec/auth/token/).
+ * Mutable: provides the {@code Authorization} header for each request. A file mirror gets its
+ * credentials with the first request, because some respond with 404 otherwise. A registry first
+ * indicates whether it expects the credentials or a token
+ * (https://distribution.github.io/distribution/spec/auth/token/).
  */
 final class Authorizations {
   static final String HEADER = "Authorization";
@@ -69,7 +70,7 @@ final class Authorizations {
   private String token(URI registry, String challenge) throws IOException, InterruptedException {
     URI uri = tokenAddress(challenge);
     if (!"https".equals(uri.getScheme()) && !registry.getScheme().equals(uri.getScheme())) {
-      throw new Passing("the registry asks for a token from " + uri + ", which is not HTTPS");
+      throw new Passing("the registry requires a token from " + uri + ", which is not HTTPS");
     }
     byte[] bytes =
         service.get(
@@ -84,7 +85,7 @@ final class Authorizations {
     } catch (JacksonException e) {
       // Reported below, like JSON without a token.
     }
-    throw new Passing("the registry's answer has no token: " + uri);
+    throw new Passing("the registry's token service returned no token: " + uri);
   }
 
   private static URI tokenAddress(String challenge) throws Passing {
@@ -104,7 +105,7 @@ final class Authorizations {
     try {
       return URI.create(address.toString());
     } catch (IllegalArgumentException e) {
-      throw new Passing("the registry names no valid token service: " + challenge);
+      throw new Passing("the registry did not specify a valid token service: " + challenge);
     }
   }
 }

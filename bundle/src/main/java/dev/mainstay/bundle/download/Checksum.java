@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a file must be.
+ * The expected checksum of a file.
  *
  * @param algorithm {@code SHA-256} or {@code SHA-512}
  * @param hex in lower case

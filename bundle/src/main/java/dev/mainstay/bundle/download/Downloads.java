@@ -1,9 +1,11 @@
 package dev.mainstay.bundle.download;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.download.Retries.Passing;
+import dev.mainstay.model.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,18 +34,19 @@ import javax.net.ssl.SSLHandshakeException;
  * Downloads files over HTTPS.
  *
  * <ol>
- *   <li>A file that is kept from before, with the right checksum, is not downloaded again.
- *   <li>Else its bytes are added to NAME.part: from its end on, where the server can do that.
- *   <li>A connection that breaks or stalls is made anew, up to five times in a row without a byte,
- *       and the download goes on where it was. A server that is busy is given the time it asks for.
- *   <li>The whole file is checked. Only then does it get its name, which is its checksum.
- *   <li>A file put together from several answers that is wrong is downloaded once more in one
- *       piece: the server may have changed it between. A file from one answer that is wrong is
- *       refused.
+ *   <li>A file from an earlier download is reused if its checksum is correct.
+ *   <li>Otherwise the data is appended to NAME.part. A partial download is resumed if the server
+ *       supports that.
+ *   <li>A connection that breaks or stalls is reopened and the download resumes, up to five times
+ *       in a row without progress. A busy server gets the delay that it requests.
+ *   <li>The complete file is verified, and only then renamed to its checksum.
+ *   <li>If a file that was assembled from several responses is corrupt, it is downloaded once more
+ *       in one piece, because the server may have changed it in between. A corrupt file from a
+ *       single response is rejected.
  * </ol>
  *
- * <p>Redirects are followed here and not by the JDK's client, which would hand a registry's token
- * to the storage that it points to; that storage refuses such requests.
+ * <p>This class follows redirects itself. The JDK's client would send a registry's token to the
+ * storage that the registry redirects to, and that storage rejects such requests.
  */
 public final class Downloads implements AutoCloseable {
   private static final int MOST_REDIRECTS = 10;
@@ -70,8 +73,7 @@ public final class Downloads implements AutoCloseable {
     this.kept = kept;
     this.notes = notes;
     this.authorizations =
-        new Authorizations(
-            upstream, (uri, headers) -> bytes(uri, headers, "a token of the registry"));
+        new Authorizations(upstream, (uri, headers) -> bytes(uri, headers, "a registry token"));
     // else the JDK gives no proxy a password; it looks here before its first client
     System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
     this.client =
@@ -119,11 +121,12 @@ public final class Downloads implements AutoCloseable {
       long size = Files.size(unfinished);
       Files.delete(unfinished);
       throw new BundleException(
+          BundleError.DOWNLOAD_CHECKSUM_MISMATCH,
           uri.toString(),
-          "downloaded %s, %d bytes: its checksum is %s, but %s was published"
+          "the download of %s (%s bytes) has the checksum %s, but the published checksum is %s"
               .formatted(what, size, actual, checksum),
-          "nothing of it was kept. Try again; if it stays so, a proxy or mirror on the way changes"
-              + " files, or upstream's file is not the one that was released");
+          "The download was discarded. Try again. If the error persists, a proxy or mirror is"
+              + " modifying files, or the upstream file is not the one that was released.");
     }
     Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
     return file;
@@ -144,9 +147,10 @@ public final class Downloads implements AutoCloseable {
             byte[] bytes = in.readNBytes(SMALL + 1);
             if (bytes.length > SMALL) {
               throw new BundleException(
+                  BundleError.UNEXPECTED_SERVER_RESPONSE,
                   uri.toString(),
                   what + " is larger than " + SMALL + " bytes",
-                  "check the address");
+                  "Check the URL.");
             }
             return bytes;
           }
@@ -202,7 +206,7 @@ public final class Downloads implements AutoCloseable {
           if (!range.matches() || Long.parseLong(range.group(1)) != have) {
             Files.deleteIfExists(file);
             part.add(-have);
-            throw new Passing("the server went on at another place than was asked for");
+            throw new Passing("the server resumed the download at the wrong offset");
           }
         }
         case 416 -> {
@@ -263,14 +267,18 @@ public final class Downloads implements AutoCloseable {
       URI target = at.resolve(response.headers().firstValue("Location").orElse(""));
       if (!"https".equals(target.getScheme()) && !at.getScheme().equals(target.getScheme())) {
         throw new BundleException.Unreachable(
+            BundleError.UNEXPECTED_SERVER_RESPONSE,
             at.toString(),
-            "it redirects to " + target + ", which is not HTTPS",
-            "nothing is downloaded without TLS; check the mirror");
+            "the server redirects to " + target + ", which is not HTTPS",
+            "Mainstay does not follow a redirect to a URL without TLS. Check the mirror.");
       }
       at = target;
     }
     throw new BundleException.Unreachable(
-        uri.toString(), "it redirects more than " + MOST_REDIRECTS + " times", "check the mirror");
+        BundleError.UNEXPECTED_SERVER_RESPONSE,
+        uri.toString(),
+        "the server redirects more than " + MOST_REDIRECTS + " times",
+        "Check the mirror.");
   }
 
   /**
@@ -284,7 +292,7 @@ public final class Downloads implements AutoCloseable {
     try {
       return answer.get(network.answer().toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new Passing("no answer within " + seconds(network.answer()));
+      throw new Passing("no response within " + seconds(network.answer()));
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
     } finally {
@@ -304,24 +312,27 @@ public final class Downloads implements AutoCloseable {
     if (status >= 500 || status == 429 || status == 408) {
       throw new Passing("HTTP " + status + from, wait);
     }
-    String answer = "asked for " + what + ", the answer is HTTP " + status + from;
+    String answer = "the request for " + what + " returned HTTP " + status + from;
     if (status == 404) {
       return new BundleException.NotFound(
+          BundleError.DOWNLOAD_NOT_FOUND,
           uri.toString(),
           answer,
-          "upstream has no such release"
-              + upstream
-                  .mirrorKey(uri)
-                  .map(key -> ", or " + key + " does not serve it")
-                  .orElse(""));
+          "Check that upstream has this release"
+              + upstream.mirrorKey(uri).map(key -> ", and that " + key + " serves it").orElse("")
+              + ".");
     }
+    boolean isDenied = status == 401 || status == 403;
     return new BundleException.Unreachable(
+        isDenied ? BundleError.DOWNLOAD_DENIED : BundleError.UNEXPECTED_SERVER_RESPONSE,
         uri.toString(),
         answer,
-        status == 401 || status == 403
-            ? "the server or a proxy denies access. For a mirror, check username and password in "
+        isDenied
+            ? "The server or a proxy denied access. For a mirror, check the username and password"
+                + " in "
                 + upstream.mirrorKey(uri).orElse("upstream.mirrors")
-            : "check the address and proxies");
+                + "."
+            : "Check the URL and your proxy settings.");
   }
 
   private Retries retries(URI uri) {
@@ -348,7 +359,14 @@ public final class Downloads implements AutoCloseable {
 
   private BundleException gaveUp(URI uri, String what, Retries retries, IOException last) {
     String reason = last instanceof Passing ? String.valueOf(last.getMessage()) : reason(last);
+    ErrorCode code =
+        switch (last) {
+          case SSLHandshakeException _ -> BundleError.DOWNLOAD_TLS_FAILED;
+          case Retries.RateLimited _ -> BundleError.DOWNLOAD_RATE_LIMITED;
+          default -> BundleError.DOWNLOAD_FAILED;
+        };
     return new BundleException.Unreachable(
+        code,
         uri.toString(),
         "downloading %s %s: %s".formatted(what, retries.summary(), reason),
         advice(uri, last),
@@ -357,8 +375,8 @@ public final class Downloads implements AutoCloseable {
 
   private String advice(URI uri, IOException last) {
     if (last instanceof SSLHandshakeException) {
-      return "if a private CA or a proxy issued the server's certificate, add that CA to the"
-          + " system's CAs or set SSL_CERT_FILE";
+      return "If a private CA or a proxy issued the server's certificate, add that CA to the"
+          + " system's trust store or set SSL_CERT_FILE.";
     }
     String mirror =
         upstream
@@ -366,11 +384,11 @@ public final class Downloads implements AutoCloseable {
             .map(key -> "check " + key)
             .orElse("set upstream.mirrors in the cluster file");
     return (last instanceof Retries.RateLimited
-            ? "wait until the rate limit ends"
-            : "check the network and proxies (HTTPS_PROXY)")
+            ? "Wait until the rate limit resets"
+            : "Check the network and your proxy settings (HTTPS_PROXY)")
         + ", or "
         + mirror
-        + ". The next run resumes the download";
+        + ". The next run resumes the download.";
   }
 
   /** The JDK's client leaves some failures without words, and the cause has them. */

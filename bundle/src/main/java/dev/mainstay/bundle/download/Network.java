@@ -6,15 +6,15 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /**
- * How downloads reach the network.
+ * The network settings for downloads.
  *
- * @param tls whom to trust
- * @param proxies which proxy to take
- * @param connect the longest wait for a connection
- * @param answer the longest wait for the head of an answer
- * @param stall the longest wait for the next byte of its body
- * @param pause the wait before the second try; it doubles with each further one
- * @param patience the longest that servers may ask to wait, for one file in all
+ * @param tls the trusted CAs
+ * @param proxies selects the proxy for a URL
+ * @param connect the timeout for opening a connection
+ * @param answer the timeout for the response headers
+ * @param stall the timeout for the next byte of the response body
+ * @param pause the delay before the first retry; it doubles with each further retry
+ * @param patience the longest total delay that servers may request for one file
  */
 public record Network(
     SSLContext tls,

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.download;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
@@ -19,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The proxy that the environment names for HTTPS, as curl reads it: people try it with curl first.
+ * Selects the HTTPS proxy from the environment in the same way as curl, because users test their
+ * proxy settings with curl.
  *
  * @see <a href="https://curl.se/docs/manpage.html#ENVIRONMENT">curl's environment variables</a>
  */
@@ -55,10 +57,11 @@ public final class Proxies extends ProxySelector {
     URI uri = uri(setting);
     if (isSocks || uri.getHost() == null) {
       throw new BundleException(
+          BundleError.PROXY_SETTING_INVALID,
           name,
-          (isSocks ? "a SOCKS proxy, not an HTTP one: " : "not a proxy's address: ")
+          (isSocks ? "SOCKS proxies are not supported: " : "the value is not a valid proxy URL: ")
               + setting.replaceFirst("[^/]*@", "***@"),
-          "give it as http://HOST:PORT");
+          "Specify an HTTP proxy as http://HOST:PORT.");
     }
     return new Proxies(
         new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(uri.getHost(), port(uri))),

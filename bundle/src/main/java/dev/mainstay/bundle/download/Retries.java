@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Mutable: when a download that failed is tried again, and when no more. A server that is busy may
- * say how long ({@code Retry-After}): that is waited for, and does not count as a try. A rate limit
- * without that header is waited out for almost ten minutes.
+ * Mutable: decides when to retry a failed download and when to give up. A delay that a busy server
+ * requests with {@code Retry-After} is honored and does not count as an attempt. A rate limit
+ * without that header is retried for almost ten minutes.
  */
 public final class Retries {
   /** Tries in a row that bring nothing, before it is given up. */
@@ -46,7 +46,7 @@ public final class Retries {
     }
   }
 
-  /** A failure that another try may mend. */
+  /** A transient failure, which a retry may resolve. */
   static sealed class Passing extends IOException {
     private final Duration wait;
 
@@ -59,7 +59,10 @@ public final class Retries {
       super(
           wait.isZero()
               ? message
-              : message + ", and it asks to wait " + wait.toSeconds() + " s before the next try");
+              : message
+                  + "; the server requests a delay of "
+                  + wait.toSeconds()
+                  + " s before the next attempt");
       this.wait = wait;
     }
   }
@@ -106,7 +109,7 @@ public final class Retries {
 
   /** {@code failed 5 times in a row; the last time}. */
   String summary() {
-    return failures == 1 ? "failed" : "failed " + failures + " times in a row; the last time";
+    return failures == 1 ? "failed" : "failed " + failures + " times in a row; the last error was";
   }
 
   /**

@@ -8,9 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable: a stream that fails when no byte comes for some time. The JDK's client has a deadline
- * for an answer's head but none for its body, so another thread closes a stream that stands still;
- * the waiting read then fails.
+ * Mutable: a stream that fails if no data arrives for some time. The JDK's client has a timeout for
+ * the response headers but not for the body. Another thread therefore closes a stalled stream,
+ * which makes the blocked read fail.
  */
 final class StallGuard extends FilterInputStream {
   private static final long IDLE = Long.MAX_VALUE;
@@ -72,8 +72,7 @@ final class StallGuard extends FilterInputStream {
 
   private IOException stalled(@Nullable IOException cause) {
     return new IOException(
-        "the connection stood still for " + Duration.ofNanos(limit).toMillis() / 1000.0 + " s",
-        cause);
+        "the connection stalled for " + Duration.ofNanos(limit).toMillis() / 1000.0 + " s", cause);
   }
 
   @Override

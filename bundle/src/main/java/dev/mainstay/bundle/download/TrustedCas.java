@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.download;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import java.io.ByteArrayInputStream;
 import java.io.File;
@@ -77,9 +78,10 @@ final class TrustedCas {
     String file = environment.getOrDefault("SSL_CERT_FILE", "");
     if (!file.isEmpty() && !addFound(all, inFile(Path.of(file)))) {
       throw new BundleException(
+          BundleError.CA_FILE_INVALID,
           "SSL_CERT_FILE",
           file + " cannot be read or contains no PEM certificate",
-          "set it to a file of CA certificates, or unset it");
+          "Set the variable to a file of CA certificates, or unset it.");
     }
     for (String directory :
         environment.getOrDefault("SSL_CERT_DIR", "").split(File.pathSeparator, -1)) {

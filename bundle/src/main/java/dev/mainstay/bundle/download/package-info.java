@@ -1,6 +1,6 @@
 /**
- * Downloads that survive slow and broken lines, behind the proxies that people have. It does not
- * know what is downloaded.
+ * Resumable downloads that tolerate slow and unreliable networks, and work behind proxies. This
+ * package does not know what it downloads.
  */
 @NullMarked
 package dev.mainstay.bundle.download;

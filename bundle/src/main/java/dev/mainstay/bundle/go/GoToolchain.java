@@ -1,10 +1,14 @@
 package dev.mainstay.bundle.go;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Command;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.download.Proxies;
+import dev.mainstay.model.Message;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,12 +28,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The Go compiler of this machine, and a C compiler for the little C that there is.
+ * This machine's Go compiler, and a C compiler for the few parts that are written in C.
  *
- * <p>Each build is held to the committed go.mod and go.sum ({@code -mod=readonly}), with the
- * checksum database on. Of the user's Go settings, only where modules come from (GOPROXY, GOAUTH),
- * where caches lie and whether Go may fetch a newer Go (GOTOOLCHAIN) are taken over: others could
- * switch checks off or make other programs of the same sources.
+ * <p>Each build is restricted to the committed go.mod and go.sum ({@code -mod=readonly}), with the
+ * checksum database enabled. Only some of the user's Go settings are kept: the module source
+ * (GOPROXY, GOAUTH), the cache locations, and whether Go may download a newer toolchain
+ * (GOTOOLCHAIN). Other settings could disable checks or produce different binaries from the same
+ * sources.
  */
 public final class GoToolchain {
   private static final Pattern VERSION = Pattern.compile("go(\\d+)\\.(\\d+)(?:\\.(\\d+))?.*");
@@ -51,9 +56,11 @@ public final class GoToolchain {
 
   private static final int QUOTED_LINES = 20;
 
-  private static final String GET_GO =
-      "get Go from https://go.dev/dl and put its bin directory on PATH, or take upstream's released"
-          + " binaries: mainstay bundle fetch";
+  private static final Message GET_GO =
+      Message.of(
+          "Install Go from https://go.dev/dl and add its bin directory to PATH, or run %s to"
+              + " download the upstream binaries instead.",
+          mainstay("bundle fetch"));
 
   private final Path go;
   private final Path cc;
@@ -88,7 +95,10 @@ public final class GoToolchain {
         Command.find("go", user, "/usr/local/go/bin", "/usr/lib/go/bin")
             .orElseThrow(() ->
                 new BundleException(
-                    "this machine", "it has no Go compiler (go is not on PATH)", GET_GO));
+                    BundleError.BUILD_TOOL_MISSING,
+                    "this machine",
+                    "Go is not installed (go is not on PATH)",
+                    GET_GO));
     Map<String, String> environment = new HashMap<>(user);
     environment
         .keySet()
@@ -101,15 +111,19 @@ public final class GoToolchain {
             List.of(go.toString(), "env", "-json", "GOVERSION", "GOPROXY", "GOCACHE", "GOMODCACHE"),
             Path.of("/"),
             environment);
-    JsonNode settings = json(String.join("\n", env.lines("is this Go whole? try: go version")));
+    JsonNode settings =
+        json(String.join("\n", env.lines("Run `go version` to check the Go installation.")));
     String version = settings.path("GOVERSION").asString();
     String required = required(pins);
     if (environment.getOrDefault("GOTOOLCHAIN", "").equals("local")
         && COMPARE.compare(version, "go" + required) < 0) {
       throw new BundleException(
+          BundleError.GO_VERSION_TOO_OLD,
           go.toString(),
-          "it is " + version + ", but Kubernetes " + pins.kubernetes() + " needs go" + required,
-          GET_GO + "\nor let Go fetch the newer one itself: GOTOOLCHAIN=auto");
+          "this is %s, but Kubernetes %s requires go%s"
+              .formatted(version, pins.kubernetes(), required),
+          Message.of(
+              "%s To let Go download the newer toolchain itself, set GOTOOLCHAIN=auto.", GET_GO));
     }
     // From here on the user's own "go env -w" settings do not count, only what was read of them.
     environment.put("GOENV", "off");
@@ -124,10 +138,12 @@ public final class GoToolchain {
             .findFirst()
             .orElseThrow(() ->
                 new BundleException(
+                    BundleError.BUILD_TOOL_MISSING,
                     "this machine",
-                    "it has no C compiler for %s; flannel, runc and pause have parts in C"
-                        .formatted(target.architecture()),
-                    "apt-get install " + target.compilerPackages()));
+                    "no C compiler for "
+                        + target.architecture()
+                        + " is installed, but parts of flannel, runc and pause are written in C",
+                    "Run `apt-get install " + target.compilerPackages() + "`."));
     return new GoToolchain(
         go,
         cc,
@@ -163,7 +179,7 @@ public final class GoToolchain {
       // Go verifies the modules that go.sum does not list against the checksum database.
       new Command(List.of(go.toString(), "mod", "tidy"), folder, with("0"))
           .lines(
-              "check that %s %s exists and that GOPROXY serves it"
+              "Check that %s %s exists and that GOPROXY serves it."
                   .formatted(component.component(), pins.module(component.component())));
     }
     List<String> line =
@@ -206,11 +222,12 @@ public final class GoToolchain {
         tail = String.join("\n", errors);
       }
       throw new BundleException(
+          BundleError.BUILD_TOOL_FAILED,
           component.component() + " " + pins.module(component.component()),
-          "go build exited " + ended.status() + ":\n" + tail,
-          "if modules could not be downloaded, check GOPROXY ("
+          "`go build` exited with status " + ended.status() + ":\n" + tail,
+          "If modules could not be downloaded, check GOPROXY ("
               + environment.getOrDefault("GOPROXY", "")
-              + ") and run it again; what was compiled is kept");
+              + "), then run the same command again. Compiled packages are cached.");
     }
   }
 
@@ -241,7 +258,7 @@ public final class GoToolchain {
                 source.toString()),
             program.toAbsolutePath().resolveSibling("."),
             environment)
-        .lines("the C library's static form is needed too: apt-get install libc6-dev");
+        .lines("The static C library is also required. Run `apt-get install libc6-dev`.");
   }
 
   private Map<String, String> with(String cgo) {
@@ -282,7 +299,11 @@ public final class GoToolchain {
       return JsonMapper.shared().readTree(text);
     } catch (JacksonException e) {
       throw new BundleException(
-          "go env", "its output is no JSON: " + e.getMessage(), "try: go version", e);
+          BundleError.BUILD_TOOL_FAILED,
+          "go env",
+          "the output is not valid JSON: " + e.getMessage(),
+          "Run `go version` to check the Go installation.",
+          e);
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.mainstay.bundle.go;
 import dev.mainstay.model.Architecture;
 import java.util.List;
 
-/** What programs are made for: the hosts' architecture, with Debian's names of its tools. */
+/** The architecture that binaries are compiled for, with Debian's names for its tools and paths. */
 public record Target(Architecture architecture) {
   /** Debian's word for it in paths and tools: {@code x86_64-linux-gnu}. */
   private String triplet() {

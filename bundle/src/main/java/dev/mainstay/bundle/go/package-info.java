@@ -1,4 +1,4 @@
-/** Go's toolchain, and the components of a bundle that it compiles. */
+/** The Go toolchain and the bundle components that it compiles. */
 @NullMarked
 package dev.mainstay.bundle.go;
 

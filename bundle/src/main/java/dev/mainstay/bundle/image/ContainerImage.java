@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Mainstay itself as a container image, for CI systems: called by {@code ./package}. It runs as an
- * ordinary user, and has a shell and the small tools that such systems call.
+ * Builds the container image of Mainstay itself, for CI systems. {@code ./package} calls it. The
+ * image runs as a non-root user, and contains a shell and the basic tools that CI systems use.
  */
 public final class ContainerImage {
   /** Its C library is new enough for Debian's Java, which is that for arm64. */
@@ -68,7 +68,7 @@ public final class ContainerImage {
           work,
           true);
     } catch (BundleException failed) {
-      System.err.println("package: no container image: " + failed.getMessage());
+      System.err.println("package: cannot build the container image: " + failed.getMessage());
       System.exit(1);
     } finally {
       BundleCache.delete(work);

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.image;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Command;
 import dev.mainstay.bundle.debian.DebianPackages;
@@ -16,8 +17,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
- * The programs that kube-proxy and flannel call, taken file by file out of Debian's packages: whole
- * Debian layers would make 4 GB a host. The two images share these layers.
+ * The binaries that kube-proxy and flannel call, extracted file by file from Debian packages.
+ * Complete Debian layers would take 4 GB per host. The two images share these layers.
  */
 public final class ImageTools {
   /** The packages that have to be downloaded, with what they depend on. */
@@ -117,7 +118,11 @@ public final class ImageTools {
             .start();
     try {
       if (process.waitFor() != 0) {
-        throw new BundleException(from.file().toString(), "dpkg-deb cannot unpack it", "");
+        throw new BundleException(
+            BundleError.BUILD_TOOL_FAILED,
+            from.file().toString(),
+            "`dpkg-deb` cannot unpack the file",
+            "");
       }
     } finally {
       Command.end(process);
@@ -147,9 +152,10 @@ public final class ImageTools {
     Files.delete(tar);
     if (taken == 0) {
       throw new BundleException(
-          "Debian's package " + from.name() + " " + from.version(),
-          "it does not have the files that images need: " + wanted,
-          "report it: Mainstay's list of files has to be changed for this version");
+          BundleError.UPSTREAM_LAYOUT_CHANGED,
+          "Debian package " + from.name() + " " + from.version(),
+          "the package does not contain the files that the images need: " + wanted,
+          "Report this as a bug. Mainstay's list of files must be updated for this version.");
     }
   }
 }

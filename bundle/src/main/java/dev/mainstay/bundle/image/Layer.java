@@ -14,11 +14,11 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
- * Mutable: the files of one layer of an image. The same files always give the same bytes: entries
- * are sorted, owned by root, and all have one time, 1970 unless given.
+ * Mutable: the files of one image layer. The same files always produce the same bytes: entries are
+ * sorted, owned by root, and share one timestamp, which is 1970 by default.
  *
- * <p>The layer is not compressed. A cluster's hosts may share two cores; gunzip of 700 MB on each
- * of five hosts costs more there than sending the bytes does.
+ * <p>The layer is not compressed. The hosts of a cluster may share two cores, and decompressing 700
+ * MB on each of five hosts then takes longer than transferring the data.
  */
 public final class Layer {
   private static final int DIRECTORY_MODE = 0755;

@@ -42,13 +42,13 @@ public final class OciArchive {
   private OciArchive() {}
 
   /**
-   * How an image's program starts when the pod does not say otherwise.
+   * The default process settings of an image, which a pod may override.
    *
-   * @param entrypoint the program and its first arguments
-   * @param command the rest, which a user's own words replace
-   * @param environment {@code NAME=VALUE}
+   * @param entrypoint the binary and its first arguments
+   * @param command the remaining arguments, which the user's arguments replace
+   * @param environment entries of the form {@code NAME=VALUE}
    * @param directory the working directory
-   * @param user as whom; root where it is empty
+   * @param user the user to run as; root if empty
    */
   public record Start(
       List<String> entrypoint,

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.image;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.Parts;
@@ -20,9 +21,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Downloads images by the OCI distribution protocol
- * (https://github.com/opencontainers/distribution-spec/blob/main/spec.md). Only the tag is taken on
- * trust in the registry; from the list that it names, everything is checked by digest.
+ * Downloads images with the OCI distribution protocol
+ * (https://github.com/opencontainers/distribution-spec/blob/main/spec.md). The registry is trusted
+ * only to resolve the tag. Everything that the resulting index refers to is verified by digest.
  */
 public final class Registry {
   private static final String LISTS =
@@ -67,17 +68,20 @@ public final class Registry {
       String actual = SHA256 + Digests.of(bytes);
       if (!actual.equals(digest)) {
         throw new BundleException(
+            BundleError.DOWNLOAD_CHECKSUM_MISMATCH,
             source.toString(),
-            "the manifest that came has the digest " + actual,
-            "a proxy or mirror on the way changes files; check it");
+            "the downloaded manifest has the wrong digest " + actual,
+            "A proxy or mirror is modifying files. Check its configuration.");
       }
       root = json(bytes, source);
     }
     if (!root.path("config").isObject() || !root.path("layers").isArray()) {
       throw new BundleException(
+          BundleError.UNEXPECTED_SERVER_RESPONSE,
           source.toString(),
-          "it is not an image's manifest: " + root.path("mediaType").asString("no media type"),
-          "check the mirror");
+          "the response is not an image manifest: "
+              + root.path("mediaType").asString("no media type"),
+          "Check the mirror.");
     }
     List<JsonNode> descriptors = new ArrayList<>();
     descriptors.add(root.path("config"));
@@ -120,16 +124,20 @@ public final class Registry {
                 each.path("os").asString("?") + "/" + each.path("architecture").asString("?"))
             .collect(Collectors.joining(", "));
     throw new BundleException(
-        source.toString(), "the image is not there for linux/" + arch + ", only for " + others, "");
+        BundleError.IMAGE_PLATFORM_MISSING,
+        source.toString(),
+        "the image is not available for linux/" + arch + ", only for " + others,
+        "");
   }
 
   private static String digest(JsonNode descriptor, URI source) {
     String digest = descriptor.path("digest").asString("");
     if (!digest.matches(SHA256 + "[0-9a-f]{64}")) {
       throw new BundleException(
+          BundleError.UNEXPECTED_SERVER_RESPONSE,
           source.toString(),
-          "a digest in it cannot be read: \"" + digest + "\"",
-          "check the mirror");
+          "the manifest contains an invalid digest: \"" + digest + "\"",
+          "Check the mirror.");
     }
     return digest.substring(SHA256.length());
   }
@@ -139,9 +147,10 @@ public final class Registry {
       return JsonMapper.shared().readTree(bytes);
     } catch (JacksonException e) {
       throw new BundleException.Unreachable(
+          BundleError.UNEXPECTED_SERVER_RESPONSE,
           source.toString(),
-          "the answer is not a registry's: it is no JSON",
-          "a proxy's login page may stand between; check it in a browser",
+          "the registry's response is not JSON",
+          "A proxy may have responded with its login page. Open the URL in a browser to check.",
           e);
     }
   }

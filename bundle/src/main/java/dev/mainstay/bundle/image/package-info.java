@@ -1,5 +1,6 @@
 /**
- * Container images: their layers and archives, what a registry has, and those that are made here.
+ * Container images: layers, OCI archives, downloads from registries, and the images that Mainstay
+ * builds.
  */
 @NullMarked
 package dev.mainstay.bundle.image;

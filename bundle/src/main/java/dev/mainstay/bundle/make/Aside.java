@@ -6,8 +6,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Mutable: work on another thread beside this one's. When this one leaves early, the other is
- * interrupted and waited for, so that nothing works on in files that are being removed.
+ * Mutable: a task that runs on a background thread. If the caller exits early, the task is
+ * interrupted and awaited, so that it does not keep working on files that are being deleted.
  */
 final class Aside<T> implements AutoCloseable {
   private final FutureTask<T> task;

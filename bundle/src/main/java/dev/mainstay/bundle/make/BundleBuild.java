@@ -1,8 +1,11 @@
 package dev.mainstay.bundle.make;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
 import dev.mainstay.bundle.Manifest;
@@ -19,6 +22,7 @@ import dev.mainstay.bundle.image.OciArchive;
 import dev.mainstay.bundle.tools.Seccomp;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +35,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Makes a bundle from source: Go modules pinned to their checksums, and Debian's signed packages.
- * About ten minutes on two cores; a second build takes seconds, because Go keeps what it compiled.
+ * Builds a bundle from source: Go modules that are pinned by checksum, and signed Debian packages.
+ * The first build takes about ten minutes on two cores. A second one takes seconds, because Go
+ * caches compiled packages.
  */
 public final class BundleBuild {
   private static final long GIGABYTE = 1_000_000_000L;
@@ -157,9 +162,12 @@ public final class BundleBuild {
           listed.isPresent() ? listed.get() : KubeadmImages.assumedFor(kubeadm, pins);
       if (!Contents.images(pins).containsAll(needed)) {
         throw new BundleException(
+            BundleError.RELEASE_NOT_BUILDABLE,
             "Kubernetes " + pins.kubernetes(),
             "this release needs images whose sources Mainstay has not pinned",
-            "download it instead: mainstay bundle fetch --kubernetes " + pins.kubernetes());
+            Message.of(
+                "Run %s to download the bundle instead.",
+                mainstay("bundle fetch --kubernetes " + pins.kubernetes())));
       }
     }
 

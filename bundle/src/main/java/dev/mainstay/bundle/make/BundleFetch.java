@@ -3,6 +3,7 @@ package dev.mainstay.bundle.make;
 import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
 import dev.mainstay.bundle.Manifest;
@@ -27,8 +28,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Makes a bundle from upstream's released binaries and images, each checked by its digest, and
- * programs from Debian's signed packages.
+ * Creates a bundle from upstream's released binaries and images, each verified by its digest, and
+ * from signed Debian packages.
  */
 public final class BundleFetch {
   /** The downloads, the bundle, and an image's parts on their way into it. */
@@ -39,7 +40,9 @@ public final class BundleFetch {
   private final Network network;
   private final Tools tools;
 
-  /** Where the programs come from that hosts need beside Kubernetes' own. */
+  /**
+   * The source of the host tools, which are the binaries that hosts need in addition to Kubernetes.
+   */
   interface Tools {
     /** Takes up those for hosts of {@code architecture}. */
     void take(Architecture architecture, Making making, Downloads downloads, Parts parts)
@@ -245,12 +248,17 @@ public final class BundleFetch {
         }
         boolean isKubernetes = component.equals("kubernetes");
         throw new BundleException(
+            BundleError.RELEASE_NOT_FOUND,
             (isKubernetes ? "Kubernetes" : component) + " " + pins.release(component),
-            "there is no such release: " + address + " responded with HTTP 404",
+            "this release does not exist: " + address + " responded with HTTP 404",
             (isKubernetes
-                    ? "choose a version from https://kubernetes.io/releases/patch-releases/"
-                    : "correct upstream.versions." + component + " in the cluster file")
-                + upstream.mirrorKey(address).map(key -> ", or add it to " + key).orElse(""),
+                    ? "Choose a version from https://kubernetes.io/releases/patch-releases/"
+                    : "Correct upstream.versions." + component + " in the cluster file")
+                + upstream
+                    .mirrorKey(address)
+                    .map(key -> ", or add the release to " + key)
+                    .orElse("")
+                + ".",
             missing);
       }
     }

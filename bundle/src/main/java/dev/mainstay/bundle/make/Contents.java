@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What is in each bundle, however it is made: the binaries and images, and who needs them. */
+/** Lists the binaries and images that every bundle contains, and the node roles that need them. */
 public final class Contents {
   private static final Set<Role> ALL = EnumSet.allOf(Role.class);
   private static final Set<Role> MASTERS = EnumSet.of(Role.MASTER);
@@ -33,9 +33,9 @@ public final class Contents {
   private Contents() {}
 
   /**
-   * A program on hosts.
+   * A binary that is installed on hosts.
    *
-   * @param component the component that it is of, as {@link Pins} names it
+   * @param component the component that it belongs to, as {@link Pins} names it
    * @param destination the directory on a host
    */
   public record HostBinary(String name, String component, String destination, Set<Role> roles) {
@@ -68,9 +68,9 @@ public final class Contents {
   }
 
   /**
-   * An image, under the name and tag that kubeadm of this version or flannel's manifest asks for.
+   * An image, with the name and tag that kubeadm or the flannel manifest expects.
    *
-   * @param component the component that it is of, or {@code pause}
+   * @param component the component that it belongs to, or {@code pause}
    */
   record Image(String name, String tag, String component, Set<Role> roles) {
     String reference() {

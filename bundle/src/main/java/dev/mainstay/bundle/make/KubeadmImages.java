@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.make;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Command;
 import dev.mainstay.bundle.Pins;
@@ -76,12 +77,13 @@ final class KubeadmImages {
     }
     if (!missing.isEmpty()) {
       throw new BundleException(
+          BundleError.IMAGE_LIST_UNAVAILABLE,
           "Kubernetes " + pins.kubernetes(),
           "this release changed the image of "
               + String.join(" and ", missing)
               + ", and this machine cannot run kubeadm to list the new images",
-          "fetch the bundle on Linux, with the cache on a file system that allows execution"
-              + " (XDG_CACHE_HOME), and copy its directory into this machine's cache");
+          "Fetch the bundle on Linux, with the cache (XDG_CACHE_HOME) on a file system that allows"
+              + " execution. Then copy its directory into this machine's cache.");
     }
     return Contents.images(pins);
   }

@@ -4,6 +4,7 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
 import dev.mainstay.bundle.Digests;
@@ -16,8 +17,9 @@ import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.bundle.image.OciArchive;
 import dev.mainstay.bundle.tools.HostTools;
 import dev.mainstay.model.Architecture;
-import dev.mainstay.model.FileModes;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.storage.FileModes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -33,7 +35,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Mutable: a bundle that is being made, whichever way its files come. */
+/** Mutable: a bundle that is being created, from either built or downloaded files. */
 final class Making {
   private static final Set<Role> ALL = EnumSet.allOf(Role.class);
 
@@ -178,13 +180,13 @@ final class Making {
   static Runnable waiting(BundleProgress progress) {
     return () ->
         progress.part(
-            "waiting for another mainstay that makes a bundle",
+            "waiting for another Mainstay process to finish a bundle",
             0,
             BundleProgress.UNKNOWN,
             Duration.ZERO);
   }
 
-  /** Work that makes a bundle. */
+  /** The work that creates a bundle. */
   interface Work {
     Bundle run() throws IOException, InterruptedException;
   }
@@ -196,19 +198,29 @@ final class Making {
     } catch (InterruptedException | ClosedByInterruptException | FileLockInterruptionException e) {
       Thread.currentThread().interrupt();
       throw new BundleException(
-          operation, "interrupted; no bundle was made", "run it again to go on", e);
+          GeneralError.INTERRUPTED,
+          operation,
+          "interrupted before the bundle was complete",
+          "Run the same command again to resume.",
+          e);
     } catch (IOException | UncheckedIOException e) {
       String what = String.valueOf(e.getMessage());
       if (what.toLowerCase(Locale.ROOT).contains("no space left")) {
         throw new BundleException(
+            BundleError.BUNDLE_DISK_FULL,
             cache.directory().toString(),
             "the disk is full: " + what,
-            "free some space, or put the cache elsewhere: XDG_CACHE_HOME",
+            "Free disk space, or set XDG_CACHE_HOME to move the cache.",
             e);
       }
       String reason =
           e instanceof FileSystemException ? what : e.getClass().getSimpleName() + ": " + what;
-      throw new BundleException(operation, reason, "run it again; what was downloaded is kept", e);
+      throw new BundleException(
+          GeneralError.LOCAL_IO,
+          operation,
+          reason,
+          "Run the same command again. Completed downloads are kept.",
+          e);
     }
   }
 
@@ -221,9 +233,12 @@ final class Making {
     long free = Files.getFileStore(there).getUsableSpace();
     if (free < bytes) {
       throw new BundleException(
+          BundleError.BUNDLE_DISK_FULL,
           directory.toString(),
-          "%.1f GB are free there, %.1f GB are needed".formatted(free / 1e9, bytes / 1e9),
-          "free some space, or put the cache elsewhere: XDG_CACHE_HOME, and GOCACHE for Go's");
+          "only %.1f GB of disk space is free, but %.1f GB is needed"
+              .formatted(free / 1e9, bytes / 1e9),
+          "Free disk space, or move the cache: set XDG_CACHE_HOME for bundles, and GOCACHE for Go's"
+              + " build cache.");
     }
   }
 

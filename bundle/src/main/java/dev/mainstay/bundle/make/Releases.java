@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.make;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.Upstream;
@@ -21,9 +22,7 @@ import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/**
- * Upstream's released programs: where each is published, with its checksum, and how it is packed.
- */
+/** Knows where upstream publishes each binary and its checksum, and how the binary is packaged. */
 final class Releases {
   private final Upstream upstream;
   private final Pins pins;
@@ -36,12 +35,12 @@ final class Releases {
   }
 
   /**
-   * One published archive.
+   * A published archive.
    *
-   * @param component the component that it is of
-   * @param archive a gzipped tar
-   * @param checksum the file that has its checksum
-   * @param entries the programs' names in the archive, by their names on a host
+   * @param component the component that it belongs to
+   * @param archive a gzipped tar archive
+   * @param checksum the file that contains its checksum
+   * @param entries the paths of the binaries in the archive, by their names on a host
    */
   record Release(String component, URI archive, URI checksum, Map<String, String> entries) {
     Release {
@@ -49,7 +48,7 @@ final class Releases {
     }
   }
 
-  /** One program that is published as it is, and the file that has its checksum. */
+  /** A binary that is published without an archive, and the file that contains its checksum. */
   record Program(URI file, URI checksum) {}
 
   /** Where {@code binary} is published as it is; empty for what is in one of the archives. */
@@ -151,9 +150,11 @@ final class Releases {
     return Checksum.published(new String(bytes, StandardCharsets.UTF_8), file)
         .orElseThrow(() ->
             new BundleException.Unreachable(
+                BundleError.UNEXPECTED_SERVER_RESPONSE,
                 address.toString(),
-                "it has no checksum of " + file,
-                "a proxy's page may stand between; check it in a browser"));
+                "the response does not contain a checksum for " + file,
+                "A proxy may have responded with its own page. Open the URL in a browser to"
+                    + " check."));
   }
 
   /**
@@ -175,9 +176,10 @@ final class Releases {
     }
     if (!wanted.isEmpty()) {
       throw new BundleException(
+          BundleError.UPSTREAM_LAYOUT_CHANGED,
           release.archive().toString(),
-          "the archive has no " + String.join(", ", new TreeSet<>(wanted.keySet())),
-          "report it: upstream packs this release in another way");
+          "the archive does not contain " + String.join(", ", new TreeSet<>(wanted.keySet())),
+          "Upstream packages this release differently. Report this as a bug.");
     }
   }
 }

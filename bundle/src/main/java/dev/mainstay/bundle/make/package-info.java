@@ -1,4 +1,4 @@
-/** How a bundle is made: built from source, or fetched from upstream. */
+/** Creates bundles, either by building from source or by downloading from upstream. */
 @NullMarked
 package dev.mainstay.bundle.make;
 

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.tools;
 
+import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.HostToolPins;
 import dev.mainstay.bundle.VersionOrder;
@@ -25,9 +26,9 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The programs that hosts need beside Kubernetes' own, made to run on any Linux: taken out of
- * Debian's packages together with the libraries and the loader that they were linked with. Nothing
- * of a host's own distribution is touched. See decision 3.
+ * The binaries that hosts need in addition to Kubernetes, packaged to run on any Linux
+ * distribution. They are extracted from Debian packages together with their libraries and loader,
+ * so the host's own packages are not touched. See decision 3.
  */
 public final class HostTools {
   public static final String NAME = HostToolPins.ARTIFACT;
@@ -71,10 +72,11 @@ public final class HostTools {
           String version = debian.get(name).version();
           if (VersionOrder.isOlder(version, minimum)) {
             throw new BundleException(
+                BundleError.DEBIAN_MIRROR_OUTDATED,
                 "Debian " + debian.suite(),
                 "the archive has %s %s, but at least %s is required"
                     .formatted(name, version, minimum),
-                "update the Debian mirror, or name another one under upstream.mirrors");
+                "Update the Debian mirror, or specify another one under upstream.mirrors.");
           }
         });
     this.debian = debian;
@@ -108,10 +110,10 @@ public final class HostTools {
   }
 
   /**
-   * Their archive, which is unpacked at {@link #FOLDER}.
+   * The archive of host tools, which is unpacked at {@link #FOLDER}.
    *
-   * @param version that of HAProxy
-   * @param origin the packages that they were taken from, with their versions
+   * @param version the version of HAProxy
+   * @param origin the source packages with their versions
    */
   public record Archive(Path file, String version, String origin) {}
 

@@ -21,8 +21,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
 /**
- * The host tools that packages of Mainstay bring along, in a jar of their own: whoever installed
- * one needs no apt, and may have another system than Linux.
+ * The host tools that Mainstay's packages include in a separate jar. An installed package therefore
+ * needs neither apt nor Linux.
  */
 public final class PackedTools {
   /** The same jar from the same files. */
@@ -50,7 +50,7 @@ public final class PackedTools {
       }
       write(jar, archives);
     } catch (BundleException failed) {
-      System.err.println("package: no host tools: " + failed.getMessage());
+      System.err.println("package: cannot package the host tools: " + failed.getMessage());
       System.exit(1);
     } finally {
       BundleCache.delete(work);
@@ -103,7 +103,7 @@ public final class PackedTools {
   private InputStream open(String name) throws IOException {
     InputStream found = classes.getResourceAsStream(name);
     if (found == null) {
-      throw new IOException("this package of Mainstay has no " + name);
+      throw new IOException("this Mainstay package does not contain " + name);
     }
     return found;
   }

@@ -9,8 +9,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 
 /**
- * The C library that runc filters system calls with, from Debian's package: so that this machine
- * needs neither its headers nor pkg-config.
+ * Provides libseccomp, which runc uses to filter system calls, from the Debian package. This
+ * machine therefore needs neither its headers nor pkg-config.
  */
 public final class Seccomp {
   /** The package with its headers and its static form. */

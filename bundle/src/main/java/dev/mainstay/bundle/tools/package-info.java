@@ -1,4 +1,7 @@
-/** The programs that hosts need beside Kubernetes, made to run on any Linux. */
+/**
+ * Packages the binaries that hosts need in addition to Kubernetes, so that they run on any Linux
+ * distribution.
+ */
 @NullMarked
 package dev.mainstay.bundle.tools;
 

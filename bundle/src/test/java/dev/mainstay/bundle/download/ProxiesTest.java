@@ -102,9 +102,9 @@ class ProxiesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "http://:80, not a proxy's address: http://:80",
-    "a b, not a proxy's address: a b",
-    "socks5h://p:1080, 'a SOCKS proxy, not an HTTP one: socks5h://p:1080'"
+    "http://:80, the value is not a valid proxy URL: http://:80",
+    "a b, the value is not a valid proxy URL: a b",
+    "socks5h://p:1080, 'SOCKS proxies are not supported: socks5h://p:1080'"
   })
   void refusesWhatIsNoHttpProxy(String setting, String message) {
     assertThatThrownBy(() -> Proxies.of(Map.of("https_proxy", setting)))

@@ -45,7 +45,7 @@ class GoToolchainTest {
 
     assertThatThrownBy(() -> GoToolchain.find(PINS, HERE, environment()))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining("bin/go: it is go1.22.1, but Kubernetes 1.36.3 needs go1.26")
+        .hasMessageContaining("bin/go: this is go1.22.1, but Kubernetes 1.36.3 requires go1.26")
         .hasMessageContaining("https://go.dev/dl")
         .hasMessageContaining("GOTOOLCHAIN=auto");
   }
@@ -57,7 +57,8 @@ class GoToolchainTest {
 
     assertThatThrownBy(() -> build(go))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining("crictl 1.36.0: go build exited 3:\nx.go:3:1: syntax error")
+        .hasMessageContaining(
+            "crictl 1.36.0: `go build` exited with status 3:\nx.go:3:1: syntax error")
         .hasMessageContaining("check GOPROXY (https://mirror.example)");
   }
 

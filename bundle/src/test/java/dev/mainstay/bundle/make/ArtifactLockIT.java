@@ -89,7 +89,7 @@ final class ArtifactLockIT extends FetchTestBase {
     Bundle cached = fetch(PINS);
 
     assertThatThrownBy(() -> reopened().verify(cached))
-        .hasMessageContaining("delete the cached bundle " + cached.directory());
+        .hasMessageContaining("Delete the cached bundle " + cached.directory());
   }
 
   @ParameterizedTest

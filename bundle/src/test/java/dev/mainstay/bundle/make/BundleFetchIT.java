@@ -174,9 +174,9 @@ public class BundleFetchIT {
 
     assertThatThrownBy(this::fetch)
         .isExactlyInstanceOf(BundleException.class)
-        .hasMessageContaining("/bin/linux/amd64/kubeadm: downloaded kubeadm, 300000 bytes")
-        .hasMessageContaining("was published")
-        .hasMessageContaining("nothing of it was kept");
+        .hasMessageContaining("/bin/linux/amd64/kubeadm: the download of kubeadm (300000 bytes)")
+        .hasMessageContaining("the published checksum is")
+        .hasMessageContaining("The download was discarded.");
     assertThat(cache.find(VERSION, Architecture.AMD64)).isEmpty();
     assertThat(upstream.requests(KUBEADM)).hasSize(1);
   }
@@ -190,7 +190,7 @@ public class BundleFetchIT {
     assertThatThrownBy(this::fetch)
         .isInstanceOf(BundleException.class)
         .hasMessageContaining(path)
-        .hasMessageContaining("its checksum is");
+        .hasMessageContaining("has the checksum");
     assertThat(cache.list()).isEmpty();
   }
 
@@ -202,7 +202,7 @@ public class BundleFetchIT {
         .isInstanceOf(BundleException.Unreachable.class)
         .hasMessageContaining("/v1.36.3/bin/linux/amd64/kubelet")
         .hasMessageContaining("HTTP 404")
-        .hasMessageContaining("upstream has no such release");
+        .hasMessageContaining("Check that upstream has this release");
   }
 
   @Test
@@ -212,7 +212,7 @@ public class BundleFetchIT {
     assertThatThrownBy(() -> fetch(BundleProgress.NONE, upstream.network(SHORT)))
         .isInstanceOf(BundleException.Unreachable.class)
         .hasMessageContaining("/kubeadm: downloading kubeadm failed 5 times in a row")
-        .hasMessageContaining("stood still for 0.4 s")
+        .hasMessageContaining("stalled for 0.4 s")
         .hasMessageContaining("HTTPS_PROXY");
     assertThat(upstream.requests(KUBEADM)).hasSize(Retries.MOST);
   }
@@ -356,7 +356,8 @@ public class BundleFetchIT {
     assertThatThrownBy(this::fetch)
         .isInstanceOf(BundleException.Unreachable.class)
         .hasMessageContaining(
-            "downloading kubeadm failed: HTTP 503, and it asks to wait 3600 s before the next try");
+            "downloading kubeadm failed: HTTP 503; the server requests a delay of 3600 s before the"
+                + " next attempt");
     assertThat(upstream.requests(KUBEADM)).hasSize(1);
   }
 
@@ -368,7 +369,7 @@ public class BundleFetchIT {
     assertThatThrownBy(this::fetch)
         .isInstanceOf(BundleException.class)
         .hasMessageContaining(layer)
-        .hasMessageContaining("its checksum is");
+        .hasMessageContaining("has the checksum");
   }
 
   @Test
@@ -379,7 +380,7 @@ public class BundleFetchIT {
     assertThatThrownBy(this::fetch)
         .isExactlyInstanceOf(BundleException.class)
         .hasMessageContaining(manifest)
-        .hasMessageContaining("the manifest that came has the digest");
+        .hasMessageContaining("the downloaded manifest has the wrong digest");
   }
 
   @Test
@@ -409,14 +410,14 @@ public class BundleFetchIT {
 
     assertThatThrownBy(this::fetch)
         .isInstanceOf(BundleException.Unreachable.class)
-        .hasMessageContaining("it has no checksum of kubeadm");
+        .hasMessageContaining("the response does not contain a checksum for kubeadm");
 
     upstream.replace(KUBEADM + ".sha256", FakeUpstream.utf8(Digests.of(upstream.content(KUBEADM))));
     upstream.replace(upstream.path("/v2/etcd/manifests/"), page);
 
     assertThatThrownBy(this::fetch)
         .isInstanceOf(BundleException.Unreachable.class)
-        .hasMessageContaining("it is no JSON");
+        .hasMessageContaining("response is not JSON");
   }
 
   @Test

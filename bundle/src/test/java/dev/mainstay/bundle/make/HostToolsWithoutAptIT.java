@@ -132,7 +132,8 @@ final class HostToolsWithoutAptIT {
     replace(RELEASE, text(RELEASE).replace("Label: Debian", "Label: Other"));
 
     assertThatThrownBy(this::fetch)
-        .hasMessageContaining("trixie/InRelease: it has no valid signature by Debian's archive");
+        .hasMessageContaining(
+            "trixie/InRelease: the file has no valid signature from Debian's archive");
   }
 
   @Test
@@ -146,6 +147,6 @@ final class HostToolsWithoutAptIT {
   void refusesAnIndexThatTheReleaseFileDoesNotList() throws IOException {
     replace("trixie_main_binary-amd64_Packages", "Package: haproxy\n");
 
-    assertThatThrownBy(this::fetch).hasMessageContaining("its checksum is");
+    assertThatThrownBy(this::fetch).hasMessageContaining("has the checksum");
   }
 }

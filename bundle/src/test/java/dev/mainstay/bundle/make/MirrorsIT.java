@@ -71,7 +71,7 @@ final class MirrorsIT extends FetchTestBase {
 
     assertThatThrownBy(() -> fetch(PINS))
         .hasMessageContaining("HTTP 401")
-        .hasMessageContaining("check username and password in upstream.mirrors.dl.k8s.io")
+        .hasMessageContaining("check the username and password in upstream.mirrors.dl.k8s.io")
         .hasMessageNotContaining("barley");
   }
 
@@ -154,6 +154,6 @@ final class MirrorsIT extends FetchTestBase {
 
     assertThatThrownBy(() -> fetch(PINS))
         .hasMessageContaining("failed 8 times in a row")
-        .hasMessageContaining("wait until the rate limit ends");
+        .hasMessageContaining("Wait until the rate limit resets");
   }
 }

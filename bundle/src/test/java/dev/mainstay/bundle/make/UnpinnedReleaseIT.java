@@ -82,7 +82,7 @@ final class UnpinnedReleaseIT extends FetchTestBase {
 
     assertThatThrownBy(() -> fetch(PATCH))
         .hasMessageContaining("this release changed the image of etcd,")
-        .hasMessageContaining("fetch the bundle on Linux");
+        .hasMessageContaining("Fetch the bundle on Linux");
     assertThat(cache.list()).isEmpty();
   }
 
@@ -90,7 +90,7 @@ final class UnpinnedReleaseIT extends FetchTestBase {
   void saysAfterOneRequestThatAReleaseDoesNotExist() {
     assertThatThrownBy(() -> fetch(PATCH))
         .isExactlyInstanceOf(BundleException.class)
-        .hasMessageStartingWith("Kubernetes 1.36.77: there is no such release")
+        .hasMessageStartingWith("Kubernetes 1.36.77: this release does not exist")
         .hasMessageContaining("https://kubernetes.io/releases/")
         .hasMessageContaining("upstream.mirrors.");
     assertThat(server.requests()).hasSize(1);
@@ -114,7 +114,7 @@ final class UnpinnedReleaseIT extends FetchTestBase {
   @Test
   void namesTheKeyOfAnOverrideThatDoesNotExist() {
     assertThatThrownBy(() -> fetch(PINS.overriding(Map.of("containerd", "2.9.9"))))
-        .hasMessageStartingWith("containerd 2.9.9: there is no such release")
+        .hasMessageStartingWith("containerd 2.9.9: this release does not exist")
         .hasMessageContaining("upstream.versions.containerd");
   }
 

@@ -11,12 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The programs for hosts, from Debian's archive. */
+@Tag("root")
 final class HostToolsIT {
   private static final Map<String, String> ENVIRONMENT = System.getenv();
 
@@ -25,7 +26,9 @@ final class HostToolsIT {
   @ParameterizedTest
   @EnumSource
   void runWhereThereIsNothingButAShell(Architecture architecture) throws Exception {
-    Assumptions.assumeTrue(run("id", "-u").equals("0"), "chroot needs root");
+    assertThat(run("id", "-u"))
+        .as("chroot needs root; exclude the tag \"root\" to run as another user")
+        .isEqualTo("0");
     HostTools tools =
         HostTools.download(new DebianPackages(architecture, ENVIRONMENT), architecture, work);
     Path root = work.resolve("root");
@@ -59,8 +62,11 @@ final class HostToolsIT {
 
     boolean isEmulated = architecture != Architecture.here();
     if (isEmulated) {
-      Files.copy(
-          Path.of("/usr/bin/qemu-" + architecture.machine() + "-static"), root.resolve("bin/qemu"));
+      Path qemu = Path.of("/usr/bin/qemu-" + architecture.machine() + "-static");
+      assertThat(qemu)
+          .as("this test needs QEMU: install the Debian package qemu-user-static")
+          .isExecutable();
+      Files.copy(qemu, root.resolve("bin/qemu"));
     }
     List<String> inside =
         isEmulated
