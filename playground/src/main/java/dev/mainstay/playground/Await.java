@@ -1,9 +1,10 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.GeneralError;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what the kernel or a host does in its own time, and tells nobody about. */
+/** Polls for a change in the kernel or on a host that sends no notification. */
 final class Await {
   private static final Duration INTERVAL = Duration.ofMillis(20);
 
@@ -20,7 +21,7 @@ final class Await {
         Thread.sleep(INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new PlaygroundException("interrupted", e);
+        throw new PlaygroundException(GeneralError.INTERRUPTED, "interrupted", "", e);
       }
     }
     return true;

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The wire that a playground's hosts and this machine share. No way leads out: no address
- * translation, and this machine forwards nothing.
+ * The network bridge that connects a playground's hosts to this machine. The hosts have no outside
+ * access, because this machine neither translates addresses nor forwards packets for them.
  */
 final class Bridge {
   private static final List<String> FILTERS = List.of("iptables", "ip6tables");
@@ -194,8 +194,9 @@ final class Bridge {
       String present = Files.readString(Path.of("/sys/class/net", name, "ifalias")).strip();
       if (!present.isEmpty() && !present.equals(alias())) {
         throw new PlaygroundException(
-            "the bridge %s is in use: %s; take that down, or choose another --name"
-                .formatted(name, present));
+            PlaygroundError.PLAYGROUND_BRIDGE_IN_USE,
+            "the bridge " + name + " is already used by " + present,
+            "Remove that playground, or choose another name with `--name`.");
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

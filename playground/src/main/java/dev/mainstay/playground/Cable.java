@@ -3,9 +3,7 @@ package dev.mainstay.playground;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * This machine's end of a host's network cable: one end of a veth pair, plugged into the bridge.
- */
+/** This machine's end of a host's network link: one end of a veth pair, attached to the bridge. */
 final class Cable {
   private Cable() {}
 

@@ -25,7 +25,8 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
- * The text of a playground's cluster.yaml: written once, then the user's; only addresses change.
+ * Generates a playground's cluster.yaml. The file is written once and then belongs to the user.
+ * Later, only its addresses are updated.
  */
 final class ClusterFile {
   private ClusterFile() {}
@@ -132,8 +133,12 @@ final class ClusterFile {
       throw new UncheckedIOException(e);
     } catch (YamlEngineException e) {
       throw new PlaygroundException(
-          "%s cannot be read, which says what hosts are nodes; mend it first: %s"
-              .formatted(file, e.getMessage()),
+          PlaygroundError.PLAYGROUND_FILE_INVALID,
+          "cannot determine which hosts are nodes, because "
+              + file
+              + " is not valid YAML: "
+              + e.getMessage(),
+          "Correct the file, then run the same command again.",
           e);
     }
     return hosts.stream()

@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.GeneralError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -8,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs programs of this machine, without a shell. */
+/** Runs commands on this machine, without a shell. */
 final class Command {
   private Command() {}
 
@@ -35,7 +36,11 @@ final class Command {
       String stdout = read(process.getInputStream());
       return new Captured(await(process), stdout, stderr.join());
     } catch (IOException e) {
-      throw new PlaygroundException("cannot run " + command.getFirst() + ": " + e.getMessage(), e);
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_COMMAND_FAILED,
+          "cannot run " + command.getFirst() + ": " + e.getMessage(),
+          "Check that the program is installed and on PATH.",
+          e);
     }
   }
 
@@ -48,8 +53,10 @@ final class Command {
     Captured captured = run(command);
     if (captured.exit() != 0) {
       throw new PlaygroundException(
-          "`%s` exited %d: %s"
-              .formatted(String.join(" ", command), captured.exit(), captured.stderr().strip()));
+          PlaygroundError.PLAYGROUND_COMMAND_FAILED,
+          "`%s` exited with status %s: %s"
+              .formatted(String.join(" ", command), captured.exit(), captured.stderr().strip()),
+          "");
     }
     return captured.stdout();
   }
@@ -61,7 +68,7 @@ final class Command {
     } catch (InterruptedException e) {
       process.destroy();
       Thread.currentThread().interrupt();
-      throw new PlaygroundException("interrupted", e);
+      throw new PlaygroundException(GeneralError.INTERRUPTED, "interrupted", "", e);
     }
   }
 

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The control group of one host in each of this machine's hierarchies: version 1 has one a
- * controller, version 2 has one. Everything in them is the host's, so all of it may be ended.
+ * The cgroups of one host. There is one for each controller with cgroup v1, and a single one with
+ * cgroup v2. Every process in them belongs to the host, so all of them may be killed.
  */
 final class ControlGroups {
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
@@ -108,7 +108,10 @@ final class ControlGroups {
       return directories();
     } catch (IOException e) {
       throw new PlaygroundException(
-          "cannot make the control groups " + name + " under " + ROOT + ": " + e, e);
+          PlaygroundError.PLAYGROUND_CGROUP_FAILED,
+          "cannot create the cgroup %s under %s: %s".formatted(name, ROOT, e),
+          "Check that the cgroup file system is mounted and writable.",
+          e);
     }
   }
 
@@ -175,11 +178,15 @@ final class ControlGroups {
             });
     if (!empty) {
       throw new PlaygroundException(
-          "processes %s of %s do not end; look at their state in `ps`, then try again"
-              .formatted(processes(), name));
+          PlaygroundError.PLAYGROUND_HOST_STUCK,
+          "the processes " + processes() + " of " + name + " did not exit after being killed",
+          "Check their state with `ps`, then run the same command again.");
     }
     if (!Await.until(DEATH, this::removed)) {
-      throw new PlaygroundException("control groups of " + name + " stay busy: " + tree());
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_HOST_STUCK,
+          "the cgroups of " + name + " are still busy and cannot be removed: " + tree(),
+          "Wait a moment, then run the same command again.");
     }
   }
 

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What a host's root file system is made of; oldest first. */
+/**
+ * The Debian release of a host's root file system. The constants are ordered from oldest to newest.
+ */
 public enum DebianRelease {
   BULLSEYE("11"),
   BOOKWORM("12"),
@@ -27,7 +29,9 @@ public enum DebianRelease {
         .findAny()
         .orElseThrow(() ->
             new PlaygroundException(
-                "hosts are Debian 11, 12, 13, testing or unstable, not " + word));
+                PlaygroundError.PLAYGROUND_OPTION_INVALID,
+                "\"" + word + "\" is not a supported Debian release",
+                "Choose 11, 12, 13, testing or unstable."));
   }
 
   /** Its name in the archive. */

@@ -1,7 +1,8 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,16 +21,16 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * What a host keeps while it has no power: its own layer over the shared root file system, and its
- * identity in it. All of it is under one folder:
+ * The persistent state of a host: its own layer over the shared root file system, which includes
+ * its identity. Everything is stored under one directory:
  *
  * <pre>
- *   disk/          what the host wrote; a file system of its own where its size is limited,
- *                  or where the machine's disk is nearly full
- *     layer, work  the overlay's upper half
- *     containerd, kubelet, etcd   real directories, as overlay on overlay does not work
- *   disk.img       that file system
- *   root/          the overlay, mounted
+ *   disk/          what the host wrote; a separate file system if its size is limited
+ *                  or if the machine's disk is nearly full
+ *     layer, work  the upper and work directories of the overlay
+ *     containerd, kubelet, etcd   plain directories, because overlays cannot be nested
+ *   disk.img       the image of that separate file system
+ *   root/          the mounted overlay
  *   process, console.log, cut, ready
  * </pre>
  */
@@ -94,7 +95,7 @@ final class HostDisk {
           .map(line -> "    " + line)
           .collect(Collectors.joining("\n"));
     } catch (IOException e) {
-      return "    (no console: " + e.getMessage() + ")";
+      return "    (cannot read the console log: " + e.getMessage() + ")";
     }
   }
 
@@ -124,7 +125,11 @@ final class HostDisk {
         Files.createFile(ready());
       }
     } catch (IOException e) {
-      throw new PlaygroundException("cannot make the disk " + directory + ": " + e, e);
+      throw new PlaygroundException(
+          GeneralError.LOCAL_IO,
+          "cannot create the host's disk in " + directory + ": " + e,
+          "Check the free disk space and the permissions of that directory.",
+          e);
     }
   }
 
@@ -193,10 +198,10 @@ final class HostDisk {
   }
 
   /**
-   * Who the host is.
+   * The identity of a host.
    *
-   * @param key the private host key of its sshd, in OpenSSH's format
-   * @param publicKey its public half
+   * @param key the private SSH host key, in OpenSSH format
+   * @param publicKey the matching public key
    * @param authorized the public key that may log in
    */
   record Identity(NodeName name, String key, String publicKey, String authorized) {}
@@ -283,8 +288,10 @@ final class HostDisk {
     Captured captured = Command.run(line, input);
     if (captured.exit() != 0) {
       throw new PlaygroundException(
-          "`%s` exited %d: %s"
-              .formatted(String.join(" ", line), captured.exit(), captured.stderr().strip()));
+          PlaygroundError.PLAYGROUND_COMMAND_FAILED,
+          "`%s` exited with status %d: %s"
+              .formatted(String.join(" ", line), captured.exit(), captured.stderr().strip()),
+          "");
     }
   }
 
@@ -311,7 +318,9 @@ final class HostDisk {
         () -> !Mounts.isMounted(path) || Command.run("umount", path.toString()).exit() == 0);
     if (Mounts.isMounted(path)) {
       throw new PlaygroundException(
-          path + " is in use and cannot be unmounted; leave that folder, then try again");
+          PlaygroundError.PLAYGROUND_MOUNT_BUSY,
+          path + " is in use and cannot be unmounted",
+          "Close any shell or program that uses that directory, then run the same command again.");
     }
   }
 

@@ -7,15 +7,16 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * What one host is like, for tests of "not every server is like the playground's".
+ * The configuration of one host, so that tests can cover servers that differ from the default.
  *
  * @param sshPort the TCP port of its sshd
- * @param accounts accounts besides root; the playground's key logs into each of them
- * @param rootLogin whether sshd lets root in
- * @param packages Debian packages that are there from the start: {@code haproxy}
- * @param memoryMegabytes the most memory that its processes may use together; empty: no limit
- * @param diskMegabytes the size of its disk, for everything that it writes; empty: the machine's
- * @param copyOf the host whose disk its own begins as a copy of, {@code PLAYGROUND/HOST}; empty: a
+ * @param accounts accounts in addition to root; the playground's key can log in to each of them
+ * @param rootLogin whether sshd allows root to log in
+ * @param packages preinstalled Debian packages, such as {@code haproxy}
+ * @param memoryMegabytes the memory limit for all of its processes together; empty for no limit
+ * @param diskMegabytes the size of the disk for everything that it writes; empty to share the
+ *     machine's disk
+ * @param copyOf the host whose disk it starts as a copy of, as {@code PLAYGROUND/HOST}; empty for a
  *     new disk
  */
 public record HostOptions(
@@ -36,17 +37,21 @@ public record HostOptions(
   }
 
   /**
-   * An account besides root.
+   * An account in addition to root.
    *
-   * @param name the account's name
+   * @param name the name of the account
    * @param sudo how it becomes root
-   * @param password what sudo asks for; empty for a locked password. A playground's password guards
-   *     nothing, so it is plain text
+   * @param password the password for sudo; empty to lock it. It is plain text, because a playground
+   *     password protects nothing
    */
   public record Account(String name, Sudo sudo, String password) {
     public Account {
       if (!name.matches("[a-z][a-z0-9-]{0,30}") || name.equals("root")) {
-        throw new PlaygroundException("not a name for an account: " + name);
+        throw new PlaygroundException(
+            PlaygroundError.PLAYGROUND_OPTION_INVALID,
+            "\"" + name + "\" is not a valid account name",
+            "Use a name other than root, with at most 31 lower-case letters, digits and hyphens,"
+                + " that starts with a letter.");
       }
     }
   }
@@ -65,11 +70,17 @@ public record HostOptions(
 
   public HostOptions {
     if (sshPort < 1 || sshPort > 65535) {
-      throw new PlaygroundException("not a TCP port: " + sshPort);
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_OPTION_INVALID,
+          sshPort + " is not a valid TCP port",
+          "Use a number from 1 to 65535.");
     }
     for (String name : packages) {
       if (!name.matches("[a-z0-9][a-z0-9+.-]+")) {
-        throw new PlaygroundException("not a Debian package: " + name);
+        throw new PlaygroundException(
+            PlaygroundError.PLAYGROUND_OPTION_INVALID,
+            "\"" + name + "\" is not a valid Debian package name",
+            "");
       }
     }
     accounts = List.copyOf(accounts);

@@ -1,5 +1,8 @@
 package dev.mainstay.playground;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,9 +18,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The running half of a host: systemd-nspawn under a small supervisor, and all below it. It
- * outlives the Java process that starts it and is found again by process id, start time and boot,
- * never by name.
+ * The processes of a host: systemd-nspawn under a small supervisor, and everything below it. They
+ * outlive the Java process that starts them. They are identified by process ID, start time and boot
+ * ID, never by name.
  */
 final class HostProcess {
   private static final Duration BOOT = Duration.ofSeconds(30);
@@ -111,14 +114,20 @@ final class HostProcess {
               BOOT, () -> !process.isAlive() || (Cable.exists(cable) && init().isPresent()));
       if (!up || !process.isAlive()) {
         throw new PlaygroundException(
-            "%s did not start: systemd-nspawn %s; its console ends with:%n%s"
+            PlaygroundError.PLAYGROUND_BOOT_FAILED,
+            "%s did not start: systemd-nspawn %s; the console log ends with:%n%s"
                 .formatted(
                     host,
-                    process.isAlive() ? "is stuck" : "exited " + process.exitValue(),
-                    disk.consoleTail()));
+                    process.isAlive() ? "is stuck" : "exited with status " + process.exitValue(),
+                    disk.consoleTail()),
+            "Check the full console log in " + disk.console() + ".");
       }
     } catch (IOException e) {
-      throw new PlaygroundException("cannot start " + host + ": " + e.getMessage(), e);
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_BOOT_FAILED,
+          "cannot start " + host + ": " + e.getMessage(),
+          "",
+          e);
     }
   }
 
@@ -178,10 +187,11 @@ final class HostProcess {
         init()
             .orElseThrow(() ->
                 new PlaygroundException(
-                    host
-                        + " does not run; `mainstay playground start "
-                        + host
-                        + "` first (with --name, unless the playground is demo)"));
+                    PlaygroundError.PLAYGROUND_HOST_STOPPED,
+                    host + " is not running",
+                    Message.of(
+                        "Run %s first. Add `--name` unless the playground is named demo.",
+                        mainstay("playground start " + host))));
     List<String> line = new ArrayList<>();
     line.addAll(List.of("sh", "-c", Resources.text("join.sh"), "join", "-"));
     line.add(lines(ControlGroups.ofProcess(init)));

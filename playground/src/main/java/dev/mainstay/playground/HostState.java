@@ -2,7 +2,7 @@ package dev.mainstay.playground;
 
 import java.util.Locale;
 
-/** Whether a host has power and network. */
+/** Whether a host is running and connected to the network. */
 public enum HostState {
   RUNNING,
   /** Powered off, its disk kept. */

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The addresses by which a new cluster file has its nodes and pods; hosts have both kinds where the
- * machine has.
+ * The IP families that a new cluster file uses for nodes and pods. Hosts have addresses of both
+ * families if this machine supports IPv6.
  */
 public enum IpFamilies {
   IPV4,

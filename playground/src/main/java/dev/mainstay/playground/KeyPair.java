@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** An ed25519 key pair in OpenSSH's files, the private half without a passphrase and 0600. */
+/** An Ed25519 key pair in OpenSSH files. The private key has no passphrase and has mode 0600. */
 record KeyPair(Path file) {
 
   /** The pair in {@code file} and {@code file.pub}, made where it is not there. */

@@ -7,8 +7,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * What a playground's parts are called on this machine, where all playgrounds share one space:
- * readable where that is short and unmistakable, else ending in a digest.
+ * The names of a playground's resources on this machine, where all playgrounds share one namespace.
+ * A name is readable if that is short and unambiguous, and otherwise ends in a digest.
  */
 final class MachineNames {
   /** IFNAMSIZ without its final zero is 15; each prefix takes 3. */

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is mounted on this machine. */
+/** Inspects the mounts of this machine. */
 final class Mounts {
   private Mounts() {}
 
@@ -33,7 +33,10 @@ final class Mounts {
   static void deleteTree(Path path) {
     List<Path> mounted = under(path);
     if (!mounted.isEmpty()) {
-      throw new PlaygroundException("not removing " + path + ": still mounted: " + mounted);
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_MOUNT_BUSY,
+          "cannot delete " + path + ", because these file systems are still mounted: " + mounted,
+          "Unmount them, then run the same command again.");
     }
     Command.must("rm", "-rf", "--one-file-system", path.toString());
   }

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
-/** Host keys by node name, as Mainstay looks them up, so that first contact asks nothing. */
+/**
+ * Pins host keys by node name in Mainstay's known_hosts file, so that the first login needs no
+ * confirmation.
+ */
 record PinnedKeys(Path file) {
 
   /**

@@ -1,12 +1,16 @@
 package dev.mainstay.playground;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,12 +33,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Hosts on this machine under one name, on a bridge of their own.
+ * A named set of hosts on this machine, connected by their own bridge.
  *
- * <p>The record in {@code playground.json} is written before what it tells of is made, and every
- * step makes only what is not there yet: after a crash the next {@link #up} or {@link #down} goes
- * on from whatever there is. Operations that change something take the playground's lock; those
- * that look do not.
+ * <p>The record in {@code playground.json} is written before the resources that it describes are
+ * created, and each step creates only what is missing. After a crash, the next {@link #up} or
+ * {@link #down} therefore resumes from the current state. Operations that change something take the
+ * playground's lock; read-only operations do not.
  */
 public final class Playground {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -54,7 +58,9 @@ public final class Playground {
   public static Playground of(PlaygroundHome home, String name) {
     if (!NodeName.isValid(name)) {
       throw new PlaygroundException(
-          "\"%s\" cannot name a playground: use a-z, 0-9 and hyphens".formatted(name));
+          PlaygroundError.PLAYGROUND_OPTION_INVALID,
+          "\"" + name + "\" is not a valid playground name",
+          "Use only lower-case letters, digits and hyphens.");
     }
     return new Playground(home, name);
   }
@@ -91,15 +97,20 @@ public final class Playground {
     return Files.exists(recordFile());
   }
 
-  /** Says that there is none of this name, how one is made, and which there are. */
-  public String absence() {
+  /** The failure that reports that this playground does not exist, and lists those that do. */
+  public PlaygroundException absence() {
     List<String> present = names(home);
-    return "there is no playground %1$s; `mainstay playground up --name %1$s` makes one%2$s"
-        .formatted(
-            name,
+    return new PlaygroundException(
+        PlaygroundError.PLAYGROUND_NOT_FOUND,
+        "there is no playground named " + name,
+        Message.of(
+            "Run %s to create it.%s",
+            mainstay("playground up --name " + name),
             present.isEmpty()
                 ? ""
-                : "; --name chooses one that exists: " + String.join(", ", present));
+                : " To use an existing playground, pass `--name` with one of: "
+                    + String.join(", ", present)
+                    + "."));
   }
 
   private Path recordFile() {
@@ -154,7 +165,10 @@ public final class Playground {
     Preflight.tools(one);
     Preflight.machineId(one);
     if (spec.families() != IpFamilies.IPV4 && !Bridge.machineHasIpv6()) {
-      throw new PlaygroundException("IPv6 is switched off on this machine");
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_IPV6_DISABLED,
+          "IPv6 is disabled on this machine",
+          "Enable IPv6, or use `--ip-family ipv4`.");
     }
     try (PlaygroundLock _ = lock()) {
       bridge().requireOwn();
@@ -184,9 +198,14 @@ public final class Playground {
         hosts.add(host);
       } else {
         progress.note(
-            ("%1$s stays off: %2$s has no node at %3$s; `mainstay playground start --name %4$s"
-                    + " %1$s` starts it, `mainstay playground remove --name %4$s %1$s` deletes it")
-                .formatted(host.name(), clusterFile(), host.address(), name));
+            Message.of(
+                "%s stays stopped, because %s has no node at %s. Run %s to start it, or %s to"
+                    + " delete it.",
+                host.name(),
+                clusterFile(),
+                host.address(),
+                mainstay("playground start --name " + name + " " + host.name()),
+                mainstay("playground remove --name " + name + " " + host.name())));
       }
     }
     return hosts;
@@ -203,10 +222,14 @@ public final class Playground {
       // it holds a private key
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     } catch (IOException e) {
-      throw new PlaygroundException("cannot make " + directory + ": " + e, e);
+      throw new PlaygroundException(
+          GeneralError.LOCAL_IO,
+          "cannot create " + directory + ": " + e,
+          "Check the permissions and the free disk space.",
+          e);
     }
     // Two new playgrounds must not choose the same subnet.
-    try (PlaygroundLock _ = PlaygroundLock.take("-subnets", "choosing a subnet", PATIENCE)) {
+    try (PlaygroundLock _ = PlaygroundLock.take("-subnets", "the subnet allocation", PATIENCE)) {
       Cidr subnet = Subnets.choose(name, takenSubnets());
       PlaygroundRecord record = new PlaygroundRecord(subnet, List.of());
       for (Map.Entry<NodeName, Role> host : spec.hosts().entrySet()) {
@@ -251,9 +274,16 @@ public final class Playground {
     }
     if (!host.rootFileSystem().equals(RootFileSystems.key(host.options()))) {
       throw new PlaygroundException(
-          "%s stands on %s, which is gone and which this version of Mainstay does not build;"
-                  .formatted(host.name(), path)
-              + " take the playground down and up again");
+          PlaygroundError.PLAYGROUND_STATE_UNUSABLE,
+          "the root file system of "
+              + host.name()
+              + " ("
+              + path
+              + ") is missing, and this Mainstay release cannot rebuild it",
+          Message.of(
+              "Run %s, then %s.",
+              mainstay("playground down --name " + name),
+              mainstay("playground up --name " + name)));
     }
     return cache.provide(host.options(), progress);
   }
@@ -314,7 +344,7 @@ public final class Playground {
     }
     awaitSsh(host, process);
     progress.done(
-        host.name() + " at " + host.address() + " answers",
+        host.name() + " at " + host.address() + " is ready",
         Duration.ofNanos(System.nanoTime() - start));
   }
 
@@ -339,7 +369,10 @@ public final class Playground {
     Playground playground = of(home, names[0]);
     NodeName node = new NodeName(names[1]);
     if (playground.now(playground.known(playground.record(), node)).state() != HostState.STOPPED) {
-      throw new PlaygroundException(host + " runs; a host can be copied while it has no power");
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_HOST_RUNNING,
+          host + " cannot be copied while it is running",
+          "Stop the host first.");
     }
     return playground.disk(node);
   }
@@ -366,8 +399,10 @@ public final class Playground {
         Command.run(process.inside(List.of("systemctl", "restart", "playground-host.service")));
     if (captured.exit() != 0) {
       throw new PlaygroundException(
-          "%s does not take the address %s: %s"
-              .formatted(host.name(), host.address(), captured.stderr().strip()));
+          PlaygroundError.PLAYGROUND_COMMAND_FAILED,
+          "cannot assign the address %s to %s: %s"
+              .formatted(host.address(), host.name(), captured.stderr().strip()),
+          "");
     }
   }
 
@@ -386,17 +421,18 @@ public final class Playground {
                     || (port.silence().isEmpty() && letsUsersIn(process)));
     if (!up || process.supervisor().isEmpty()) {
       throw new PlaygroundException(
-          "%s (%s): %s; its console ends with:%n%s"
+          PlaygroundError.PLAYGROUND_BOOT_FAILED,
+          "%s (%s): %s; the console log ends with:%n%s"
               .formatted(
                   host.name(),
                   host.address(),
                   up
-                      ? "went off while booting"
-                      : "nobody can log in after %d s: %s"
+                      ? "the host stopped while it was booting"
+                      : "SSH logins are still not possible after %d s: %s"
                           .formatted(
-                              BOOT.toSeconds(),
-                              port.silence().orElse("/run/nologin is still there")),
-                  disk.consoleTail()));
+                              BOOT.toSeconds(), port.silence().orElse("/run/nologin still exists")),
+                  disk.consoleTail()),
+          "Check the full console log in " + disk.console() + ".");
     }
   }
 
@@ -437,7 +473,7 @@ public final class Playground {
       Mounts.deleteTree(directory);
       if (there) {
         one.done(
-            "playground %s with %d hosts removed".formatted(name, hosts.size()),
+            "removed playground %s with %d hosts".formatted(name, hosts.size()),
             Duration.ofNanos(System.nanoTime() - start));
       }
       return there || !plugged.isEmpty();
@@ -551,18 +587,27 @@ public final class Playground {
       NodeName other = seen.putIfAbsent(address, host.name());
       if (other != null) {
         throw new PlaygroundException(
-            "%s and %s cannot both have %s".formatted(other, host.name(), address));
+            PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
+            "%s and %s cannot both have the address %s".formatted(other, host.name(), address),
+            "Choose another address.");
       }
       if (address.equals(Subnets.gateway(subnet))
           || address.equals(subnet.network())
           || address.equals(subnet.address(255))) {
         throw new PlaygroundException(
-            "%s cannot have %s: .0, .1 and .255 are not for hosts".formatted(host.name(), address));
+            PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
+            host.name()
+                + " cannot have the address "
+                + address
+                + ", because .0, .1 and .255 are reserved",
+            "Choose another address.");
       }
       if (taken.stream().anyMatch(subnet::overlaps)) {
         throw new PlaygroundException(
-            "%s cannot have %s: this machine or another playground uses %s"
-                .formatted(host.name(), address, subnet));
+            PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
+            "%s cannot have the address %s, because this machine or another playground uses %s"
+                .formatted(host.name(), address, subnet),
+            "Choose an address in another subnet.");
       }
     }
   }
@@ -586,7 +631,10 @@ public final class Playground {
       Role role, NodeName host, HostOptions options, PlaygroundProgress progress) {
     change(before -> {
       if (before.host(host).isPresent()) {
-        throw new PlaygroundException("the playground " + name + " has a host " + host);
+        throw new PlaygroundException(
+            PlaygroundError.PLAYGROUND_HOST_EXISTS,
+            "the playground " + name + " already has a host named " + host,
+            "Choose another name, or remove that host first.");
       }
       PlaygroundRecord.Host more = newHost(before, role, host, options);
       Preflight.room(directory, 1, progress);
@@ -662,8 +710,7 @@ public final class Playground {
   }
 
   private PlaygroundRecord record() {
-    return PlaygroundRecord.read(recordFile())
-        .orElseThrow(() -> new PlaygroundException(absence()));
+    return PlaygroundRecord.read(recordFile()).orElseThrow(this::absence);
   }
 
   private PlaygroundRecord.Host known(PlaygroundRecord record, NodeName host) {
@@ -671,13 +718,13 @@ public final class Playground {
         .host(host)
         .orElseThrow(() ->
             new PlaygroundException(
-                "the playground %s has no host %s; it has %s"
-                    .formatted(
-                        name,
-                        host,
-                        record.hosts().stream()
-                            .map(each -> each.name().value())
-                            .collect(Collectors.joining(", ")))));
+                PlaygroundError.PLAYGROUND_HOST_NOT_FOUND,
+                "the playground " + name + " has no host named " + host,
+                "Choose one of its hosts: "
+                    + record.hosts().stream()
+                        .map(each -> each.name().value())
+                        .collect(Collectors.joining(", "))
+                    + "."));
   }
 
   private void change(Consumer<PlaygroundRecord> change) {
@@ -725,7 +772,7 @@ public final class Playground {
         throw new IllegalStateException(e.getCause());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new PlaygroundException("interrupted", e);
+        throw new PlaygroundException(GeneralError.INTERRUPTED, "interrupted", "", e);
       }
     }
   }
@@ -734,6 +781,11 @@ public final class Playground {
     return new PlaygroundProgress() {
       @Override
       public synchronized void note(String line) {
+        progress.note(line);
+      }
+
+      @Override
+      public synchronized void note(Message line) {
         progress.note(line);
       }
 

@@ -5,11 +5,12 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Where playgrounds live on this machine, by the XDG base directories, with symbolic links
- * followed: the kernel tells of mounts by real paths.
+ * The directories for playgrounds on this machine, according to the XDG base directory
+ * specification. Symbolic links are resolved, because the kernel reports mounts by their real
+ * paths.
  *
- * @param state one folder a playground
- * @param rootFileSystems the cache of root file systems, shared by all playgrounds
+ * @param state contains one directory per playground
+ * @param rootFileSystems the cache of root file systems, which all playgrounds share
  */
 public record PlaygroundHome(Path state, Path rootFileSystems) {
 

@@ -4,7 +4,7 @@ import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 
-/** One host of a playground, as it is now. */
+/** The current state of one playground host. */
 public record PlaygroundHost(NodeName name, Role role, Address address, HostState state) {
   /** Its other address, where this machine has IPv6. */
   public Address ipv6() {

@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One at a time per playground name on this machine, as bridges are named by it. A file that holds
- * the stamp of its owner, so that a dead owner's is known for what it is; file locks of the kernel
- * do not keep the threads of one process apart.
+ * A machine-wide lock for one playground name, because bridge names are derived from it. The lock
+ * file contains the stamp of its owner, so a stale lock can be recognized. Kernel file locks are
+ * not used, because they do not exclude other threads of the same process.
  */
 final class PlaygroundLock implements AutoCloseable {
   /** Root's alone: in /run/lock anyone could put a lock that never ends, or a pipe to wait at. */
@@ -43,7 +43,7 @@ final class PlaygroundLock implements AutoCloseable {
     Path file = folder.resolve("mainstay-playground-" + name);
     if (!Await.until(patience, () -> attempt(file))) {
       throw new PlaygroundException.Busy(
-          "process %s is at work on %s; wait until it is done (its lock: %s)"
+          "process %s is working on %s (lock file: %s)"
               .formatted(owner(file).map(owner -> "" + owner.pid()).orElse("?"), what, file));
     }
     return new PlaygroundLock(file);

@@ -1,8 +1,9 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.Message;
 import java.time.Duration;
 
-/** Told how far an operation is. Calls come from one thread at a time. */
+/** Receives the progress of an operation. Calls come from one thread at a time. */
 public interface PlaygroundProgress {
   /** Says nothing. */
   PlaygroundProgress SILENT =
@@ -17,6 +18,11 @@ public interface PlaygroundProgress {
   /** Something is about to take long, or is worth knowing. */
   void note(String line);
 
-  /** A part is finished: {@code "host m1 answers"}. */
+  /** A note that suggests commands. A front end overrides this to spell them for its user. */
+  default void note(Message line) {
+    note(line.toString());
+  }
+
+  /** A part is finished: {@code "m1 at 10.77.0.11 is ready"}. */
   void done(String part, Duration elapsed);
 }

@@ -1,10 +1,13 @@
 package dev.mainstay.playground;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,11 +28,11 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a playground consists of, kept in {@code playground.json} and written before the parts are
- * made, so that whatever exists is known.
+ * The resources of a playground, stored in {@code playground.json}. The file is written before the
+ * resources are created, so it lists everything that may exist.
  *
- * @param subnet where new hosts get their addresses
- * @param hosts masters first, each kind in the order of its names
+ * @param subnet the subnet from which new hosts get their addresses
+ * @param hosts the masters and then the workers, each sorted by name
  */
 record PlaygroundRecord(Cidr subnet, List<Host> hosts) {
 
@@ -113,7 +116,7 @@ record PlaygroundRecord(Cidr subnet, List<Host> hosts) {
                 .collect(Collectors.joining(" ")));
   }
 
-  /** As JSON has it. */
+  /** The JSON form of the record. */
   private record Written(String subnet, Map<String, WrittenHost> hosts) {}
 
   private record WrittenHost(
@@ -140,7 +143,13 @@ record PlaygroundRecord(Cidr subnet, List<Host> hosts) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (JacksonException | IllegalArgumentException | NoSuchElementException e) {
-      throw new PlaygroundException(file + " is damaged; take the playground down and up again", e);
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_STATE_UNUSABLE,
+          file + " is corrupted",
+          Message.of(
+              "Run %s, then %s. Add `--name` unless the playground is named demo.",
+              mainstay("playground down"), mainstay("playground up")),
+          e);
     }
   }
 

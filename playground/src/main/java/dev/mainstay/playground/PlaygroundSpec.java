@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * What {@link Playground#up} makes.
+ * The playground that {@link Playground#up} creates.
  *
- * @param masters how many masters, {@code m1} onward; at least 1
- * @param workers how many workers, {@code w1} onward; may be 0
- * @param kubernetes the version that a new cluster file names
- * @param families by which addresses a new cluster file has them
- * @param options what every host is like
- * @param exceptions hosts that are like something else
+ * @param masters the number of masters, named from {@code m1}; at least 1
+ * @param workers the number of workers, named from {@code w1}; may be 0
+ * @param kubernetes the version for a new cluster file
+ * @param families the IP families for a new cluster file
+ * @param options the configuration of every host
+ * @param exceptions hosts with a different configuration
  */
 public record PlaygroundSpec(
     int masters,
@@ -34,8 +34,9 @@ public record PlaygroundSpec(
   public PlaygroundSpec {
     if (masters < 1 || masters > MOST || workers < 0 || workers > MOST) {
       throw new PlaygroundException(
-          "a playground has 1 to %d masters and 0 to %d workers, not %d and %d"
-              .formatted(MOST, MOST, masters, workers));
+          PlaygroundError.PLAYGROUND_OPTION_INVALID,
+          "a playground cannot have " + masters + " masters and " + workers + " workers",
+          "Choose 1 to " + MOST + " masters and 0 to " + MOST + " workers.");
     }
     exceptions = Map.copyOf(exceptions);
   }

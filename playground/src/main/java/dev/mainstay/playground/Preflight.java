@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.GeneralError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Makes sure that this machine can have hosts at all, and installs the programs it lacks. */
+/** Checks that this machine can run playground hosts, and installs missing programs. */
 final class Preflight {
   /** Programs and the Debian and Ubuntu packages that they are in. */
   private static final Map<String, String> PROGRAMS = new LinkedHashMap<>();
@@ -35,13 +36,16 @@ final class Preflight {
   static void requireRoot() {
     if (!System.getProperty("os.name").equals("Linux")) {
       throw new PlaygroundException(
-          "playground hosts need Linux; on %s run this in a Linux virtual machine"
-              .formatted(System.getProperty("os.name")));
+          PlaygroundError.PLAYGROUND_REQUIRES_LINUX,
+          "playground hosts require Linux, but this machine runs " + System.getProperty("os.name"),
+          "Run the command in a Linux virtual machine.");
     }
     Captured id = Command.run("id", "-u");
     if (!id.stdout().strip().equals("0")) {
       throw new PlaygroundException(
-          "playground hosts need root for namespaces and mounts: run this with `sudo -E`");
+          PlaygroundError.PLAYGROUND_REQUIRES_ROOT,
+          "playground hosts require root to create namespaces and mounts",
+          "Run the command with `sudo -E`.");
     }
   }
 
@@ -62,9 +66,11 @@ final class Preflight {
     String names = String.join(" ", packages);
     if (Tools.find("apt-get").isEmpty()) {
       throw new PlaygroundException(
-          "this machine lacks what playground hosts need; install what Debian calls: " + names);
+          PlaygroundError.PLAYGROUND_TOOLS_MISSING,
+          "programs that playground hosts need are not installed on this machine",
+          "Install your distribution's equivalents of these Debian packages: " + names + ".");
     }
-    progress.note("installing with apt-get: " + names);
+    progress.note("installing packages with apt-get: " + names);
     long start = System.nanoTime();
     // One unreachable third-party source fails the update and does not matter to the install.
     Command.run("apt-get", "update", "-qq");
@@ -76,8 +82,10 @@ final class Preflight {
     Captured captured = Command.run(install);
     if (captured.exit() != 0) {
       throw new PlaygroundException(
-          "`apt-get install %s` exited %d: %s"
-              .formatted(names, captured.exit(), captured.stderr().strip()));
+          PlaygroundError.PLAYGROUND_TOOLS_MISSING,
+          "`apt-get install %s` exited with status %d: %s"
+              .formatted(names, captured.exit(), captured.stderr().strip()),
+          "Install the packages yourself, then run the same command again.");
     }
     progress.done("installed " + names, Duration.ofNanos(System.nanoTime() - start));
   }
@@ -87,11 +95,12 @@ final class Preflight {
     Path file = Path.of("/etc/machine-id");
     try {
       if (!Files.exists(file) || Files.readString(file).isBlank()) {
-        progress.note("this machine has no id yet: writing " + file);
+        progress.note("this machine has no machine ID; writing " + file);
         Command.must("systemd-machine-id-setup");
       }
     } catch (IOException e) {
-      throw new PlaygroundException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new PlaygroundException(
+          GeneralError.LOCAL_IO, "cannot read " + file + ": " + e.getMessage(), "", e);
     }
   }
 
@@ -100,12 +109,15 @@ final class Preflight {
     long free = directory.toFile().getUsableSpace();
     if (free < hosts * (256L << 20)) {
       throw new PlaygroundException(
-          "%s has %d MB free; %d hosts need 256 MB each to start, and 2 GB each with Kubernetes"
-              .formatted(directory, free >> 20, hosts));
+          PlaygroundError.PLAYGROUND_DISK_FULL,
+          "%s has only %s MB free, but %s hosts need 256 MB each to start, and 2 GB each with Kubernetes"
+              .formatted(directory, free >> 20, hosts),
+          "Free disk space, or set XDG_DATA_HOME to a directory on another disk.");
     }
     if (free < hosts * (2L << 30)) {
       progress.note(
-          "%s has %d MB free: with Kubernetes count 2 GB a host".formatted(directory, free >> 20));
+          "%s has only %d MB free, and each host needs about 2 GB with Kubernetes"
+              .formatted(directory, free >> 20));
     }
   }
 
@@ -126,7 +138,11 @@ final class Preflight {
         Files.writeString(file, Long.toString(least));
       }
     } catch (IOException e) {
-      throw new PlaygroundException("cannot raise " + file + ": " + e.getMessage(), e);
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_SYSCTL_FAILED,
+          "cannot raise the kernel limit " + file + ": " + e.getMessage(),
+          "Check that /proc/sys is writable.",
+          e);
     }
   }
 }

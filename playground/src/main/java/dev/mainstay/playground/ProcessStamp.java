@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * One process for all time: process ids come round again, but not with the same start time in the
- * same boot. Written as {@code PID STARTTIME BOOT}.
+ * Identifies a process uniquely. Process IDs are reused, but not with the same start time in the
+ * same boot. The text form is {@code PID STARTTIME BOOT}.
  *
- * @param start in the kernel's ticks since boot
- * @param boot the kernel's id of this boot
+ * @param start in kernel ticks since boot
+ * @param boot the kernel's boot ID
  */
 record ProcessStamp(long pid, String start, String boot) {
 

@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** The shell scripts and units beside this class. */
+/** Loads the shell scripts and systemd units of this package. */
 final class Resources {
   private Resources() {}
 

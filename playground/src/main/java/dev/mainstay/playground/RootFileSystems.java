@@ -2,6 +2,7 @@ package dev.mainstay.playground;
 
 import dev.mainstay.bundle.debian.AptSettings;
 import dev.mainstay.bundle.debian.DebianMirror;
+import dev.mainstay.model.GeneralError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The cache of root file systems that hosts stand on, each under a key that follows from its whole
- * recipe. One is there complete or not at all, and never changes: hosts are overlays over it.
+ * The cache of the hosts' root file systems. Each one has a key that is derived from its complete
+ * recipe. An entry is either complete or absent, and never changes, because hosts mount overlays on
+ * it.
  */
 final class RootFileSystems {
   /** What a plain server has. HAProxy, containerd and the like are Mainstay's to install. */
@@ -74,14 +76,19 @@ final class RootFileSystems {
     if (Files.isDirectory(target)) {
       return target;
     }
-    try (PlaygroundLock _ = PlaygroundLock.take("-" + key, "building " + target, OTHER_BUILDER)) {
+    try (PlaygroundLock _ =
+        PlaygroundLock.take("-" + key, "the root file system " + target, OTHER_BUILDER)) {
       if (!Files.isDirectory(target)) {
         Files.createDirectories(cache);
         build(options, key, target, progress);
       }
       return target;
     } catch (IOException e) {
-      throw new PlaygroundException("cannot write the cache " + cache + ": " + e, e);
+      throw new PlaygroundException(
+          GeneralError.LOCAL_IO,
+          "cannot write to the cache " + cache + ": " + e,
+          "Check the permissions and the free disk space.",
+          e);
     }
   }
 
@@ -90,10 +97,12 @@ final class RootFileSystems {
     long start = System.nanoTime();
     if (cache.toFile().getUsableSpace() < ROOM) {
       throw new PlaygroundException(
-          "a root file system needs 2 GB in " + cache + ", which has less free");
+          PlaygroundError.PLAYGROUND_DISK_FULL,
+          cache + " has less than the 2 GB of free space that a root file system needs",
+          "Free disk space, or set XDG_CACHE_HOME to a directory on another disk.");
     }
     progress.note(
-        "building the root file system of Debian %s, once, in about a minute"
+        "building the root file system for Debian %s (first use only, about a minute)"
             .formatted(options.debian()));
     removeLeftovers();
     Path work =
@@ -114,18 +123,20 @@ final class RootFileSystems {
     if (exit != 0) {
       List<String> lines = Files.readAllLines(log);
       throw new PlaygroundException(
-          "building the root file system failed: mmdebstrap exited %d; the end of %s:%n%s"
+          PlaygroundError.PLAYGROUND_ROOTFS_FAILED,
+          "cannot build the root file system: mmdebstrap exited with status %d; %s ends with:%n%s"
               .formatted(
                   exit,
                   log,
-                  String.join("\n", lines.subList(Math.max(0, lines.size() - 15), lines.size()))));
+                  String.join("\n", lines.subList(Math.max(0, lines.size() - 15), lines.size()))),
+          "Check that this machine can reach its Debian mirror, then run the same command again.");
     }
     Files.move(building, target, StandardCopyOption.ATOMIC_MOVE);
     Mounts.deleteTree(work);
     removeLeftovers();
     Files.delete(log);
     progress.done(
-        "root file system of Debian " + options.debian(),
+        "built the root file system for Debian " + options.debian(),
         Duration.ofNanos(System.nanoTime() - start));
   }
 

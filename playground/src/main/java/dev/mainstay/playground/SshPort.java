@@ -22,7 +22,7 @@ record SshPort(Address address, int port) {
       byte[] hello = socket.getInputStream().readNBytes(4);
       return new String(hello, StandardCharsets.US_ASCII).equals("SSH-")
           ? Optional.empty()
-          : Optional.of("something else answers");
+          : Optional.of("the service on that port is not an SSH server");
     } catch (IOException notYet) {
       return Optional.of(String.valueOf(notYet.getMessage()));
     }

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Which addresses playgrounds and their hosts get. Each playground has a /24 of its own. */
+/** Assigns addresses to playgrounds and their hosts. Each playground has its own /24. */
 final class Subnets {
   static final int PREFIX = 24;
 
@@ -42,8 +42,9 @@ final class Subnets {
         .findFirst()
         .orElseThrow(() ->
             new PlaygroundException(
-                "no subnet in 10.77.0.0/16 and 10.78.0.0/16 is free on this machine;"
-                    + " take down a playground"));
+                PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
+                "no subnet in 10.77.0.0/16 or 10.78.0.0/16 is free on this machine",
+                "Remove a playground that you no longer need."));
   }
 
   private static Cidr subnet(int n) {
@@ -98,7 +99,10 @@ final class Subnets {
                 .mapToObj(subnet::address)
                 .filter(address -> !taken.contains(address))
                 .findFirst())
-        .orElseThrow(
-            () -> new PlaygroundException("no address in " + subnet + " is left for " + host));
+        .orElseThrow(() ->
+            new PlaygroundException(
+                PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
+                "no address in " + subnet + " is left for " + host,
+                "Remove a host that you no longer need."));
   }
 }

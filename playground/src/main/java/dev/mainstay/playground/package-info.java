@@ -1,6 +1,6 @@
 /**
- * Hosts on this very machine, on systemd-nspawn. It knows nothing of Kubernetes, and of the package
- * {@code bundle} only which Debian mirror this machine uses.
+ * Runs hosts on this machine in systemd-nspawn containers. This package knows nothing about
+ * Kubernetes. It uses the {@code bundle} module only to find this machine's Debian mirror.
  */
 @NullMarked
 package dev.mainstay.playground;

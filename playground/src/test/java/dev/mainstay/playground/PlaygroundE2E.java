@@ -285,7 +285,7 @@ class PlaygroundE2E {
     HostOptions options = HostOptions.DEFAULT.withCopyOf(NAME, original);
     assertThatThrownBy(() -> PLAYGROUND.add(Role.WORKER, copy, options))
         .isInstanceOf(PlaygroundException.class)
-        .hasMessageContaining("selftest/w2 runs");
+        .hasMessageContaining("selftest/w2 cannot be copied while it is running");
     PLAYGROUND.stop(original);
     PLAYGROUND.start(copy);
     assertThat(on(copy, "hostname; cd /var/lib/containerd; cat /root/file blobs/1 meta.db"))
@@ -356,7 +356,7 @@ class PlaygroundE2E {
         });
     assertThat(state(W1)).isEqualTo(HostState.RUNNING);
     assertThat(state(replaced)).isEqualTo(HostState.STOPPED);
-    assertThat(notes).filteredOn(line -> line.startsWith("w2 stays off: ")).hasSize(1);
+    assertThat(notes).filteredOn(line -> line.startsWith("w2 stays stopped, ")).hasSize(1);
     PLAYGROUND.start(replaced);
     PLAYGROUND.up(PlaygroundSpec.DEFAULT, PlaygroundProgress.SILENT);
     assertThat(state(replaced)).isEqualTo(HostState.RUNNING);

@@ -1,6 +1,7 @@
 package dev.mainstay.playground;
 
 import dev.mainstay.model.Address;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import java.time.Duration;
@@ -54,7 +55,9 @@ final class PlaygroundMain {
         case "exec" ->
             System.exit(
                 playground.exec(new NodeName(rest.getFirst()), rest.subList(1, rest.size())));
-        default -> throw new PlaygroundException("what is " + words.get(1) + "?");
+        default ->
+            throw new PlaygroundException(
+                GeneralError.USAGE, "unknown operation: " + words.get(1), "");
       }
     } catch (PlaygroundException e) {
       System.err.println(e.getMessage());

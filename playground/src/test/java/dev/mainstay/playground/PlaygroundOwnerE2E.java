@@ -46,8 +46,11 @@ class PlaygroundOwnerE2E {
     assertThat(captured.stdout().lines()).containsOnly("exit 1 up");
     assertThat(captured.stdout().lines()).hasSize(6);
     assertThat(captured.stderr().lines())
+        .hasSize(12)
+        .filteredOn(line -> !line.contains("choose another name with `--name`"))
         .hasSize(6)
-        .allMatch(line -> line.contains("is in use: mainstay playground /home/other/shared;"));
+        .allMatch(
+            line -> line.contains("is already used by mainstay playground /home/other/shared"));
     assertThat(PlaygroundRecord.read(own.resolve("playground.json")))
         .isEqualTo(Optional.of(record));
     assertThat(own.resolve("hosts/m1")).isEmptyDirectory();

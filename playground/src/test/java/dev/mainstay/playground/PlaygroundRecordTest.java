@@ -69,7 +69,7 @@ class PlaygroundRecordTest {
     Path file = Files.writeString(folder.resolve("playground.json"), "{\"subnet\":");
     assertThatThrownBy(() -> PlaygroundRecord.read(file))
         .isInstanceOf(PlaygroundException.class)
-        .hasMessageContaining("down and up again");
+        .hasMessageContaining("Run `mainstay playground down`, then `mainstay playground up`.");
   }
 
   @Test

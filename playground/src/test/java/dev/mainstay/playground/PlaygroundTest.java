@@ -88,7 +88,7 @@ class PlaygroundTest {
     Files.writeString(playground.clusterFile(), "masters: {m1: ");
     assertThatThrownBy(playground::nodes)
         .isInstanceOf(PlaygroundException.class)
-        .hasMessageContaining("cluster.yaml cannot be read");
+        .hasMessageContaining("cluster.yaml is not valid YAML");
   }
 
   @Test
@@ -96,11 +96,14 @@ class PlaygroundTest {
     Playground none = Playground.of(new PlaygroundHome(folder, folder), "demo");
     NodeName w1 = new NodeName("w1");
     assertThatThrownBy(() -> none.host(w1))
-        .hasMessage("there is no playground demo; `mainstay playground up --name demo` makes one");
+        .hasMessage(
+            "there is no playground named demo\n"
+                + "    Run `mainstay playground up --name demo` to create it.");
     recorded("shop");
     recorded("play");
     assertThatThrownBy(() -> none.host(w1))
-        .hasMessageEndingWith("makes one; --name chooses one that exists: play, shop");
+        .hasMessageEndingWith(
+            "To use an existing playground, pass `--name` with one of: play, shop.");
   }
 
   @Test

@@ -42,7 +42,7 @@ class SubnetsTest {
   void saysSoWhereNoSubnetIsLeft() {
     assertThatThrownBy(() -> Subnets.choose("demo", List.of(cidr("10.0.0.0/8"))))
         .isInstanceOf(PlaygroundException.class)
-        .hasMessageContaining("take down a playground");
+        .hasMessageContaining("Remove a playground");
   }
 
   @Test
