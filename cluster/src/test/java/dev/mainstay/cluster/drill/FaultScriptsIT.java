@@ -203,8 +203,10 @@ final class FaultScriptsIT extends ScriptSandbox {
     assertThat(result.out()).isEqualTo("exit 1\ndrill.lock\nstep.lock\n");
     assertThat(result.err())
         .isEqualTo(
-            "mainstay-error: host-changed-during-run\n"
-                + "another member has become the etcd leader; no fault was injected\n");
+            """
+            mainstay-error: host-changed-during-run
+            another member has become the etcd leader; no fault was injected
+            """);
     assertThat(
             sandbox(
                     VICTIM
