@@ -2,7 +2,7 @@
 // "kubeProxy:" is checked against. Once for each new minor, in an empty folder with a copy of this file:
 //
 //	go mod init fields && go get k8s.io/kubelet@v0.37.2 k8s.io/kube-proxy@v0.37.2 && go mod tidy
-//	go run component-fields.go kubelet 37 .../model/src/main/resources/dev/mainstay/model/kubelet-fields.txt
+//	go run component-fields.go kubelet 37 .../model/src/main/resources/dev/mainstay/model/components/kubelet-fields.txt
 //	go run component-fields.go kube-proxy 37 .../model/src/main/resources/dev/mainstay/model/kube-proxy-fields.txt
 //
 // Where the file does not exist, it is begun with the oldest supported minor.

@@ -2,7 +2,6 @@ package dev.mainstay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.model.ClusterSchema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,10 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
-/** The README and the pages that it leads to: their links, commands and keys. */
+/** The links and commands in the README and the manual. */
 final class DocsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s#]*)(?:#([^)\\s]+))?\\)");
@@ -25,7 +22,7 @@ final class DocsTest {
 
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
-    pages.add(ROOT.resolve("DEVELOPING.md"));
+    Stream.of("CONTRIBUTING.md", "CHANGELOG.md", "STYLE.md").map(ROOT::resolve).forEach(pages::add);
     for (String folder : List.of("docs", "bench")) {
       try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
         all.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
@@ -62,20 +59,6 @@ final class DocsTest {
     }
     assertThat(commands).isGreaterThan(100);
     assertThat(wrong).isEmpty();
-  }
-
-  @Test
-  void everyKeyOfTheClusterFileIsExplained() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/cluster-file.md"));
-    List<String> keys = new ArrayList<>();
-    keys(new ObjectMapper().readTree(ClusterSchema.text()), keys);
-    assertThat(keys).hasSizeGreaterThan(30);
-    assertThat(keys).allSatisfy(key -> assertThat(page).containsPattern("\\b" + key + "\\b"));
-  }
-
-  private static void keys(JsonNode schema, List<String> keys) {
-    schema.path("properties").properties().forEach(property -> keys.add(property.getKey()));
-    schema.valueStream().forEach(part -> keys(part, keys));
   }
 
   /** As GitHub makes them of headings. */

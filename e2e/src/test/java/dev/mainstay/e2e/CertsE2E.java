@@ -216,7 +216,8 @@ final class CertsE2E {
     validity("");
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.out())
-        .contains("m1: renew the kubelet's client certificate", "without waiting for the other masters")
+        .contains(
+            "m1: renew the kubelet's client certificate", "without waiting for the other masters")
         .doesNotContain("NETWORK_DIFFERS");
     List<String> containers = containers();
     Result recovered = CLUSTER.mainstay("apply", "--yes", "-o", "json");

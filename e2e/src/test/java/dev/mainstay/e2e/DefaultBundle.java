@@ -2,26 +2,22 @@ package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.e2e.Program.Result;
-import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.opentest4j.TestAbortedException;
 
-/** Builds the default bundle before the first test class. In a run of all classes, the other bundles and the packages are then built in the background. */
+/**
+ * Builds the default bundle before the first test class. In a run of all classes, the other bundles
+ * and the packages are then built in the background.
+ */
 public final class DefaultBundle implements BeforeAllCallback {
   /** Every node has this image. It contains busybox, so tests use it for their own pods. */
   static final String FLANNEL_IMAGE =
       "ghcr.io/flannel-io/flannel:v" + Pins.of(KubernetesVersion.DEFAULT).module("flannel");
-
-  
 
   @Override
   public void beforeAll(ExtensionContext context) {
@@ -33,7 +29,9 @@ public final class DefaultBundle implements BeforeAllCallback {
             _ -> {
               Program program = new Program(Map.of());
               build(program);
-              return System.getenv("MAINSTAY_BUILD_AHEAD") != null ? new BackgroundBuilds(program) : program;
+              return System.getenv("MAINSTAY_BUILD_AHEAD") != null
+                  ? new BackgroundBuilds(program)
+                  : program;
             });
   }
 

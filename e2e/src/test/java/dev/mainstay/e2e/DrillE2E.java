@@ -110,7 +110,8 @@ final class DrillE2E {
     drill.kill();
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(7);
-    assertThat(plan.err()).contains("m3 still has a fault that a drill injected", "mainstay-drill-heal.timer");
+    assertThat(plan.err())
+        .contains("m3 still has a fault that a drill injected", "mainstay-drill-heal.timer");
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> CLUSTER.tryOn("m3", "test -e " + FAULT).exit() != 0);
@@ -189,8 +190,10 @@ final class DrillE2E {
                   == 0);
       Result drill = CLUSTER.mainstay("drill", "master-down", "m1", "--yes");
       assertThat(drill.exit()).as(drill.toString()).isEqualTo(6);
-      assertThat(drill.err()).contains("m2: the etcd members on this master and on m3 cannot reach each other");
-      assertThat(CLUSTER.mainstay("etcd", "members").out()).contains("can tolerate the loss of 0 more");
+      assertThat(drill.err())
+          .contains("m2: the etcd members on this master and on m3 cannot reach each other");
+      assertThat(CLUSTER.mainstay("etcd", "members").out())
+          .contains("can tolerate the loss of 0 more");
     } finally {
       for (String port : List.of(" --dport 2380", " --sport 2380")) {
         CLUSTER.tryOn("m2", "iptables -w -D" + from + port);

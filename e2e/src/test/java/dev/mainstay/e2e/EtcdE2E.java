@@ -92,7 +92,8 @@ final class EtcdE2E {
     threeHealthyMembers();
     Result recover = CLUSTER.mainstay("etcd", "recover", "--yes");
     assertThat(recover.exit()).as(recover.toString()).isEqualTo(6);
-    assertThat(recover.err()).contains("etcd has a quorum (healthy: m1, m2, m3;", "[recovery-not-needed]");
+    assertThat(recover.err())
+        .contains("etcd has a quorum (healthy: m1, m2, m3;", "[recovery-not-needed]");
   }
 
   @Test
@@ -155,9 +156,7 @@ final class EtcdE2E {
     Result verified =
         CLUSTER.mainstay("etcd", "verify", encrypted.toString(), "--identity", identity.toString());
     assertThat(verified.exit()).as(verified.toString()).isZero();
-    assertThat(verified.out())
-        .contains("a test restore on")
-        .doesNotContain("not verified");
+    assertThat(verified.out()).contains("a test restore on").doesNotContain("not verified");
     Result blindRestore = CLUSTER.mainstay("etcd", "restore", encrypted.toString(), "--yes");
     assertThat(blindRestore.exit()).as(blindRestore.toString()).isNotZero();
     assertThat(value("m1", "before")).isEqualTo("old");
@@ -311,11 +310,11 @@ final class EtcdE2E {
     assertThat(other.err()).contains("mainstay etcd undo");
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(6);
-    assertThat(plan.err())
-        .contains("an etcd restore or recovery has not finished on m1, m2, m3");
+    assertThat(plan.err()).contains("an etcd restore or recovery has not finished on m1, m2, m3");
     assertThat(CLUSTER.mainstay("status").out())
         .contains("an etcd restore or recovery has not finished on this master");
-    assertThat(CLUSTER.mainstay("etcd", "members").out()).contains("has not finished on this master");
+    assertThat(CLUSTER.mainstay("etcd", "members").out())
+        .contains("has not finished on this master");
   }
 
   private static void killedWhenMastersAreStopped(String... command) throws IOException {
@@ -506,7 +505,8 @@ final class EtcdE2E {
     Result status = CLUSTER.mainstay("status");
     assertThat(status.exit()).as(status.toString()).isEqualTo(11);
     assertThat(status.out())
-        .contains("m1  this master belongs to a different etcd cluster", "mainstay apply --replace NAME")
+        .contains(
+            "m1  this master belongs to a different etcd cluster", "mainstay apply --replace NAME")
         .doesNotContain("m3  this master belongs");
     Result members = CLUSTER.mainstay("etcd", "members");
     assertThat(members.out() + members.err())
@@ -579,8 +579,7 @@ final class EtcdE2E {
     }
     Result refused = CLUSTER.mainstay("etcd", "recover", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
-    assertThat(refused.err())
-        .contains("m2, m3", "permanently lost, pass `--lost NAME`");
+    assertThat(refused.err()).contains("m2, m3", "permanently lost, pass `--lost NAME`");
     Result recovered = CLUSTER.mainstay("etcd", "recover", "--lost", "m2", "--yes");
     assertThat(recovered.exit()).as(recovered.toString()).isZero();
     assertThat(value("m3", "in-a-file")).isEqualTo("yes");

@@ -125,7 +125,8 @@ final class FaultsE2E {
     assertThat(CLUSTER.kubectl("get --raw /api/v1/nodes/w1.faults.internal/proxy/healthz"))
         .isEqualTo("ok");
     dropOnWorker("tcp dport 10250");
-    assertThat(output(11, "status")).contains("the API server on m1 cannot reach this node's kubelet");
+    assertThat(output(11, "status"))
+        .contains("the API server on m1 cannot reach this node's kubelet");
     CLUSTER.on("w1", "nft delete table inet fault");
   }
 
@@ -217,7 +218,8 @@ final class FaultsE2E {
     try {
       assertThat(output(10, "plan"))
           .contains(
-              "the node cannot be drained: the PodDisruptionBudget default/single allows no eviction");
+              "the node cannot be drained: the PodDisruptionBudget default/single allows no"
+                  + " eviction");
     } finally {
       Files.writeString(file, before);
       CLUSTER.kubectl("delete poddisruptionbudget,deployment single");

@@ -20,8 +20,7 @@ final class FirstRelease {
 
   private FirstRelease() {}
 
-  /**
-   * Its launcher builds it, once per machine. */
+  /** Its launcher builds it, once per machine. */
   static Program program() {
     Path cache = Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
     Path checkout = cache.resolve(COMMIT);

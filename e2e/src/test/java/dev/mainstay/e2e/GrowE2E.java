@@ -84,9 +84,8 @@ final class GrowE2E {
     Result itsBundle = first.run("bundle", "build");
     assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
     Path network = CLUSTER.playground.clusterFile().resolveSibling("network/mine.yaml");
-    
-    Files.writeString(
-        network, network(FirstRelease.FLANNEL_IMAGE));
+
+    Files.writeString(network, network(FirstRelease.FLANNEL_IMAGE));
     Result made = first.run(CLUSTER.with("apply", "--yes"));
     assertThat(made.exit()).as(made.toString()).isZero();
     String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");

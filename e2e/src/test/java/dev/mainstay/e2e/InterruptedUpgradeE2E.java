@@ -103,7 +103,8 @@ final class InterruptedUpgradeE2E {
         "echo KUBELET_EXTRA_ARGS=--feature-gates=SidecarContainers=true > /etc/default/kubelet");
     Result failed = CLUSTER.mainstay("apply", "--yes");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
-    assertThat(failed.err()).contains("SidecarContainers", "so it was rolled back to its old version");
+    assertThat(failed.err())
+        .contains("SidecarContainers", "so it was rolled back to its old version");
     assertThat(CLUSTER.kubectl(VERSIONS)).endsWith(UpgradeE2E.NEXT + " v1.36.3 v1.36.3");
     assertThat(CLUSTER.kubectl("get nodes")).doesNotContain("SchedulingDisabled");
     CLUSTER.on("w1", "systemctl is-active kubelet && rm /etc/default/kubelet");

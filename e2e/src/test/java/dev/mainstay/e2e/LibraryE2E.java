@@ -1,19 +1,23 @@
 package dev.mainstay.e2e;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The example of docs/library.md, compiled and run as that page says: the current one, and the one that was released. */
+/**
+ * The example of docs/library.md, compiled and run as that page says: the current one, and the one
+ * that was released.
+ */
 @Order(SharedCluster.ORDER + 1)
 @ExtendWith(SharedCluster.class)
 final class LibraryE2E {
-  @ParameterizedTest @ValueSource(strings = {"../docs/examples", "src/test/resources/ca1071bb"}) void theExampleRepairsWhatDiffersAndSaysThatTheClusterIsHealthy(String directory) {
+  @ParameterizedTest
+  @ValueSource(strings = {"../docs/examples", "src/test/resources/ca1071bb"})
+  void theExampleRepairsWhatDiffersAndSaysThatTheClusterIsHealthy(String directory) {
     Cluster cluster = SharedCluster.CLUSTER;
     cluster.on("w1", "rm /etc/crictl.yaml");
     String out =

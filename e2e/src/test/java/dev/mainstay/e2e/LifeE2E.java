@@ -98,7 +98,8 @@ final class LifeE2E {
     takeOut("m3");
     Result unnamed = CLUSTER.mainstay("apply", "--yes");
     assertThat(unnamed.exit()).as(unnamed.toString()).isEqualTo(6);
-    assertThat(unnamed.err()).contains("m3: in the cluster but not in the cluster file", "--remove m3");
+    assertThat(unnamed.err())
+        .contains("m3: in the cluster but not in the cluster file", "--remove m3");
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(10);
     assertThat(plan.out()).contains("nodes to be removed", "transfer the etcd leadership");
@@ -320,8 +321,7 @@ final class LifeE2E {
         .until(() -> CLUSTER.status().toString().contains("has lost its etcd data"));
     Result refused = CLUSTER.mainstay("apply", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
-    assertThat(refused.err())
-        .contains("m4 has lost its etcd data", "mainstay apply --replace m4");
+    assertThat(refused.err()).contains("m4 has lost its etcd data", "mainstay apply --replace m4");
     Result result = CLUSTER.mainstay("apply", "--yes", "--replace", "m4");
     assertThat(result.exit()).as(result.toString()).isZero();
     isWell(3, 2);
@@ -462,7 +462,8 @@ final class LifeE2E {
           Result refused = CLUSTER.mainstay("plan");
           assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
           assertThat(refused.err())
-              .contains("a second machine is running as w3", "power off and wipe the other machine");
+              .contains(
+                  "a second machine is running as w3", "power off and wipe the other machine");
         });
     // its network's pod says where it is, and the other's says so no more. It fails while the API
     // has the other's address, and kubelet would wait up to five minutes before it starts it again

@@ -94,7 +94,8 @@ final class PackageE2E {
   void runsWithItsOwnJavaAndSaysWhichCommitItIsOf() {
     assertThat(run("--version")).contains("mainstay 0.").contains("(" + commit + ")");
     run("init", "-f", "first.yaml");
-    assertThat(run("check", "--file-only", "-f", "first.yaml")).endsWith("The cluster file is valid.\n");
+    assertThat(run("check", "--file-only", "-f", "first.yaml"))
+        .endsWith("The cluster file is valid.\n");
   }
 
   /** SSH, JSON and certificates take part, and need more of Java than a file does. */

@@ -203,7 +203,8 @@ final class ProxyE2E {
     // on a master that its proxy does not see it cannot fall back
     Result refused = CLUSTER.mainstay("drill", "master-down", "m3", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
-    assertThat(refused.err()).contains("w1: the local proxy marks m2 as down, although it is healthy");
+    assertThat(refused.err())
+        .contains("w1: the local proxy marks m2 as down, although it is healthy");
     CLUSTER.on("m2", "iptables -w -D" + drop);
     CLUSTER.isHealthy();
   }

@@ -158,13 +158,16 @@ final class SettingsE2E {
   void aControllerManagerThatFailsGetsItsOldFlagsAlsoIfOnlyItsLeaderDoes() throws IOException {
     Result failed =
         applyWith("controllerManager: {", "controllerManager: {controllers: none-such, ");
-    assertThat(failed.err()).contains("none-such", "it was rolled back to the old ones and is healthy again");
+    assertThat(failed.err())
+        .contains("none-such", "it was rolled back to the old ones and is healthy again");
     failed =
         applyWith(
             "controllerManager: {",
             "controllerManager: {pv-recycler-pod-template-filepath-nfs: /none, ");
     assertThat(failed.err())
-        .contains("kube-controller-manager exits whenever it becomes the leader", "it was rolled back to the old ones and is healthy again");
+        .contains(
+            "kube-controller-manager exits whenever it becomes the leader",
+            "it was rolled back to the old ones and is healthy again");
     // the controllers work
     CLUSTER.kubectl("create namespace led");
     CLUSTER.kubectl("-n led wait --for create serviceaccount/default --timeout 90s");
@@ -178,7 +181,8 @@ final class SettingsE2E {
     Files.writeString(FILE.resolveSibling("wrong.yaml"), "kind: NoPolicy\n");
     Result failed = applyWith("audit.yaml", "wrong.yaml");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
-    assertThat(failed.err()).contains("audit-policy-file", "it was rolled back to the old ones and is healthy again");
+    assertThat(failed.err())
+        .contains("audit-policy-file", "it was rolled back to the old ones and is healthy again");
     for (String master : SharedCluster.MASTERS) {
       assertThat(CLUSTER.kubectlOn(master, "--server https://127.0.0.1:6443 get --raw /readyz"))
           .startsWith("ok");

@@ -115,7 +115,9 @@ final class UpgradeE2E {
     Result failed = upgradeWith("runtime-config: scheduling.k8s.io/v1alpha2=true", "");
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(failed.err())
-        .contains("scheduling.k8s.io/v1alpha2", "it was rolled back to its old version and is healthy again");
+        .contains(
+            "scheduling.k8s.io/v1alpha2",
+            "it was rolled back to its old version and is healthy again");
     staysAtTheOldVersion();
   }
 

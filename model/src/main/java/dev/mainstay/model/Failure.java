@@ -98,12 +98,12 @@ public sealed class Failure extends RuntimeException implements Reportable {
       super(code, host, what, advice, 1, false);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public Failed(String message, String advice) {
       this(GeneralError.UNSPECIFIED, message, advice);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public Failed(String host, String what, String advice) {
       this(GeneralError.UNSPECIFIED, host, what, advice);
     }
@@ -115,7 +115,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
       super(code, "", message, advice, 2, false);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public Usage(String message, String advice) {
       this(GeneralError.UNSPECIFIED, message, advice);
     }
@@ -127,7 +127,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
       super(code, "", message, advice, 3, false);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public InvalidFile(String message, String advice) {
       this(GeneralError.UNSPECIFIED, message, advice);
     }
@@ -148,12 +148,12 @@ public sealed class Failure extends RuntimeException implements Reportable {
       this(code, host, what, advice, retryable, false);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public Unreachable(String message, String advice, boolean retryable) {
       this(GeneralError.UNSPECIFIED, message, advice, retryable);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public Unreachable(String host, String what, String advice, boolean retryable) {
       this(GeneralError.UNSPECIFIED, host, what, advice, retryable);
     }
@@ -175,7 +175,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
       return new Unreachable(code, host, what, advice, false, true);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public static Unreachable provenOther(String host, String what, String advice) {
       return provenOther(GeneralError.UNSPECIFIED, host, what, advice);
     }
@@ -192,7 +192,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
       super(code, "", message, advice, 5, false);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public PreflightFailed(String message, String advice) {
       this(GeneralError.UNSPECIFIED, message, advice);
     }
@@ -204,7 +204,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
       super(code, "", message, advice, 6, false);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public Refused(String message, String advice) {
       this(GeneralError.UNSPECIFIED, message, advice);
     }
@@ -216,7 +216,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
       super(code, "", message, advice, 7, true);
     }
 
-    // WILL BE DEPRECATED
+    @Deprecated
     public Locked(String message, String advice) {
       this(GeneralError.UNSPECIFIED, message, advice);
     }

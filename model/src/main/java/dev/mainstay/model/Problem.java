@@ -28,21 +28,6 @@ public record Problem(Severity severity, ErrorCode code, String where, String wh
     return new Problem(Severity.WARNING, code, where, what, Message.from(advice));
   }
 
-  // TRANSITIONAL
-  public Problem(Severity severity, String where, String what, String advice) {
-    this(severity, GeneralError.UNSPECIFIED, where, what, Message.from(advice));
-  }
-
-  // TRANSITIONAL
-  public static Problem error(String where, String what, String advice) {
-    return new Problem(Severity.ERROR, where, what, advice);
-  }
-
-  // TRANSITIONAL
-  public static Problem warning(String where, String what, String advice) {
-    return new Problem(Severity.WARNING, where, what, advice);
-  }
-
   /** The remedy as plain text. */
   public String advice() {
     return remedy.toString();

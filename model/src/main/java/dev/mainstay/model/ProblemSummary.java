@@ -50,11 +50,6 @@ public final class ProblemSummary {
     return Message.join("\n", of(problems).stream().map(Problem::report).toList());
   }
 
-  // TRANSITIONAL
-  public static String text(List<Problem> problems) {
-    return report(problems).toString();
-  }
-
   /** {@code 970 hosts (w1, w2, w3, ...)}. */
   public static String hosts(List<String> names) {
     return "%d hosts (%s%s)"

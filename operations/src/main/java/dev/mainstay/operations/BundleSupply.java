@@ -104,12 +104,16 @@ public final class BundleSupply {
       return cached.isPresent() ? cached.get() : fetch(version, architecture);
     } catch (BundleException.Unreachable unreachable) {
       throw new BundleException.Unreachable(
+          unreachable.code(),
           unreachable.where(),
           unreachable.what(),
-          unreachable.advice()
-              + ". Or build it from source: mainstay bundle build --kubernetes "
-              + version
-              + (architecture == Architecture.here() ? "" : " --arch " + architecture));
+          Message.of(
+              "%s To build the bundle from source instead, run %s.",
+              unreachable.remedy(),
+              mainstay(
+                  "bundle build --kubernetes "
+                      + version
+                      + (architecture == Architecture.here() ? "" : " --arch " + architecture))));
     }
   }
 
@@ -127,7 +131,7 @@ public final class BundleSupply {
     try {
       return fetch(version, architecture);
     } catch (BundleException.Unreachable unreachable) {
-      listener.note(Message.from(unreachable.getMessage()));
+      listener.note(unreachable.report());
       listener.note(
           Message.from(
               "Upstream releases cannot be downloaded here. Building the bundle from source, which"

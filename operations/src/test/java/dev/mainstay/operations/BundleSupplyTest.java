@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class BundleSupplyTest {
   private static final BundleSupply.Way BUILD =
       (_, _, _, _) -> {
-        throw new BundleException("bundle build", "it was begun", "");
+        throw new BundleException(GeneralError.LOCAL_IO, "bundle build", "it was begun", "");
       };
 
   @TempDir Path home = Path.of("");
@@ -51,7 +52,10 @@ final class BundleSupplyTest {
             listener,
             (_, _, _, _) -> {
               throw new BundleException.Unreachable(
-                  "https://upstream.example/kubeadm", "no answer", "check the network");
+                  GeneralError.LOCAL_IO,
+                  "https://upstream.example/kubeadm",
+                  "no answer",
+                  "check the network");
             },
             BUILD);
 

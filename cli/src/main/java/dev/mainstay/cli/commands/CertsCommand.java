@@ -11,7 +11,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.GoDuration;
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.operations.RenewOperation;
 import dev.mainstay.operations.json.CertificatesJson;
 import dev.mainstay.operations.json.Json;

@@ -2,7 +2,7 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.model.ClusterSchema;
+import dev.mainstay.model.file.ClusterSchema;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 

@@ -17,6 +17,7 @@ import dev.mainstay.operations.BundleSupply;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.playground.Playground;
+import dev.mainstay.playground.PlaygroundError;
 import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
@@ -99,7 +100,7 @@ public final class GlobalOptions {
         Playground.of(PlaygroundHome.ofUser(session.environment()), playground).clusterFile();
     if (!Files.exists(its)) {
       throw new Failure.InvalidFile(
-          CliError.NO_SUCH_PLAYGROUND,
+          PlaygroundError.PLAYGROUND_NOT_FOUND,
           "there is no playground " + playground,
           Message.of("Run %s to create it.", mainstay("playground up --name " + playground)));
     }

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.access;
 
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.KubernetesYaml;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.mainstay.cluster.access;
 
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.FileModes;
 import dev.mainstay.model.GeneralError;
-import dev.mainstay.model.WholeFile;
-import dev.mainstay.model.YamlText;
+import dev.mainstay.model.storage.FileModes;
+import dev.mainstay.model.storage.WholeFile;
+import dev.mainstay.model.storage.YamlText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileAlreadyExistsException;

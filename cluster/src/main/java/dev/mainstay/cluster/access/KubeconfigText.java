@@ -2,7 +2,7 @@ package dev.mainstay.cluster.access;
 
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.KubernetesYaml;
+import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
-import dev.mainstay.model.KubernetesYaml;
+import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.FileModes;
+import dev.mainstay.model.storage.FileModes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.hosts;
 
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.KubernetesYaml;
+import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.TreeMap;
 
 /** The file on a node that records the kubelet settings that were applied last. */

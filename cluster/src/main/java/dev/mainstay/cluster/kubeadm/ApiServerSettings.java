@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.kubeadm;
 
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.model.ApiServerFlags;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.components.ApiServerFlags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

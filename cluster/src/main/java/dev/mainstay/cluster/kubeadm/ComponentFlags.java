@@ -2,7 +2,7 @@ package dev.mainstay.cluster.kubeadm;
 
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Controller;
-import dev.mainstay.model.EtcdMetricsUrls;
+import dev.mainstay.model.components.EtcdMetricsUrls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

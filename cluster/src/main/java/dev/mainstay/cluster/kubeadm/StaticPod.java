@@ -2,7 +2,7 @@ package dev.mainstay.cluster.kubeadm;
 
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
-import dev.mainstay.model.KubernetesYaml;
+import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.WholeFile;
+import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.mina.MinaHosts;

@@ -3,7 +3,7 @@ package dev.mainstay.operations.run;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Step;
-import dev.mainstay.model.ClusterFileText;
+import dev.mainstay.model.file.ClusterFileText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -96,8 +96,13 @@ public final class MinaHosts implements Hosts {
    */
   public static MinaHosts ofUser(ClusterHome home, HostKeyPolicy policy) {
     home.keepOutOfGit();
+    return ofUser(new KnownHosts(home.knownHosts()), policy);
+  }
+
+  /** The same client for the given host keys. */
+  public static MinaHosts ofUser(KnownHosts hostKeys, HostKeyPolicy policy) {
     return new MinaHosts(
-        new KnownHosts(home.knownHosts()),
+        hostKeys,
         policy,
         Optional.empty(),
         Optional.ofNullable(System.getenv("SSH_AUTH_SOCK"))

@@ -115,7 +115,12 @@ public final class PlaygroundCommand {
     return new PlaygroundProgress() {
       @Override
       public void note(String line) {
-        session.terminal().err().println(line);
+        session.terminal().tell(line);
+      }
+
+      @Override
+      public void note(Message message) {
+        session.terminal().tell(message);
       }
 
       @Override
@@ -148,7 +153,7 @@ public final class PlaygroundCommand {
     public Integer call() {
       Playground playground = choice.playground(session);
       if (!playground.down(talk(session))) {
-        session.terminal().tell(playground.absence());
+        session.terminal().tell(playground.absence().report());
       }
       return ExitCode.DONE;
     }
@@ -176,7 +181,7 @@ public final class PlaygroundCommand {
     public Integer call() {
       Playground playground = choice.playground(session, options);
       if (!playground.exists()) {
-        session.terminal().tell(playground.absence());
+        session.terminal().tell(playground.absence().report());
       }
       List<PlaygroundHost> hosts = playground.hosts();
       if (options.json()) {
