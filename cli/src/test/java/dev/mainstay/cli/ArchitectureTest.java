@@ -154,6 +154,7 @@ final class ArchitectureTest {
               "status",
               List.of(
                   "access",
+                  "addons",
                   "upgrade",
                   "nodes",
                   "provision",

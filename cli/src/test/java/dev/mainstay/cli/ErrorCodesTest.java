@@ -141,11 +141,15 @@ final class ErrorCodesTest {
         Pattern.compile(
             "(?m)^(?!\\s*(#|/?\\*|//)).*\"[^\"\n"
                 + "]*(?<![\\w/.#-]|# Written by )mainstay"
-                + " (apply|plan|check|status|kubeconfig|connect|drill|certs|etcd|runs|reset|bundle|playground|init)\\b.*");
+                + " (apply|plan|check|status|kubeconfig|connect|drill|certs|etcd|runs|reset|bundle|playground"
+                + " [a-z]+|init)\\b.*");
 
     assertThat(
             sources().entrySet().stream()
-                .filter(source -> !source.getKey().getParent().endsWith("host"))
+
+                // scripts that stay on hosts, and the reference of keys, are not about one user's
+                // command line
+                .filter(source -> !source.getKey().toString().matches(".*(/host/.*|Keys.java)"))
                 .flatMap(source ->
                     literal
                         .matcher(source.getValue())

@@ -84,7 +84,7 @@ final class MainTest {
   @Test
   void aPlaygroundThatDoesNotExistIsSaid() {
     assertThat(run(0, "playground", "hosts", "--name", "nobody").err())
-        .contains("there is no playground nobody;")
+        .contains("there is no playground named nobody")
         .contains("mainstay playground up --name nobody");
     assertThat(json(run(0, "playground", "hosts", "--name", "nobody", "-o", "json"))).isEmpty();
   }
@@ -322,7 +322,7 @@ final class MainTest {
     assertThat(run(2, "kubeconfig", "-f", file, "--user", "alice", "--for", "5m").err())
         .contains("too short");
     assertThat(run(2, "kubeconfig", "-f", file, "--user", "system:admin").err())
-        .contains("Kubernetes' own components");
+        .contains("[identity-reserved]");
     assertThat(
             run(2, "kubeconfig", "-f", file, "--user", "alice", "--group", "system:masters").err())
         .contains("--group system:masters")
@@ -338,7 +338,7 @@ final class MainTest {
         .contains("cannot be combined");
     Path broken = Files.writeString(home.resolve("config"), "a: b\n\tc: d\n");
     assertThat(run(6, "kubeconfig", "-f", file, "--merge", "--into", broken.toString()).err())
-        .contains("config:2:1  is not YAML");
+        .contains("config:2:1  is not valid YAML");
     assertThat(broken).hasContent("a: b\n\tc: d\n");
   }
 
@@ -380,24 +380,25 @@ final class MainTest {
     assertThat(document.path("state").asString("")).isEqualTo("down");
     assertThat(document.path("nodes").get(0).path("reachable").asBoolean(true)).isFalse();
     assertThat(document.path("problems").get(0).path("what").asString(""))
-        .contains("nothing listens on 127.0.0.1:");
+        .contains("the connection to 127.0.0.1:");
   }
 
   @Test
   void aHostThatDoesNotAnswerIsExitCodeFour() throws Exception {
     unreachable();
-    assertThat(run(4, "check", "-f", file).err()).contains("m1 (127.0.0.1): nothing listens");
-    assertThat(run(4, "reset", "--yes", "-f", file).err()).contains("nothing listens");
+    assertThat(run(4, "check", "-f", file).err())
+        .contains("m1 (127.0.0.1): the connection to", "[ssh-connection-refused]");
+    assertThat(run(4, "reset", "--yes", "-f", file).err()).contains("[ssh-connection-refused]");
   }
 
   @Test
   void namesThatTheFileDoesNotHaveAreMistakesBeforeAnybodyIsAsked() throws Exception {
     unreachable();
     assertThat(run(2, "drill", "master-down", "m9", "--yes", "-f", file).err())
-        .contains("the file has no node m9", "name one of the masters: m1");
+        .contains("has no node named m9", "one of the masters: m1");
     for (String command : List.of("plan", "apply")) {
       assertThat(run(2, command, "--replace", "m9", "-f", file).err())
-          .contains("--replace m9: the file has no such node");
+          .contains("--replace m9: the cluster file has no such node");
       assertThat(run(2, command, "--only", "hsots", "-f", file).err())
           .contains("there is no phase \"hsots\"", "hosts/configure, hosts/deliver");
       for (String phase : List.of("masters/jion", "hosts/", "")) {
@@ -451,7 +452,7 @@ final class MainTest {
         Map.of("command", "apply", "replaced", "", "removable", "m1", "drainTimeout", "PT5M"));
     // a line of the file contradicts it, which is looked at first
     assertThat(run(2, "runs", "resume", "-f", file).err())
-        .contains("Resuming run", "--remove m1: the file still has it");
+        .contains("Resuming run", "--remove m1: the node is still in the cluster file");
     aRunBrokeOff(Map.of("command", "apply", "only", "hsots", "drainTimeout", "PT5M"));
     assertThat(run(2, "runs", "resume", "-f", file).err()).contains("there is no phase \"hsots\"");
   }

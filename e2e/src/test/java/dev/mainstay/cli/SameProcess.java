@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Runs commands in the process of the tests, where nothing has to be loaded or compiled anew. */
 public final class SameProcess {
@@ -25,6 +26,26 @@ public final class SameProcess {
    * @param environment in addition to that of this process
    */
   public static Ended run(Map<String, String> environment, String... arguments) {
+    return run(environment, new BufferedReader(Reader.nullReader()), false, arguments);
+  }
+
+  /** Runs a command as on a terminal. It calls {@code answers} whenever it waits for an answer. */
+  public static Ended answering(Supplier<String> answers, String... arguments) {
+    BufferedReader keyboard =
+        new BufferedReader(Reader.nullReader()) {
+          @Override
+          public String readLine() {
+            return answers.get();
+          }
+        };
+    return run(Map.of(), keyboard, true, arguments);
+  }
+
+  private static Ended run(
+      Map<String, String> environment,
+      BufferedReader in,
+      boolean interactive,
+      String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Map<String, String> all = new HashMap<>(System.getenv());
@@ -33,8 +54,8 @@ public final class SameProcess {
         new Terminal(
             new PrintStream(out, true, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8),
-            new BufferedReader(Reader.nullReader()),
-            false,
+            in,
+            interactive,
             false);
     Session session =
         new Session(

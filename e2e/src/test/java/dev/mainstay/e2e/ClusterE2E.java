@@ -3,6 +3,7 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.mainstay.cli.SameProcess;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.e2e.Program.Running;
 import dev.mainstay.playground.PlaygroundSpec;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -325,6 +327,49 @@ final class ClusterE2E {
             CLUSTER.kubectl(
                 "-n kube-system get configmap mainstay -o jsonpath='{.data.cluster\\.json}'"))
         .contains("\"name\":\"shared\"", "\"clusterId\":", "\"m3\"");
+  }
+
+  @Test
+  @Order(12)
+  void aConfigurationStoredByANewerVersionIsLeftAlone() {
+    String replace =
+        "-n kube-system get configmap mainstay -o json | sed 's/format\\\\\":%d/format\\\\\":%d/' |"
+            + " kubectl --kubeconfig /etc/kubernetes/admin.conf replace -f -";
+    CLUSTER.kubectlOn("m1", replace.formatted(1, 2));
+    Result refused = CLUSTER.mainstay("apply", "--yes", "-o", "json");
+    String problems = CLUSTER.status().path("problems").toString();
+    CLUSTER.kubectlOn("m1", replace.formatted(2, 1));
+
+    assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
+    assertThat(refused.json().at("/error/code").asString(""))
+        .isEqualTo("stored-configuration-too-new");
+    assertThat(problems).contains("stored-configuration-too-new");
+  }
+
+  @Test
+  @Order(15)
+  void aPlanThatWaitsForAnAnswerBlocksNobodyAndRunsOnlyIfItIsUnchanged() {
+    CLUSTER.on("w1", "rm /etc/crictl.yaml");
+    AtomicInteger questions = new AtomicInteger();
+
+    SameProcess.Ended applied =
+        SameProcess.answering(
+            () -> {
+              if (questions.incrementAndGet() == 1) {
+                // takes the lock, and has nothing to do
+                Result other = CLUSTER.mainstay("certs", "renew", "--yes");
+                assertThat(other.exit()).as(other.toString()).isZero();
+                CLUSTER.on("m2", "rm /etc/crictl.yaml");
+              }
+              return "yes";
+            },
+            CLUSTER.with("apply"));
+
+    assertThat(applied.exit()).as(applied.err()).isZero();
+    assertThat(questions).hasValue(2);
+    assertThat(applied.err())
+        .containsSubsequence(
+            "w1: repair", "The plan changed", "m2: repair", "hosts/configure/m2  changed");
   }
 
   /** It would be a line each second on every worker. */

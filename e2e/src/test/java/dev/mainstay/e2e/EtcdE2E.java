@@ -3,6 +3,7 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.mainstay.cli.SameProcess;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.e2e.Program.Running;
 import dev.mainstay.model.Address;
@@ -366,10 +367,14 @@ final class EtcdE2E {
     kubectlOn("m1", "create configmap kept --from-literal=value=yes");
     // its data cannot be moved away, which shows when that of the others may have been already
     CLUSTER.on("m3", "mount --bind /var/lib/etcd/member /var/lib/etcd/member");
-    Result restore = CLUSTER.mainstay("etcd", "restore", backup.toString(), "--yes");
+    SameProcess.Ended restore =
+        SameProcess.answering(
+            () -> SharedCluster.NAME, CLUSTER.with("etcd", "restore", backup.toString()));
     CLUSTER.on("m3", "umount /var/lib/etcd/member");
     assertThat(restore.exit()).as(restore.toString()).isEqualTo(1);
-    assertThat(restore.err()).contains("undone: every master runs on its previous data");
+    assertThat(restore.err())
+        .contains("undone: every master runs on its previous data")
+        .containsOnlyOnce("Type the name of the cluster");
     CLUSTER.isHealthy(Duration.ofMinutes(1));
     assertThat(value("m1", "kept")).isEqualTo("yes");
     threeHealthyMembers();

@@ -255,7 +255,7 @@ final class OtherHostsE2E {
     Result result = running.await();
     assertThat(result.exit()).as(result.toString()).isEqualTo(1);
     assertThat(result.err())
-        .contains("hosts/deliver/w1", "[host-disk-full]")
+        .contains("hosts/deliver/w1", "[host-out-of-space]")
         .contains("hosts/deliver/w2", "the connection was lost", "To continue, run `")
         .contains("hosts/images/m2  changed", "masters/join/m3/finish  changed");
     cluster.on("w1", "umount /var/lib/mainstay");

@@ -1,5 +1,8 @@
 package dev.mainstay.operations;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.addons.AddonError;
 import dev.mainstay.cluster.addons.RecallDescription;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterFile;
@@ -8,6 +11,7 @@ import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
@@ -91,10 +95,13 @@ public final class InitOperation {
             ClusterFile.decodeStored(stored.file(), file, userHome)
                 .orElseThrow(() ->
                     new Failure.Failed(
-                        OperationError.STORED_CONFIG_UNREADABLE,
+                        AddonError.STORED_CONFIGURATION_DAMAGED,
                         "this version of Mainstay cannot read the configuration stored in cluster "
                             + stored.cluster(),
-                        "Use the version that last applied the cluster, or a newer one."));
+                        Message.of(
+                            "Use the version that last applied the cluster, or write the file"
+                                + " yourself, starting with %s.",
+                            mainstay("init"))));
         writeReferencedFiles(stored.files());
         // only this host has proved its key; the next command asks about the others
         known

@@ -69,7 +69,7 @@ final class ConnectOperationTest {
     Path note = Files.writeString(connections.resolve(ended + ".merged"), config.toString());
     List<Message> notes = new ArrayList<>();
     ConnectOperation.removeLeftovers(connections, notes::add);
-    assertThat(notes).singleElement().asString().contains("is not YAML");
+    assertThat(notes).singleElement().asString().contains("is not valid YAML");
     assertThat(config).hasContent("half: [written\n");
     // the next one tries it again
     assertThat(note).exists();

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The stored configuration: the copy of the cluster file in the ConfigMap kube-system/mainstay,
@@ -49,6 +50,7 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
   private Map<String, Object> document(
       String clusterId, List<NodeSpec> members, Map<String, String> network) {
     Map<String, Object> document = new LinkedHashMap<>();
+    document.put(StoredFormat.KEY, StoredFormat.CURRENT);
     document.put("clusterId", clusterId);
     document.put("name", spec.name().value());
     document.put("domain", spec.domain().value());
@@ -104,7 +106,11 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
 
   /** Whether {@code stored}, the ConfigMap's content, is this description. */
   public boolean isStoredIn(String stored, String clusterId) {
-    return tree(stored).equals(JSON.valueToTree(document(clusterId)));
+    JsonNode document = tree(stored);
+    if (document instanceof ObjectNode fields && !fields.has(StoredFormat.KEY)) {
+      fields.put(StoredFormat.KEY, StoredFormat.UNVERSIONED);
+    }
+    return document.equals(JSON.valueToTree(document(clusterId)));
   }
 
   /**
@@ -195,7 +201,7 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
     return JSON.writeValueAsString(map);
   }
 
-  private static JsonNode tree(String text) {
+  static JsonNode tree(String text) {
     try {
       return text.isBlank() ? JSON.createObjectNode() : JSON.readTree(text);
     } catch (JacksonException torn) {

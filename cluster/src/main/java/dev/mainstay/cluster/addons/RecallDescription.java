@@ -83,7 +83,9 @@ public final class RecallDescription {
                       .collect(Collectors.joining(", ", "", ".")));
     }
     JsonNode data = tree(parts.getOrDefault("description", "")).path("data");
-    String file = tree(data.path("cluster.json").asString("")).path("file").asString("");
+    String stored = data.path("cluster.json").asString("");
+    StoredFormat.refuseNewer(stored);
+    String file = tree(stored).path("file").asString("");
     if (file.isEmpty()) {
       throw new Failure.Failed(
           AddonError.STORED_CONFIGURATION_UNAVAILABLE,

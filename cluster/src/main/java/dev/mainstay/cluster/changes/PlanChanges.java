@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
+import dev.mainstay.cluster.addons.StoredFormat;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
@@ -211,6 +212,7 @@ public final class PlanChanges {
   private Changes look(ClusterSpec wanted, BundleSource source, Wishes wishes)
       throws InterruptedException {
     ClusterFacts all = observe.all(wanted);
+    StoredFormat.refuseNewer(all);
     Optional<Rebuild> rebuild = wishes.backup().map(backup -> Rebuild.of(wanted, all, backup));
     rebuild.ifPresent(from ->
         UpgradePath.refuseOtherMinor(
@@ -277,6 +279,7 @@ public final class PlanChanges {
       throw preflightFailed(full);
     }
     warnings.addAll(found.notes());
+    StoredFormat.problem(facts).ifPresent(warnings::add);
     MissingNetwork.problem(spec, facts).map(Problem::asWarning).ifPresent(warnings::add);
     warnings.addAll(BundleUpdates.warnings(bundle, spec.delivery().upstream()));
     for (NodeSpec node : spec.nodes()) {

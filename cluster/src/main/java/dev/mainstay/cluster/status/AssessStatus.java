@@ -2,6 +2,7 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.addons.StoredFormat;
 import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.etcd.EtcdError;
@@ -129,6 +130,7 @@ public final class AssessStatus {
                 .filter(lack -> !doubled.contains(lack.where()))
                 .forEach(problems::add));
     facts.api().flatMap(_ -> MissingNetwork.problem(spec, facts)).ifPresent(problems::add);
+    StoredFormat.problem(facts).map(Problem::asWarning).ifPresent(problems::add);
     if (facts.api().map(ClusterApi::full).orElse(false)) {
       problems.add(EtcdMembers.FULL);
     }

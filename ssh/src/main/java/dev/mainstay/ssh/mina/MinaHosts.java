@@ -13,7 +13,6 @@ import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.SshUser;
 import dev.mainstay.ssh.config.Destination;
 import dev.mainstay.ssh.config.Destinations;
 import dev.mainstay.ssh.config.SshConfig;

@@ -18,7 +18,6 @@ import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.SshUser;
 import dev.mainstay.ssh.Stdin;
 import dev.mainstay.ssh.config.Destinations;
 import dev.mainstay.ssh.config.SshConfig;

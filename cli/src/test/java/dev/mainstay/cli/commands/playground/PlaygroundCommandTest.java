@@ -117,12 +117,12 @@ final class PlaygroundCommandTest {
     assertThat(run(2, "playground", "remove", "--name", "play", "m1").err())
         .contains("[not-confirmed]");
     assertThat(run(1, "playground", "remove", "--name", "play", "--yes", "m7").err())
-        .contains("has no host m7; it has m1, m1b, w1");
+        .contains("has no host named m7", "m1, m1b, w1");
   }
 
   @Test
   void aPlaygroundThatDoesNotExistNamesThoseThatDo() {
-    assertThat(run(0, "playground", "hosts").err()).contains("one that exists: play");
+    assertThat(run(0, "playground", "hosts").err()).contains("with one of: play");
   }
 
   @Test

@@ -1,5 +1,8 @@
-package dev.mainstay.ssh;
+package dev.mainstay.ssh.mina;
 
+import dev.mainstay.ssh.HostKeyPolicy;
+import dev.mainstay.ssh.Passphrases;
+import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.config.Destinations;
 import java.util.Optional;
 

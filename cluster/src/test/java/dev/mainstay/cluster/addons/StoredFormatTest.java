@@ -1,0 +1,60 @@
+package dev.mainstay.cluster.addons;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Problem;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class StoredFormatTest {
+  private static final ClusterSpec SPEC =
+      ClusterFile.decode(
+              "name: demo\nkubernetes: 1.36.3\nmasters: {m1: 192.0.2.11}\n",
+              Path.of("cluster.yaml"),
+              Path.of("/"))
+          .spec()
+          .orElseThrow();
+  private static final ClusterDescription DESCRIPTION = new ClusterDescription(SPEC, List.of());
+  private static final String STORED =
+      ClusterDescription.tree(DESCRIPTION.manifest("id"))
+          .path("data")
+          .path("cluster.json")
+          .asString("");
+
+  @Test
+  void aConfigurationFromAReleaseWithoutVersionsNeedsNoChange() {
+    String released = STORED.replace("\"format\":1,", "");
+
+    assertThat(released).isNotEqualTo(STORED);
+    for (String stored : List.of(STORED, released)) {
+      assertThat(StoredFormat.problem(stored)).isEmpty();
+      assertThat(DESCRIPTION.isStoredIn(stored, "id")).isTrue();
+    }
+  }
+
+  @Test
+  void aNewerFormatIsRefused() {
+    assertThatThrownBy(
+            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":1,", "\"format\":2,")))
+        .isInstanceOfSatisfying(
+            Failure.Refused.class,
+            refused ->
+                assertThat(refused.code()).isEqualTo(AddonError.STORED_CONFIGURATION_TOO_NEW));
+  }
+
+  @Test
+  void aDamagedConfigurationIsAWarning() {
+    for (String stored : List.of(STORED.substring(20), STORED.replace("masters:", "mastres:"))) {
+      assertThat(StoredFormat.problem(stored))
+          .get()
+          .extracting(Problem::code, Problem::isError)
+          .containsExactly(AddonError.STORED_CONFIGURATION_DAMAGED, false);
+      assertThat(DESCRIPTION.isStoredIn(stored, "id")).isFalse();
+    }
+  }
+}
