@@ -56,8 +56,10 @@ final class RecoverEtcdTest {
         new Output(
             6,
             "",
-            "mainstay-error: master-still-running\n"
-                + "a master that this machine cannot reach is still running: m2 (port 2379)\n"));
+            """
+            mainstay-error: master-still-running
+            a master that this machine cannot reach is still running: m2 (port 2379)
+            """));
     assertThatThrownBy(this::plan)
         .isInstanceOfSatisfying(
             Failure.Refused.class,

@@ -207,8 +207,10 @@ final class NodeScriptsIT extends ScriptSandbox {
             "exit 1\nstarted\n600\n600\n/etc/mainstay/kubeadm:\n\n/run/mainstay:\nstep.lock\n");
     assertThat(result.err())
         .isEqualTo(
-            "mainstay-error: kubeadm-failed\n"
-                + "error execution phase control-plane-join/etcd: etcdserver: unhealthy cluster\n");
+            """
+            mainstay-error: kubeadm-failed
+            error execution phase control-plane-join/etcd: etcdserver: unhealthy cluster
+            """);
   }
 
   @Test
