@@ -57,7 +57,7 @@ for round in $(seq "$rounds"); do
   start=$(date +%s.%N)
   "$root/mainstay" certs renew --all --yes --playground $name > /dev/null 2> "$out/renew-$round" || { cat "$out/renew-$round"; exit 1; }
   whole=$(seconds "$start")
-  renewal=$(sed -n 's/.* not begun, \(.*\) s$/\1/p' "$out/renew-$round")
+  renewal=$(sed -n 's/.* succeeded in \(.*\) s[.]$/\1/p' "$out/renew-$round")
   read -r sent failed <<< "$(end_load)"
   settle
   begin_load

@@ -118,7 +118,7 @@ final class ErrorCodesTest {
         .filteredOn(section -> !section.code().equals(GeneralError.UNSPECIFIED.id()))
         .allSatisfy(section -> {
           assertThat(section.example()).contains("[" + section.code() + "]");
-          List<String> phrases = phrases(section.example().replace("[" + section.code() + "]", ""));
+          List<String> phrases = phrases(section.example().replaceAll("`[^`]*`", "`"));
           assertThat(2 * phrases.stream().filter(known::contains).count())
               .as("known phrases in the example of %s", section.code())
               .isGreaterThanOrEqualTo(phrases.size());
@@ -127,7 +127,7 @@ final class ErrorCodesTest {
 
   /** Each run of three words that are separated by single spaces. */
   private static List<String> phrases(String text) {
-    return Pattern.compile("\\b(?=([A-Za-z]+ [A-Za-z]+ [A-Za-z]+)\\b)")
+    return Pattern.compile("(?<![\\w./-])(?=([A-Za-z]+ [A-Za-z]+ [A-Za-z]+)\\b)")
         .matcher(text)
         .results()
         .map(match -> match.group(1))

@@ -34,7 +34,7 @@ public final class RecoverOperation extends SinglePlanOperation {
     // unreachable masters are the reason for a recovery, so they do not make it fail
     List<Message> notes = new ArrayList<>();
     planned.unreachable().forEach(failure -> notes.add(failure.report()));
-    planned.explained().forEach(paragraph -> notes.add(Message.from(paragraph)));
+    notes.addAll(planned.explained());
     Proposal proposal =
         new Proposal(
             cluster.spec(),

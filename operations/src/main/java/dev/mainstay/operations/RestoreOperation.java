@@ -168,7 +168,7 @@ public final class RestoreOperation implements Operation {
     return PreparedPlan.of(
         proposal,
         (listeners, stop) ->
-            restore.run(planned, listeners, stop, line -> observer.note(Message.from(line))));
+            restore.run(planned, listeners, stop, observer::note));
   }
 
   private PreparedPlan nothingToRestore() {
