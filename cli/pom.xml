@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mainstay-cli</artifactId>
   <name>Mainstay: cli</name>
-  <description>The front end; wires everything by hand in Main</description>
+  <description>The command line</description>
 
   <dependencies>
     <dependency>

@@ -58,14 +58,14 @@ get_package() {
 get_temurin() {
   local folder=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/jdk package link digest work machine=x64 got=1
   [ "$(uname -m)" != aarch64 ] || machine=aarch64
-  command -v curl > /dev/null || { echo "mainstay: no curl, which would download it" >&2; return 1; }
+  command -v curl > /dev/null || { echo "mainstay: cannot download the JDK because curl is not installed" >&2; return 1; }
   package=$(curl -fsSL --max-time 30 \
     "${MAINSTAY_ADOPTIUM:-https://api.adoptium.net}/v3/assets/latest/25/hotspot?architecture=$machine&image_type=jdk&os=linux&vendor=eclipse" |
     tr -d ' \n' | grep -o '"package":{[^}]*}' | head -n 1)
   link=$(sed -n 's/.*"link":"\([^"]*\)".*/\1/p' <<< "$package")
   digest=$(sed -n 's/.*"checksum":"\([0-9a-f]\{64\}\)".*/\1/p' <<< "$package")
   [ -n "$link" ] && [ -n "$digest" ] || return 1
-  echo "mainstay: getting Temurin 25 into $folder (about 140 MB): $link" >&2
+  echo "mainstay: downloading Temurin 25 into $folder (about 140 MB): $link" >&2
   mkdir -p "$folder"
   work=$(mktemp -d "$folder/.getting.XXXXXX")
   if curl -fsSL "$link" -o "$work/jdk.tar.gz" && echo "$digest  $work/jdk.tar.gz" | sha256sum -c --quiet >&2 &&

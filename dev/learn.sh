@@ -34,7 +34,7 @@ learn() (
     if { [ "$code" = 0 ] || [ "$code" = 11 ]; } && mv "$folder/mainstay.aot" "$target/mainstay.aot"; then
       rm -f "$log"
     else
-      echo "mainstay: the JDK did not learn how the program starts (exit $code); it runs without, and slower"
+      echo "mainstay: the start-up cache could not be created (exit code $code), so commands start more slowly"
     fi
   } > "$log" 2>&1 < /dev/null
   jdk_name > "$target/.learned"
@@ -45,7 +45,7 @@ learn_if_stale() {
   if is_learned "$here" || [ ! -w "$here/cli/target" ]; then
     return 0
   fi
-  echo "mainstay: learning to start faster (some seconds, once for each build and JDK)" >&2
+  echo "mainstay: creating the start-up cache (a few seconds, once per build and JDK)" >&2
   (
     flock 9
     # another command may have waited for the lock with us, and come first

@@ -7,10 +7,10 @@ jdk=$cache/usr/lib/jvm/java-25-openjdk-arm64
 if [ ! -d "$jdk/jmods" ]; then
   mirror=$(apt-get indextargets --format '$(ORIGIN) $(LABEL) $(REPO_URI)' 'Created-By: Packages' | sed -n 's/^Debian Debian //p' | head -n 1)
   if [ -z "$mirror" ]; then
-    echo "arm64-jdk.sh: apt knows no mirror of Debian here (apt-get update); unpack a JDK 25 for arm64 with its jmods by hand" >&2
+    echo "arm64-jdk.sh: apt has no Debian mirror. Run apt-get update, or unpack a JDK 25 for arm64 with its jmods yourself." >&2
     exit 1
   fi
-  echo "arm64-jdk.sh: getting Debian's openjdk-25 for arm64, 370 MB" >&2
+  echo "arm64-jdk.sh: downloading Debian's openjdk-25 for arm64, 370 MB" >&2
   mkdir -p "$cache"
   work=$(mktemp -d "$cache/.getting.XXXXXX")
   trap 'rm -rf "$work"' EXIT

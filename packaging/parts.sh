@@ -10,7 +10,7 @@ architecture_of() {
   case $(sed -n 's/^OS_ARCH="\(.*\)"/\1/p' "$1/release" 2> /dev/null) in
     x86_64 | amd64) echo amd64 ;;
     aarch64) echo arm64 ;;
-    *) echo "package: $1 is no JDK for x86_64 or aarch64" >&2; return 1 ;;
+    *) echo "package: $1 is not a JDK for x86_64 or aarch64" >&2; return 1 ;;
   esac
 }
 
@@ -45,7 +45,7 @@ build_program() {
   "$JAVA_HOME/bin/java" dev/PrepareJars.java "$1"/lib/{bc,picocli}*.jar
   if ! run_class "$1" bundle.tools.PackedTools "$1/lib/mainstay-host-tools-$version.jar"; then
     rm -f "$1"/lib/mainstay-host-tools-*.jar
-    echo "package: made without them: who installs it needs apt to get artifacts" >&2
+    echo "package: built without the host tools, so users of this package need apt to fetch a bundle" >&2
   fi
 }
 
@@ -87,7 +87,7 @@ add_runtime() {
   install -D -m 755 packaging/mainstay "$2/bin/mainstay"
   [ "$target" = "$JAVA_HOME" ] || link=(--module-path "$target/jmods")
   if [ ${#link[@]} -gt 0 ] && [ ! -d "$target/jmods" ]; then
-    echo "package: $target has no jmods: install those of that JDK there" >&2
+    echo "package: $target has no jmods directory. Install the jmods of that JDK." >&2
     return 1
   fi
   "$JAVA_HOME/bin/jlink" "${link[@]}" --add-modules "$MODULES_OF_JAVA" --output "$2/runtime" --strip-java-debug-attributes \
@@ -98,7 +98,7 @@ add_runtime() {
   # the archive names files with their times
   find "$2" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
   if [ "$(uname -m)" != "$(uname_of "$architecture")" ]; then
-    echo "package: starts more slowly on $architecture: only a machine of that kind can write down what Java loads" >&2
+    echo "package: the $architecture package starts more slowly, because its class archive can be created only on that architecture" >&2
     return
   fi
   "$JAVA_HOME/bin/java" packaging/StartClasses.java packaging/start-classes.txt "$2"/lib/*.jar "$2"/mainstay-cli-*.jar > "$list"
@@ -152,7 +152,7 @@ find_nfpm() {
   local folder=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/nfpm-$NFPM
   if [ ! -x "$folder/nfpm" ]; then
     find_tool go golang "1.26 or newer, to build nfpm"
-    echo "package: building nfpm, once, in a minute or two" >&2
+    echo "package: building nfpm, which takes a minute or two the first time" >&2
     GOBIN=$folder go install "github.com/goreleaser/nfpm/v2/cmd/nfpm@v$NFPM" 2> "$work/nfpm.log" || { cat "$work/nfpm.log" >&2; return 1; }
   fi
   echo "$folder/nfpm"
