@@ -44,7 +44,7 @@ final class MainTest {
     assertThat(captured.run(arguments))
         .describedAs("%s%s", captured.out(), captured.err())
         .isEqualTo(code);
-    assertThat(captured.err()).doesNotContain("bug in Mainstay");
+    assertThat(captured.err()).doesNotContain("[internal-error]");
     return captured;
   }
 

@@ -109,7 +109,7 @@ final class HostImagesE2E {
     String nodes =
         CLUSTER.playground.hosts().getFirst().address().value().replaceFirst("\\d+$", "0/24");
     onAll(
-        Files.readAllLines(Path.of("../docs/install.md")).stream()
+        Files.readAllLines(Path.of("../docs/reference/requirements.md")).stream()
             .filter(line -> line.startsWith(command + " "))
             .collect(Collectors.joining(" && "))
             .replace("192.0.2.0/24", nodes));
