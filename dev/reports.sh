@@ -29,7 +29,7 @@ list_left_out() {
   echo "Not run: the tests on playground hosts (*E2E). Run ./check as root for them."
   [ "$(id -u)" != 0 ] || return 0
   echo "Not run, because they need root: tests tagged \"root\" in"
-  grep -rl --include='*.java' '@Tag("root")' ./*/src/test | sed 's|.*/|  |; s|[.]java$||' | sort
+  grep -rlE --include='*Test.java' --include='*IT.java' '@Tag\("root"\)|extends ScriptSandbox' ./*/src/test | sed 's|.*/|  |; s|[.]java$||' | sort
 }
 
 list_long_tests() {

@@ -201,7 +201,12 @@ public sealed class Failure extends RuntimeException implements Reportable {
   /** Refused because quorum or data would be lost; exit code 6. */
   public static final class Refused extends Failure {
     public Refused(ErrorCode code, CharSequence message, CharSequence advice) {
-      super(code, "", message, advice, 6, false);
+      this(code, "", message, advice);
+    }
+
+    /** A refusal on one host. */
+    public Refused(ErrorCode code, String host, CharSequence what, CharSequence advice) {
+      super(code, host, what, advice, 6, false);
     }
 
     @Deprecated

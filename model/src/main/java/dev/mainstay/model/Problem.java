@@ -28,6 +28,22 @@ public record Problem(Severity severity, ErrorCode code, String where, String wh
     return new Problem(Severity.WARNING, code, where, what, Message.from(advice));
   }
 
+  /** For programs that were written against a release without error codes. */
+  @Deprecated
+  public Problem(Severity severity, String where, String what, String advice) {
+    this(severity, GeneralError.UNSPECIFIED, where, what, Message.from(advice));
+  }
+
+  @Deprecated
+  public static Problem error(String where, String what, String advice) {
+    return error(GeneralError.UNSPECIFIED, where, what, advice);
+  }
+
+  @Deprecated
+  public static Problem warning(String where, String what, String advice) {
+    return warning(GeneralError.UNSPECIFIED, where, what, advice);
+  }
+
   /** The remedy as plain text. */
   public String advice() {
     return remedy.toString();

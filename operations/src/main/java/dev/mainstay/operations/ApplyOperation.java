@@ -174,18 +174,19 @@ public final class ApplyOperation implements Operation {
         run::close);
   }
 
-  private static Proposal proposal(Changes changes, ApplyRequest request, List<Message> notes) {
+  private Proposal proposal(Changes changes, ApplyRequest request, List<Message> notes) {
     return new Proposal(
-        changes.spec(),
-        changes.plan(),
-        changes.warnings(),
-        List.copyOf(new TreeMap<>(changes.unreachable()).values()),
-        notes,
-        Optional.empty(),
-        new Proposal.Wording(
-            nothingToDo(changes, request.only()),
-            success(changes, request.only()),
-            request.command()));
+            changes.spec(),
+            changes.plan(),
+            changes.warnings(),
+            List.copyOf(new TreeMap<>(changes.unreachable()).values()),
+            notes,
+            Optional.empty(),
+            new Proposal.Wording(
+                nothingToDo(changes, request.only()),
+                success(changes, request.only()),
+                request.command()))
+        .using(changes.contents());
   }
 
   private static Message nothingToDo(Changes changes, List<String> only) {
@@ -209,7 +210,7 @@ public final class ApplyOperation implements Operation {
             : "Nothing to do. The cluster matches the cluster file.");
   }
 
-  private static Message success(Changes changes, List<String> only) {
+  private Message success(Changes changes, List<String> only) {
     if (!only.isEmpty()) {
       return Message.of(
           "The selected phases are complete. Run %s to see what is left.", mainstay("plan"));
@@ -217,8 +218,12 @@ public final class ApplyOperation implements Operation {
     String state =
         changes.isPartial()
             ? "Planning the remaining changes."
-            : "The cluster matches the cluster file. Its API endpoint on every node is https://"
-                + changes.spec().endpoint();
+            : !changes.spec().kubernetes().equals(cluster.spec().kubernetes())
+                ? "The cluster runs Kubernetes "
+                    + changes.spec().kubernetes()
+                    + ". Planning the next version."
+                : "The cluster matches the cluster file. Its API endpoint on every node is https://"
+                    + changes.spec().endpoint();
     return changes.movesMasters()
         ? Message.of(
             "%s\nMasters have new addresses. Run %s to update your kubeconfig.",

@@ -18,19 +18,18 @@ import java.util.Set;
 /** Rebuilds etcd from one surviving member after quorum is permanently lost. */
 public final class RecoverOperation extends SinglePlanOperation {
   private final Set<NodeName> lost;
-  private final String id;
 
   /** {@code lost} names masters that are given up although they appear to be running. */
   public RecoverOperation(ManagedCluster cluster, Set<NodeName> lost) {
     super(cluster, "etcd recover");
     this.lost = NodeOptions.lostMasters(cluster.spec(), lost);
-    this.id = RunIds.create("recover", cluster.clock());
   }
 
   @Override
   protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts) throws InterruptedException {
     RecoverEtcd recover = new RecoverEtcd(hosts, cluster.clock());
-    RecoverEtcd.Recovery planned = recover.plan(cluster.spec(), lost, id);
+    RecoverEtcd.Recovery planned =
+        recover.plan(cluster.spec(), lost, RunIds.create("recover", cluster.clock()));
     // unreachable masters are the reason for a recovery, so they do not make it fail
     List<Message> notes = new ArrayList<>();
     planned.unreachable().forEach(failure -> notes.add(failure.report()));

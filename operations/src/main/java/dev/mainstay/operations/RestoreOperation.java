@@ -55,7 +55,6 @@ public final class RestoreOperation implements Operation {
   private final Path backup;
   private final Optional<Path> identity;
   private final Set<NodeName> replaced;
-  private final String id;
 
   /**
    * Prepares a restore.
@@ -70,7 +69,6 @@ public final class RestoreOperation implements Operation {
     this.backup = backup;
     this.identity = identity;
     this.replaced = Set.copyOf(replaced);
-    this.id = RunIds.create("restore", cluster.clock());
   }
 
   @Override
@@ -150,7 +148,8 @@ public final class RestoreOperation implements Operation {
               mainstay("apply --replace NAME")));
     }
     RestoreEtcd restore = new RestoreEtcd(hosts, cluster.clock());
-    RestoreEtcd.Restore planned = restore.plan(cluster.spec(), backup, identity, id);
+    RestoreEtcd.Restore planned =
+        restore.plan(cluster.spec(), backup, identity, RunIds.create("restore", cluster.clock()));
     String danger =
         planned.endsOnly()
             ? "This completes a restore of etcd in cluster " + cluster.spec().name() + "."
@@ -158,17 +157,16 @@ public final class RestoreOperation implements Operation {
                 .formatted(cluster.spec().name(), planned.at().map(at -> " from " + at).orElse(""));
     Proposal proposal =
         new Proposal(
-            cluster.spec(),
-            planned.plan(),
-            List.of(),
-            List.of(),
-            notes(planned),
-            Optional.of(danger),
-            new Proposal.Wording(success(planned), command()));
+                cluster.spec(),
+                planned.plan(),
+                List.of(),
+                List.of(),
+                notes(planned),
+                Optional.of(danger),
+                new Proposal.Wording(success(planned), command()))
+            .using(List.of(planned.sha256()));
     return PreparedPlan.of(
-        proposal,
-        (listeners, stop) ->
-            restore.run(planned, listeners, stop, observer::note));
+        proposal, (listeners, stop) -> restore.run(planned, listeners, stop, observer::note));
   }
 
   private PreparedPlan nothingToRestore() {
@@ -194,15 +192,17 @@ public final class RestoreOperation implements Operation {
             .formatted(
                 cluster.spec().name(), cluster.spec().masters().getFirst().name(), from.at());
     return new Proposal(
-        changes.spec(),
-        changes.plan(),
-        changes.warnings(),
-        List.of(),
-        List.of(),
-        Optional.of(danger),
-        new Proposal.Wording(
-            Message.from("The cluster is running again on one master. The other nodes follow now."),
-            command()));
+            changes.spec(),
+            changes.plan(),
+            changes.warnings(),
+            List.of(),
+            List.of(),
+            Optional.of(danger),
+            new Proposal.Wording(
+                Message.from(
+                    "The cluster is running again on one master. The other nodes follow now."),
+                command()))
+        .using(changes.contents());
   }
 
   private SuggestedCommand command() {

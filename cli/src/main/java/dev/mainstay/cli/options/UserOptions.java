@@ -90,7 +90,7 @@ public final class UserOptions {
                     : " (" + String.join(", ", wish.person().groups()) + ")",
                 end,
                 shorter
-                    ? " That is earlier than --for %s, because the cluster limits the validity of certificates."
+                    ? " It is valid for less than the requested %s, because the cluster limits certificate validity."
                         .formatted(GoDuration.text(wish.validity()))
                     : ""));
     List<String> groups = wish.person().groups();

@@ -71,7 +71,10 @@ public final class RunView implements RunObserver {
       terminal.confirmByName(cluster.spec().name(), proposal.danger().get());
       return true;
     }
-    return terminal.interactive() && terminal.confirm("Run this plan?");
+    if (!terminal.interactive()) {
+      throw Terminal.notConfirmed("Run the command on a terminal, or pass `--yes`.");
+    }
+    return terminal.confirm("Run this plan?");
   }
 
   @Override

@@ -92,11 +92,13 @@ public record Terminal(
   public void confirmByName(ClusterName cluster, String danger) {
     if (!interactive
         || !ask(danger + " Type the name of the cluster to continue:").equals(cluster.value())) {
-      throw new Failure.Usage(
-          CliError.NOT_CONFIRMED,
-          "the operation was not confirmed, so nothing was changed",
-          "Type the name of the cluster when asked, or pass `--yes`.");
+      throw notConfirmed("Type the name of the cluster when asked, or pass `--yes`.");
     }
+  }
+
+  public static Failure notConfirmed(String advice) {
+    return new Failure.Usage(
+        CliError.NOT_CONFIRMED, "the operation was not confirmed, so nothing was changed", advice);
   }
 
   /** How many rows the person's screen has now; 24 where nobody can tell. */

@@ -87,7 +87,8 @@ public final class ObserveCertificates {
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
           ObservationError.HOST_INSPECTION_FAILED,
-          node.name() + ": cannot list the certificates: " + torn.getMessage(),
+          node.name().value(),
+          "cannot list the certificates: " + torn.getMessage(),
           output.tail(3).isEmpty() ? "Run the same command again." : output.tail(3));
     }
   }

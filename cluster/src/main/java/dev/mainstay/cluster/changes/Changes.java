@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -19,10 +20,12 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -109,6 +112,17 @@ public final class Changes {
 
   Bundle bundle() {
     return bundle;
+  }
+
+  /**
+   * The content that the steps install, apart from the text of the cluster file: the digest of the
+   * bundle, the network manifests and the API server's files.
+   */
+  public List<String> contents() {
+    List<String> contents = new ArrayList<>(List.of(bundle.digest()));
+    contents.addAll(NetworkManifests.of(spec, bundle));
+    contents.addAll(new TreeMap<>(spec.settings().apiServerFiles()).values());
+    return contents;
   }
 
   public Plan<Action> plan() {

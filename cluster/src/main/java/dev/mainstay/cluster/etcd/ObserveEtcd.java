@@ -64,7 +64,8 @@ final class ObserveEtcd {
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
           ObservationError.HOST_INSPECTION_FAILED,
-          master.name() + ": cannot inspect etcd: " + torn.getMessage(),
+          master.name().value(),
+          "cannot inspect etcd: " + torn.getMessage(),
           "Run the same command again.");
     }
   }

@@ -276,8 +276,7 @@ final class PlanRecovery {
                     PlanRestore.FINISH + "/" + survivor.name(),
                     survivor.name().value(),
                     "mark the recovery as finished; the old data is kept in"
-                        + " /var/lib/mainstay/backup/etcd-"
-                        + id,
+                        + " /var/lib/mainstay/backup",
                     Disruption.NONE,
                     last,
                     new EtcdAction.Finish(survivor, id)))));

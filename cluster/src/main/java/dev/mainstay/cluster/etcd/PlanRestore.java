@@ -184,7 +184,7 @@ public final class PlanRestore {
         each(
             before(part, id, Restoring.Step.DONE),
             FINISH,
-            "move the old data to /var/lib/mainstay/backup/etcd-" + id,
+            "move the old data to /var/lib/mainstay/backup",
             Disruption.NONE,
             // a node that does not register is waited for by the same restore, run again
             ids(register),

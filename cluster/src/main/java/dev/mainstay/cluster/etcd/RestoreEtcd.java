@@ -42,6 +42,7 @@ public final class RestoreEtcd {
   /**
    * A planned restore.
    *
+   * @param sha256 the snapshot's digest
    * @param at when the snapshot was taken; empty if that is unknown
    * @param revision the revision of the snapshot; 0 if it is unknown because the restore is being
    *     resumed
@@ -55,6 +56,7 @@ public final class RestoreEtcd {
       ClusterSpec spec,
       String id,
       Plan<Action> plan,
+      String sha256,
       Optional<Instant> at,
       long revision,
       long now,
@@ -109,6 +111,7 @@ public final class RestoreEtcd {
         spec,
         planned.id(),
         planned.plan(),
+        checked.sha256(),
         file.record().map(BackupRecord::at),
         revision,
         view.newestRevision(),

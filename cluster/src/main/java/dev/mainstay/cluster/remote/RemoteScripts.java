@@ -166,20 +166,14 @@ public final class RemoteScripts {
     String message = message(output, LINES_SHOWN);
     ScriptError code = Diagnosis.code(output, LINES_SHOWN);
     Message advice = Advice.on(code, node.name());
+    String host = "%s (%s)".formatted(node.name(), node.address());
     if (output.exit() == REFUSED) {
-      return new Failure.Refused(
-          code,
-          "%s (%s): %s was refused: %s".formatted(node.name(), node.address(), doing, message),
-          advice);
+      return new Failure.Refused(code, host, doing + " was refused: " + message, advice);
     }
     return new Failure.Failed(
         code,
-        "%s (%s): %s failed: %s"
-            .formatted(
-                node.name(),
-                node.address(),
-                doing,
-                message.isEmpty() ? "exit status " + output.exit() : message),
+        host,
+        doing + " failed: " + (message.isEmpty() ? "exit status " + output.exit() : message),
         advice);
   }
 

@@ -44,7 +44,8 @@ final class NetworkKeys {
                       .defaultRule(
                           "The IPv6 default is `"
                               + NetworkSpec.DEFAULT_IPV6_PODS
-                              + "`. If `services` is dual-stack, both defaults apply.")
+                              + "`. If `services` is dual-stack, the default is both networks, IPv4"
+                              + " and IPv6.")
                       .elsewhereCalled("podsubnet", "podcidr", "clustercidr")
                       .example("network: {pods: 172.20.0.0/16}")
                       .onChange(ClusterKeys.IMMUTABLE)
@@ -58,7 +59,8 @@ final class NetworkKeys {
                       .defaultRule(
                           "The IPv6 default is `"
                               + NetworkSpec.DEFAULT_IPV6_SERVICES
-                              + "`. If `pods` is dual-stack, both defaults apply.")
+                              + "`. If `pods` is dual-stack, the default is both networks, IPv4 and"
+                              + " IPv6.")
                       .elsewhereCalled("servicesubnet", "servicecidr")
                       .example("network: {services: 172.21.0.0/16}")
                       .onChange(ClusterKeys.IMMUTABLE)

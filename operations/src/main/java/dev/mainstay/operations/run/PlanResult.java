@@ -76,7 +76,9 @@ public record PlanResult(
         steps.entrySet().stream()
             .filter(step -> !step.getValue().isDone())
             .allMatch(step -> step.getKey().action().isLook());
-    return onlyVerificationIsLeft ? mainstay("apply") : proposal.wording().resume();
+    return !steps.isEmpty() && onlyVerificationIsLeft
+        ? mainstay("apply")
+        : proposal.wording().resume();
   }
 
   private Optional<Failure> first(Class<? extends Failure> kind) {

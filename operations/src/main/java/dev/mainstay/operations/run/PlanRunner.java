@@ -71,7 +71,7 @@ public final class PlanRunner {
   public PlanResult run(String command, Set<NodeName> replaced, LockedPlan.Source source)
       throws InterruptedException {
     PlanResult result = approveAndRun(command, replaced, source);
-    if (approval instanceof Approval.Given) {
+    if (approval instanceof Approval.Given && !result.steps().isEmpty()) {
       approveRemainingPlans();
     }
     results.add(result);

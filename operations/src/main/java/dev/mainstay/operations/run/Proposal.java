@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param notes what was found and what may be lost, one paragraph each
  * @param danger one sentence if the plan destroys data; a front end asks for stronger confirmation
  *     then
+ * @param contentDigest identifies data that the steps use but do not describe, such as a backup;
+ *     may be empty
  */
 public record Proposal(
     ClusterSpec spec,
@@ -26,7 +28,8 @@ public record Proposal(
     List<Failure> unreachable,
     List<Message> notes,
     Optional<String> danger,
-    Wording wording) {
+    Wording wording,
+    String contentDigest) {
   /**
    * How an operation describes its outcomes.
    *
@@ -47,6 +50,24 @@ public record Proposal(
     notes = List.copyOf(notes);
   }
 
+  /** A proposal whose steps use no other data. */
+  public Proposal(
+      ClusterSpec spec,
+      Plan<Action> plan,
+      List<Problem> warnings,
+      List<Failure> unreachable,
+      List<Message> notes,
+      Optional<String> danger,
+      Wording wording) {
+    this(spec, plan, warnings, unreachable, notes, danger, wording, "");
+  }
+
+  /** This proposal, whose steps use {@code contents}. */
+  public Proposal using(List<String> contents) {
+    return new Proposal(
+        spec, plan, warnings, unreachable, notes, danger, wording, PlanDigest.sha256(contents));
+  }
+
   /** A proposal that needs no explanation and destroys no data. */
   public Proposal(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable, Wording wording) {
     this(spec, plan, List.of(), unreachable, List.of(), Optional.empty(), wording);
@@ -54,8 +75,8 @@ public record Proposal(
 
   /**
    * A SHA-256 digest of what a person approves: the desired configuration, the steps with their
-   * order, and the danger. Planning again gives the same digest, also in another process, unless
-   * one of these has changed.
+   * order and data, the kinds of warnings, the unreachable hosts and the danger. Planning again
+   * gives the same digest, also in another process, unless one of these has changed.
    */
   public String digest() {
     return PlanDigest.of(this);

@@ -20,6 +20,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
 import java.nio.file.Path;
@@ -80,12 +81,17 @@ final class PlanRunnerTest {
             what,
             Disruption.NONE,
             Set.of(),
-            new Action.Verify());
+            new Action.RegisterNode(spec(file).masters().getFirst()));
     return new Proposal(
         spec(file),
-        new Plan<>(List.of(new Phase<>("hosts/configure", "configure hosts", List.of(step)))),
+        new Plan<>(
+            List.of(
+                new Phase<>(
+                    "hosts/configure",
+                    "configure hosts",
+                    what.isEmpty() ? List.of() : List.of(step)))),
         List.of(),
-        new Proposal.Wording(Message.from("Done."), mainstay("apply")));
+        new Proposal.Wording(Message.from("Done."), mainstay("apply --reboot m1")));
   }
 
   /** Each call plans the next of {@link #steps}; the last one repeats. */
@@ -134,7 +140,7 @@ final class PlanRunnerTest {
     assertThat(recorded.result()).isEqualTo("done");
     assertThat(recorded.facts())
         .containsEntry("command", "apply")
-        .containsEntry("goOn", "mainstay apply");
+        .containsEntry("goOn", "mainstay apply --reboot m1");
   }
 
   @Test
@@ -155,7 +161,10 @@ final class PlanRunnerTest {
 
   @Test
   void runsAndRecordsNothingThatWasDeclined() throws Exception {
-    assertThat(run(answering(false), "a").exitCode()).isEqualTo(1);
+    PlanResult declined = run(answering(false), "a");
+
+    assertThat(declined.exitCode()).isEqualTo(1);
+    assertThat(declined.resume()).isEqualTo(mainstay("apply --reboot m1"));
 
     assertThat(events).containsExactly("lock", "unlock", "ask a");
     assertThat(cluster().runs().list()).isEmpty();
@@ -184,6 +193,40 @@ final class PlanRunnerTest {
         .isNotEqualTo(proposal(FILE + "kubelet: {maxPods: 60}\n", "a").digest());
     assertThat(proposal(FILE + "# a comment\n", "a").digest())
         .isEqualTo(proposal(FILE, "a").digest());
+  }
+
+  @Test
+  void theDigestCoversDataAndWarningsButNoMeasurements() {
+    Proposal plain = proposal(FILE, "a");
+
+    assertThat(plain.using(List.of("one backup")).digest())
+        .isNotEqualTo(plain.using(List.of("another")).digest());
+    assertThat(warning(plain, "3 GB free").digest())
+        .isNotEqualTo(plain.digest())
+        .isEqualTo(warning(plain, "2 GB free").digest());
+  }
+
+  private static Proposal warning(Proposal plain, String what) {
+    return new Proposal(
+        plain.spec(),
+        plain.plan(),
+        List.of(Problem.warning(GeneralError.LOCAL_IO, "m1", what, "")),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        plain.wording());
+  }
+
+  @Test
+  void anEmptyPlanDoesNotUseUpAnApproval() throws Exception {
+    steps.addAll(List.of("", "b"));
+    PlanRunner runner =
+        new PlanRunner(
+            cluster(), new Approval.Given(proposal(FILE, "a").digest()), RunObserver.NONE, stop);
+
+    assertThat(runner.run("apply", Set.of(), this::open).isDone()).isTrue();
+    assertThatThrownBy(() -> runner.run("apply", Set.of(), this::open))
+        .isInstanceOf(Failure.Refused.class);
   }
 
   @Test

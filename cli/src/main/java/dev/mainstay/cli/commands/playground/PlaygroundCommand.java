@@ -454,10 +454,7 @@ public final class PlaygroundCommand {
               && terminal.confirm(
                   "This deletes the host %s (%s) and its disk. Continue?"
                       .formatted(host, its.address())))) {
-        throw new Failure.Usage(
-            CliError.NOT_CONFIRMED,
-            "the operation was not confirmed, so nothing was changed",
-            "Answer yes when asked, or pass `--yes`.");
+        throw Terminal.notConfirmed("Answer yes when asked, or pass `--yes`.");
       }
       playground.remove(its.name());
       return ExitCode.DONE;
