@@ -31,8 +31,7 @@ public final class EtcdBackupFiles {
         "755",
         Scripts.onHost("etcd/etcd-backup")
             .replace("@EVERY@", String.valueOf(every.toSeconds()))
-            .replace("@KEEP@", String.valueOf(keep))
-            .replace("@SNAPSHOT@\n", Scripts.shared("node") + Scripts.shared("snapshot")));
+            .replace("@KEEP@", String.valueOf(keep)));
   }
 
   private static HostFile service() {

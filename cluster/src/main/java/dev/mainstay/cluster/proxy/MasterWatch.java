@@ -42,8 +42,7 @@ public enum MasterWatch {
 
   /** The program and its unit. */
   public List<HostFile> files() {
-    String program =
-        Scripts.onHost("proxy/watch-" + word()).replace("@WATCH@\n", Scripts.shared("proxy/watch"));
+    String program = Scripts.onHost("proxy/watch-" + word());
     return List.of(new HostFile(script(), "755", program), new HostFile(service(), "644", text()));
   }
 

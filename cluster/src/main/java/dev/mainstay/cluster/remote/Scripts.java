@@ -4,56 +4,85 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Loads the scripts that Mainstay runs on hosts. Each script is a {@code .sh} resource that is
  * named after its package and file, such as {@code nodes/join}. No other code runs on hosts.
+ *
+ * <p>Shared functions are in preludes. A script or a prelude lists those that it uses in a line
+ * {@code # Needs: NAME ...}. The name {@code health} stands for {@code remote/prelude-health.sh},
+ * and {@code addons/dns} for {@code addons/prelude-dns.sh}.
  */
 public final class Scripts {
   private static final String ROOT = "/dev/mainstay/cluster/";
-  private static final Pattern NEEDS = Pattern.compile("^# Needs: (.+)$", Pattern.MULTILINE);
+  private static final Pattern NEEDS = Pattern.compile("^# Needs: (.+)\n", Pattern.MULTILINE);
   private static final Map<String, String> LOADED = new ConcurrentHashMap<>();
 
   private Scripts() {}
 
-  /**
-   * The script called {@code name}, after the preludes that all of them share and those that its
-   * head names in a line {@code # Needs: NAME ...}.
-   */
+  /** The script called {@code name}, preceded by {@code prelude.sh} and the preludes it needs. */
   public static String script(String name) {
-    return LOADED.computeIfAbsent(name, Scripts::load);
+    return LOADED.computeIfAbsent(name, _ -> assemble(read(name + ".sh")));
   }
 
-  private static String load(String name) {
-    String own = read(name + ".sh");
-    StringBuilder text = new StringBuilder(read("remote/prelude.sh")).append(shared("node"));
-    Matcher needs = NEEDS.matcher(own);
+  /** Prepends {@code prelude.sh}, then each needed prelude once, after those that it needs. */
+  public static String assemble(String script) {
+    StringBuilder text = new StringBuilder(read("remote/prelude.sh"));
+    appendWithNeeds(script, new HashSet<>(), text);
+    return text.toString();
+  }
+
+  private static void appendWithNeeds(String part, Set<String> included, StringBuilder text) {
+    Matcher needs = NEEDS.matcher(part);
     if (needs.find()) {
-      for (String prelude : needs.group(1).split(" ", -1)) {
-        text.append(shared(prelude));
+      for (String name : names(needs)) {
+        if (included.add(name)) {
+          appendWithNeeds(prelude(name), included, text);
+        }
       }
     }
-    return text.append(own).toString();
+    text.append(part);
   }
 
   /**
-   * What several scripts share, also some that lie on hosts: {@code snapshot} where packages share
-   * it, else with its package, as {@code addons/dns}.
+   * The script called {@code name} that is installed on hosts and runs there by itself.
+   *
+   * <p>Each {@code # Needs:} line is replaced by exactly the preludes that it lists, without their
+   * headers. Their own needs are not followed: any change to an installed file is drift on every
+   * cluster, so the script itself determines what it contains.
    */
-  public static String shared(String name) {
-    int slash = name.indexOf('/');
-    String folder = slash < 0 ? "remote/" : name.substring(0, slash + 1);
-    return read(folder + "prelude-" + name.substring(slash + 1) + ".sh");
+  public static String onHost(String name) {
+    return NEEDS
+        .matcher(read(name.replace("/", "/host/") + ".sh"))
+        .replaceAll(needs ->
+            Matcher.quoteReplacement(
+                names(needs).stream()
+                    .map(needed -> withoutHeader(prelude(needed)))
+                    .collect(Collectors.joining())));
   }
 
-  /** The script called {@code name} that lies on hosts and runs there by itself. */
-  public static String onHost(String name) {
-    int slash = name.indexOf('/');
-    return read(name.substring(0, slash) + "/host" + name.substring(slash) + ".sh");
+  /** The text after the {@code # Needs:} line, or all of it if there is no such line. */
+  private static String withoutHeader(String prelude) {
+    Matcher needs = NEEDS.matcher(prelude);
+    return needs.find() ? prelude.substring(needs.end()) : prelude;
+  }
+
+  private static List<String> names(MatchResult needs) {
+    return List.of(needs.group(1).split(" ", -1));
+  }
+
+  private static String prelude(String name) {
+    String path = name.contains("/") ? name : "remote/" + name;
+    return read(path.replace("/", "/prelude-") + ".sh");
   }
 
   private static String read(String file) {

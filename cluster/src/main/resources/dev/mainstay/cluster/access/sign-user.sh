@@ -1,6 +1,7 @@
 # Has the cluster sign a person's client certificate; prints "authority BASE64" and "certificate BASE64" (PEM).
 # Standard input: the manifest of a CertificateSigningRequest; $2: its name. The request is taken away again, also where
 # that fails; the cluster itself would keep it for an hour.
+# Needs: clients input
 take_input "$1"
 request=$2
 trap 'rm -f "$input"; kubectl_here --request-timeout 10s delete certificatesigningrequest "$request" --ignore-not-found --wait=false > /dev/null || true' EXIT

@@ -1,6 +1,6 @@
 # Gives kube-proxy other settings. Its pods begin anew.
 # Standard input: kubeadm's configuration. $2: the digest of the settings.
-# Needs: addons/kube-proxy addons/stored images
+# Needs: addons/kube-proxy addons/stored clients input
 take_input "$1"
 log=/run/mainstay/kube-proxy.log
 refused=$(refused_by_kube_proxy "$input")

@@ -1,5 +1,6 @@
 # Prints what this node and its cluster know of themselves, KEY BASE64 a line: node (node.json), hosts, description (the
 # ConfigMap's data). Changes nothing.
+# Needs: clients
 set +e
 say() { printf '%s %s\n' "$1" "$(base64 -w0)"; }
 [ ! -f /etc/mainstay/node.json ] || say node < /etc/mainstay/node.json

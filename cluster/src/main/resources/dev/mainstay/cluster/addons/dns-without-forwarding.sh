@@ -1,3 +1,3 @@
 # Takes forwarding out of CoreDNS, which ends at once where its host knows no nameserver.
-# Needs: addons/dns
-corefile | sed -e '/^ *forward \. /,/}/d' -e '/^ *loop$/d' | use_corefile
+# Needs: addons/corefile
+read_corefile | sed -e '/^ *forward \. /,/}/d' -e '/^ *loop$/d' | use_corefile

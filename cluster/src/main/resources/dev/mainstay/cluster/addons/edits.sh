@@ -1,6 +1,7 @@
 # Prints the objects of the add-ons $3... (coredns, kube-proxy) as the cluster has them and as kubeadm generates them, "KEY BASE64" a line.
 # Changes nothing. Standard input: kubeadm's configuration with the settings that were applied last. $2: the version that the cluster runs.
 # Keys: "live" (JSON, with field managers), "generated" (YAML), and "same-kubeadm" if kubeadm has that version too.
+# Needs: clients input
 take_input "$1"
 version=$2
 shift 2

@@ -1,4 +1,5 @@
 # Changes labels, annotations and taints of nodes. Each change is "label|annotate|taint NODE KEY=VALUE|KEY- ... --".
+# Needs: clients
 change=()
 for argument in "$@"; do
   if [ "$argument" != -- ]; then

@@ -1,4 +1,5 @@
 # What the scripts share that look after CoreDNS.
+# Needs: clients webhooks
 kube_dns() { kubectl_here --request-timeout 20s -n kube-system "$@"; }
 # NODE POD READY a line, for each of its pods that is not at its end; - for one that has no node yet. Those that are not ready
 # come first.
@@ -16,23 +17,10 @@ another_could() {
   nodes=$(kubectl_here --request-timeout 20s get nodes -o 'jsonpath={range .items[*]}{.metadata.name}|{.spec.unschedulable}|{range .spec.taints[*]}{.key}={.effect} {end}{"\n"}{end}') || die "cannot list the nodes" 75
   awk -F'|' -v but="$1" '{sub(/node-role.kubernetes.io\/control-plane=NoSchedule /, "", $3)} $1 != "" && $1 != but && $2 != "true" && $3 == "" {found = 1} END {exit !found}' <<< "$nodes"
 }
-corefile() { kube_dns get configmap coredns -o 'jsonpath={.data.Corefile}'; }
 # Ends, with code $1, where an admission webhook lets no new pod in: those that are there stay.
 ensure_new_pods() {
   local webhook node
   node=$(kubectl_here --request-timeout 20s get nodes -o 'jsonpath={.items[0].metadata.name}')
   webhook=$(silent_webhook "$node" kubectl_here kube-system)
   [ -z "$webhook" ] || fail webhook-unavailable "the webhook $webhook does not respond and blocks new pods in kube-system, so the CoreDNS pods were not changed" "$1"
-}
-# Gives CoreDNS the Corefile of standard input, and starts its pods anew: those that ended already would wait minutes for their next
-# try, and the others know the nameservers that their hosts had when they began.
-use_corefile() {
-  local folder=/run/mainstay/dns
-  mkdir -p $folder
-  cat > $folder/Corefile
-  ensure_new_pods 1
-  grep -q kubernetes $folder/Corefile || die "the CoreDNS configuration differs from kubeadm's, so it was not changed"
-  kube_dns create configmap coredns --from-file=$folder/Corefile --dry-run=client -o yaml | kubectl_here --request-timeout 20s replace -f - > /dev/null
-  rm -rf $folder
-  kube_dns delete pod -l k8s-app=kube-dns --field-selector status.phase!=Pending --wait=false > /dev/null
 }

@@ -1,3 +1,5 @@
+# Validates and rolls out the kube-proxy configuration.
+# Needs: clients images
 # Lets pods of kube-proxy begin anew on a tenth of the nodes at once, or on two. What they have set up on a node stays meanwhile. kubeadm
 # has one follow the other, which takes minutes where there are many.
 hasten_kube_proxy() {

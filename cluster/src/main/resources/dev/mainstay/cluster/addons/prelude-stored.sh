@@ -1,3 +1,5 @@
+# Records the settings that kubeadm stores in the cluster.
+# Needs: clients failures
 # Remembers what kubeadm was told: $@, such as kubelet=DIGEST, as annotations of the ConfigMap in which the cluster is described. A new
 # cluster has none yet, and was made with these settings.
 remember_stored() {

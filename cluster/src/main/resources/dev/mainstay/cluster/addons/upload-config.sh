@@ -2,7 +2,7 @@
 # upgraded. Standard input: its configuration. $2: nodes; control-plane: without kubelet-config, and with the version that the cluster
 # has. $3, $4: the digests of the settings of the control plane and of kubelet. Then the add-ons that are made anew with the version
 # of the configuration: coredns kube-proxy.
-# Needs: addons/kube-proxy addons/stored
+# Needs: addons/kube-proxy addons/stored clients input
 take_input "$1"
 log=/run/mainstay/upload-config.log
 what=all

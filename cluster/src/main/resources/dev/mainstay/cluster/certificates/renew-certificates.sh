@@ -2,6 +2,7 @@
 # Standard input: the kubeadm configuration. $2: "serve" if etcd and the API must answer afterwards, else "alone";
 # $3...: kubeadm's names of the certificates. etcd and the apiserver read new files by themselves; only
 # controller-manager and scheduler have theirs inside a kubeconfig that they read once.
+# Needs: certificates clients failures files input node step-lock
 take_input "$1"
 one_at_a_time
 answer=$2

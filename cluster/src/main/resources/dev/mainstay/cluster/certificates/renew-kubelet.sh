@@ -1,5 +1,6 @@
 # Renews what this host's kubelet could not renew itself, and restarts it. Standard input: the new client key and
 # certificate, PEM in base64, or nothing. $2...: which of "client" and "server".
+# Needs: files input step-lock
 take_input "$1"
 one_at_a_time
 shift

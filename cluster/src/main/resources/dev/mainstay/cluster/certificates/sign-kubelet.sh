@@ -1,6 +1,7 @@
 # Prints a new key and client certificate for a kubelet, signed with this master's key of the authority: PEM in base64,
 # secret. Standard input: the kubeadm configuration. $2: the node's full name, $3: how long the certificate counts.
 # Needs no API, which may be down because certificates ended.
+# Needs: failures input step-lock
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay/log

@@ -1,7 +1,7 @@
 # Takes the fault of a drill out of this host again, and prints "healed" the moment that it is gone; where there is none it
 # changes nothing and prints nothing. Run again where it failed: each part looks at what is left, and the fault is forgotten
 # last. $1: "timer" where the host's own timer runs it.
-# Needs: drill/filters
+# Needs: drill/filters units
 folder=/run/mainstay/drill
 mkdir -p /run/mainstay
 # a fault that is only being put in would be left there half

@@ -1,7 +1,7 @@
 # Puts a fault into this host, and before that a timer that heals it whatever becomes of the control machine. $2: the
 # fault. $3: seconds until the timer heals it. $4: the port of sshd as we know it. Standard input: the script that heals.
 # Prints "striking" at the moment that times are counted from.
-# Needs: drill/filters
+# Needs: clients drill/filters input node step-lock units
 take_input "$1"
 # no longer than who told us to waits for the answer
 one_at_a_time 20

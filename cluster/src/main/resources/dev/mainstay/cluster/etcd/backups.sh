@@ -1,4 +1,5 @@
 # Prints this cluster's verified backups of etcd that lie on this master: path, tab, description. Before them the cluster's id.
+# Needs: node
 identity clusterId
 for description in /var/lib/mainstay/etcd-backups/*.db.json; do
   backup=${description%.json}

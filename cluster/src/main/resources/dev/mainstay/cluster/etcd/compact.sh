@@ -1,5 +1,5 @@
 # Lets etcd forget old revisions, so that their space can be used again; also where its database is full and takes no changes.
-# Needs: snapshot
+# Needs: clients etcd-state
 revision=$(etcdctl_here endpoint status --command-timeout 10s -w json | number_of revision)
 [ -n "$revision" ] || die "etcd does not respond on this host" 75
 # the last ones stay for lists and watches that are under way

@@ -1,5 +1,5 @@
 # Lets this host's etcd member give unused space of its database back. The member answers nobody meanwhile.
-# Needs: snapshot
+# Needs: clients step-lock
 one_at_a_time
 before=$(stat -c %s /var/lib/etcd/member/snap/db)
 said=$(etcdctl_here defrag --command-timeout 15m 2>&1) || die "$said"

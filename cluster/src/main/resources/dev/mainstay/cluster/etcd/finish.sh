@@ -1,5 +1,5 @@
 # Ends restore $1 on this master: the data from before goes to /var/lib/mainstay/backup, and kubelet is held no more.
-# Needs: snapshot restore
+# Needs: restore restore-paths step-lock
 one_at_a_time
 read_stage
 [ "$restore" = "$1" ] || die "restore $1 is not prepared on this host"

@@ -2,7 +2,7 @@
 # $1: the restore's id, which is also the new cluster's token. $2: the snapshot's sha256. $3: its bytes. $4: this member's
 # name. $5: all members, as etcd wants them. $6: by how much the revision grows. $7: the id of the cluster that it must be
 # of. Prints the revision that this member will have.
-# Needs: snapshot restore
+# Needs: clients digest etcd-state restore restore-paths snapshot step-lock transfer
 one_at_a_time
 mkdir -p -m 700 $restores
 read_stage

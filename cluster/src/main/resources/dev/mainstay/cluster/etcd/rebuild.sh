@@ -3,7 +3,7 @@
 # control machine does not reach, NAME ADDRESS and so on: none of them may be alive. May be run again after any break; it is at
 # its end once the others are seen to (finish.sh). Prints from what it was rebuilt, the revisions before and after, and what
 # took how long.
-# Needs: snapshot restore
+# Needs: clients etcd-state other-masters restore restore-paths step-lock
 one_at_a_time
 mkdir -p -m 700 $restores
 read_stage

@@ -1,6 +1,6 @@
 # Takes this master out of a cluster that goes on without it: stops it and puts its etcd data aside, so that it can never
 # come back as a member of the old cluster. $1: the recovery's id. kubeadm's files go by kubeadm-reset afterwards.
-# Needs: snapshot restore
+# Needs: restore restore-paths step-lock
 one_at_a_time
 mkdir -p -m 700 $restores
 install_hold

@@ -1,6 +1,6 @@
 # Starts this master on its restored data, once every master has its own; waits until its etcd and API answer. $1: the
 # restore's id. Then the full names of the masters that begin before this one. Prints what took how long.
-# Needs: snapshot restore
+# Needs: restore step-lock
 one_at_a_time
 read_stage
 [ "$restore" = "$1" ] || die "restore $1 is not prepared on this host"

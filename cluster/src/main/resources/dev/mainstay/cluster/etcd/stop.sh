@@ -1,6 +1,6 @@
 # Stops kubelet and the control plane of this master, whose restore $1 is prepared; at boot they stay down. The data is
 # not touched.
-# Needs: snapshot restore
+# Needs: restore step-lock
 one_at_a_time
 read_stage
 [ "$restore" = "$1" ] || die "restore $1 is not prepared on this host"

@@ -1,5 +1,5 @@
 # Puts the data of this master's member aside and the restored data into its place. $1: the restore's id. Nothing runs.
-# Needs: snapshot restore
+# Needs: restore step-lock
 one_at_a_time
 read_stage
 [ "$restore" = "$1" ] || die "restore $1 is not prepared on this host"

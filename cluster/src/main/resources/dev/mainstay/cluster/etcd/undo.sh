@@ -1,6 +1,6 @@
 # Gives this master back what it had before restore $1, and starts it; only where no master was started on restored data. Then the full
 # names of the masters that begin before this one.
-# Needs: snapshot restore
+# Needs: etcd-state restore restore-paths step-lock
 one_at_a_time
 read_stage
 [ "$restore" = "$1" ] || exit 0

@@ -1,6 +1,6 @@
 # Takes $1 bytes of a snapshot from standard input, restores it into a scratch folder and prints what it holds: one line
 # of JSON. Nothing stays on the host, and its etcd is not touched.
-# Needs: snapshot restore
+# Needs: digest snapshot
 make_scratch
 need_room "$scratch" $(($1 * 2 + 67108864))
 (umask 077; dd bs=1M iflag=fullblock,count_bytes count="$1" of="$scratch/snapshot.db" status=none) || true

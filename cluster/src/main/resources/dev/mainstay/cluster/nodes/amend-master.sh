@@ -5,7 +5,7 @@
 #
 # Flags that a component refuses stop nothing. A master that served, has not moved, and does not serve with its new files gets the old
 # ones again.
-# Needs: components control-plane images running
+# Needs: address-change addresses clients components control-plane failures files health host-network-pods input kubelet-record node running step-lock
 take_input "$1"
 one_at_a_time
 name=$2 address=$3 was=$4 grace=$5 containers=${6//,/ }

@@ -1,5 +1,6 @@
 # Closes what is left of connections to and from addresses that nodes no longer have, those of pods among them. Arguments:
 # the addresses.
+# Needs: address-change step-lock
 one_at_a_time
 mkdir -p /var/lib/mainstay
 for address in "$@"; do

@@ -1,5 +1,6 @@
 # Joins this host. Standard input: MODE PATH BASE64 a line (configuration, discovery, and for a master the CA files). $2: its role.
 # The token is removed again whatever happens.
+# Needs: clients failures files input kubeconfig leftovers node step-lock write-files
 take_input "$1"
 one_at_a_time
 grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75

@@ -1,4 +1,5 @@
 # Marks a worker as done once its kubelet holds its own credentials. $1: its address.
+# Needs: files kubelet-record proxy step-lock
 one_at_a_time
 systemctl is-active -q kubelet.service || die "the kubelet is not running: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
 [ -f /etc/kubernetes/kubelet.conf ] || die "the kubelet has no kubeconfig"

@@ -1,5 +1,6 @@
 # Makes a worker's kubelet, and the pods that share the host's network, take the host's new address. $1: the node's full
 # name. $2: its address.
+# Needs: address-change addresses files host-network-pods step-lock
 one_at_a_time
 use_node_ip "$2"
 systemctl restart kubelet.service

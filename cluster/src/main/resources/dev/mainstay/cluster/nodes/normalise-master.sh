@@ -1,6 +1,6 @@
 # Unbinds a master from its address once kubeadm is done with it. $1: its full name. $2: the cluster's endpoint, a URL.
 # May be run at any time.
-# Needs: control-plane
+# Needs: clients control-plane failures kubeconfig step-lock
 one_at_a_time
 name=$1
 changed=

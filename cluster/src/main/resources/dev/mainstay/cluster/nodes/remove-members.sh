@@ -1,4 +1,5 @@
 # Removes etcd members by their ids ($@, decimal) that are there.
+# Needs: clients
 for id in "$@"; do
   # a list that cannot be read ends this here: it does not say that nobody is there
   members=$(etcdctl_here member list -w fields)

@@ -1,5 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
+# Needs: digest files hosts-file input leftovers node ownership step-lock units wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)

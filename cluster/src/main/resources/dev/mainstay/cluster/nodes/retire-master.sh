@@ -1,6 +1,6 @@
 # Takes this master out of service, well: it gives the leadership of etcd away, its static pods but etcd end, its proxy
 # leads to the other masters. Standard input: that haproxy.cfg. return-master.sh undoes it.
-# Needs: control-plane
+# Needs: control-plane files input node proxy step-lock
 take_input "$1"
 one_at_a_time
 check_proxy_config "$input"

@@ -1,4 +1,5 @@
 # Puts a master back into service that retire-master.sh took out of it; its proxy follows by the next configuration.
+# Needs: clients step-lock
 one_at_a_time
 retired=/var/lib/mainstay/retired
 for component in kube-apiserver kube-controller-manager kube-scheduler; do

@@ -1,4 +1,5 @@
 # Makes a provisioned master's proxy point to itself. Standard input: its haproxy.cfg. $2: its address.
+# Needs: failures files input kubelet-record proxy step-lock
 take_input "$1"
 one_at_a_time
 has_authority || lay_authority

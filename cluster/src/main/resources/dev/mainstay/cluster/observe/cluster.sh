@@ -1,9 +1,9 @@
 # Prints what the API and etcd know of the cluster, KEY BASE64 a line, but for what could not be asked; run on a master
 # that is ready. Changes nothing.
-# Needs: observe/api
+# Needs: clients observe/api
 set +e
 # Side by side: what the API answers to a GET of path $2, kept as $1.
-ask() { (asked "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") & }
+ask() { (api_fetch "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") & }
 system=/api/v1/namespaces/kube-system
 # the list grows with the number of nodes, each of which has a line in /etc/hosts
 api_timeout=$((5 + $(wc -l < /etc/hosts) / 250)) ask nodes /api/v1/nodes

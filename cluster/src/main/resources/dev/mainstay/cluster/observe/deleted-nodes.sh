@@ -1,5 +1,6 @@
 # Prints Nodes that somebody deleted, as they were last, NAME BASE64 a line: etcd keeps what was for five to ten minutes, until the
 # apiserver has it forget. $@: their full names. Run on a master that is ready. Changes nothing.
+# Needs: clients
 existed() { [ -n "$(etcdctl_here get "/registry/minions/$1" --keys-only --rev "$2" 2> /dev/null)" ]; }
 # the revision up to which it has forgotten; an apiserver of the last minutes has not said it yet
 oldest=$(etcdctl_here get compact_rev_key --print-value-only)

@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: faults observe/network observe/runtime provision/containerd running upgrade/pins
+# Needs: faults fingerprints health kubelet-files node observe/network observe/runtime ownership provision/drop-ins
 set +e
 patience=$1
 shift

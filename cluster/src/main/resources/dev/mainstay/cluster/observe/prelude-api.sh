@@ -1,17 +1,18 @@
 # Sends GET requests to this master's API server. Responses are stored in the directory $answers.
+# Needs: clients
 set +e
 mkdir -p /run/mainstay
 answers=$(mktemp -d /run/mainstay/answers.XXXXXX)
 trap 'rm -rf "$answers"' EXIT
 client=$answers/.client
 (umask 077 && sed -n 's/^ *client-\(certificate\|key\)-data: //p' /etc/kubernetes/admin.conf | while read -r data; do base64 -d <<< "$data"; done > "$client")
-get() {
+api_get() {
   printf %s "GET $1 HTTP/1.0"$'\r\n\r\n' |
     timeout "${api_timeout:-5}" openssl s_client -quiet -verify_return_error -verify_ip 127.0.0.1 -connect 127.0.0.1:6443 \
       -CAfile /etc/kubernetes/pki/ca.crt -cert "$client" -key "$client" 2> /dev/null
 }
 # The body of an answer; nothing where there is no such object.
-body() {
+response_body() {
   local status header
   read -r _ status _
   while read -r header && [ "$header" != $'\r' ]; do :; done
@@ -19,7 +20,7 @@ body() {
 }
 # kubectl takes six times the processor's time, and stands in where there is no openssl.
 if command -v openssl > /dev/null && [ -s "$client" ]; then
-  asked() { get "$1" > "$2.whole" && body < "$2.whole" > "$2"; }
+  api_fetch() { api_get "$1" > "$2.whole" && response_body < "$2.whole" > "$2"; }
 else
-  asked() { kubectl_here --request-timeout "${api_timeout:-5}s" get --raw "$1" > "$2" 2> "$2.error" || grep -q NotFound "$2.error"; }
+  api_fetch() { kubectl_here --request-timeout "${api_timeout:-5}s" get --raw "$1" > "$2" 2> "$2.error" || grep -q NotFound "$2.error"; }
 fi

@@ -1,4 +1,5 @@
 # What a host's network is like, also before it has ip and ss: where it lacks them they come with the host tools.
+# Needs: addresses
 # Its addresses, one a line.
 all_addresses() {
   local address

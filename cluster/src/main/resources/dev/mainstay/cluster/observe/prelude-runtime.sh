@@ -1,4 +1,5 @@
 # The part of observe.sh that NodeRuntime reads.
+# Needs: manifests running
 # "other-manifest PATH CONTENT", both in base64, for each file that the kubelet reads as a static pod besides kubeadm's own four.
 other_manifests() {
   local file

@@ -1,5 +1,6 @@
 # Says whether the API answers through this node's own local proxy, and on a master whether its own apiserver is ready; and prints the
 # networks that it has routes to, "route NETWORK" each.
+# Needs: health
 [ ! -f /etc/kubernetes/admin.conf ] || api_serves || die "the API server is not ready" 75
 for kubeconfig in /etc/kubernetes/admin.conf /etc/kubernetes/kubelet.conf; do
   [ -f $kubeconfig ] || continue

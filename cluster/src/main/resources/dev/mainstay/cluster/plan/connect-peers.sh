@@ -2,6 +2,7 @@
 # times out after newer connections stand marks a peer inactive for good (etcd 3.6, server/etcdserver/api/rafthttp/peer_status.go),
 # and a member with an inactive peer refuses every join: "unhealthy cluster". Closing its peer connections makes it try anew.
 # Arguments: the full names of members that leave, and may stay lost.
+# Needs: clients health
 [ -f /etc/kubernetes/manifests/etcd.yaml ] || exit 0
 leaving=$*
 # The names of members that are marked inactive and accept connections all the same.

@@ -1,5 +1,6 @@
 # Empties a node, as PodDisruptionBudgets allow. $1: its full name. $2: seconds that it may take. Exit status 76 and the
 # pods that stay, one a line, where they do not go in time.
+# Needs: clients
 node=$1 patience=$2
 found=$(kubectl_here --request-timeout 20s get node "$node" -o 'jsonpath={.spec.unschedulable}|{.metadata.annotations.mainstay\.dev/leaving}' 2>&1) || case $found in
   *NotFound*) exit 0 ;;

@@ -1,6 +1,6 @@
 # Takes a snapshot of this host's member, verifies it, and keeps it here under /var/lib/mainstay/backup. $1: the id of the
 # restore that it is taken before. Prints where it lies.
-# Needs: snapshot restore
+# Needs: snapshot step-lock
 one_at_a_time
 kept=/var/lib/mainstay/backup/etcd-$1
 [ ! -s "$kept/before.db.json" ] || { echo "$kept/before.db"; exit 0; }

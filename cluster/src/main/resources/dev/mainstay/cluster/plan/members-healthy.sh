@@ -1,4 +1,5 @@
 # Says whether every etcd member is a voter and healthy, which a join needs.
+# Needs: clients
 etcdctl_here member list -w fields | grep -q '"IsLearner" : true' && die "an etcd learner has not been promoted yet" 75
 health=$(etcdctl_here endpoint health --cluster --command-timeout 4s 2>&1) || {
   unhealthy=$(grep 'is unhealthy' <<< "$health") || unhealthy=$health

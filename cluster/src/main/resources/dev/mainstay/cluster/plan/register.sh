@@ -3,7 +3,7 @@
 # addresses for pods, as it has after a restore to a time at which it had another: then its pods are made anew. Ends when the
 # API has what kubelet says of the pods here, not what the backup said.
 # $1: the node's full name. $2: its role. $3: taints-of-file where the cluster file says which taints it has.
-# Needs: pods
+# Needs: clients files pods step-lock
 one_at_a_time
 [ -s /etc/kubernetes/kubelet.conf ] || { echo "no node"; exit 0; }
 # absent, or the node's ranges of addresses and the first of them, which may be empty; fails where the API does not tell

@@ -1,5 +1,6 @@
 # Removes the etcd member of a host that failed to join, found by its name ($1) or its
 # addresses (all others); then its Node.
+# Needs: clients
 name=$1
 shift
 urls=$(for address in "$@"; do

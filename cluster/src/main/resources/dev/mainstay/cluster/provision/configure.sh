@@ -1,7 +1,7 @@
 # Writes files and brings the units up. Standard input: MODE PATH BASE64 a line. /etc/hosts is rewritten in
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy or -.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
-# Needs: provision/containerd
+# Needs: address-change digest files hosts-file input leftovers ownership provision/containerd provision/drop-ins proxy step-lock
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay

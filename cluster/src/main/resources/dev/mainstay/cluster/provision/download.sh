@@ -1,5 +1,5 @@
 # Downloads the artifact with the sha256 $2, the name $3 and $4 bytes into the store. Standard input: its URL, which may have a password.
-# Needs: provision/artifacts
+# Needs: input provision/artifacts step-lock
 take_input "$1"
 one_at_a_time
 sha256=$2 name=$3 size=$4

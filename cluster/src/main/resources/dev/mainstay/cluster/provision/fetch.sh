@@ -1,6 +1,6 @@
 # Gets artifacts from the host at $2, which share.sh has prepared. Standard input: the word to say, then a line SHA256 SIZE NAME for
 # each.
-# Needs: provision/artifacts
+# Needs: input provision/artifacts step-lock
 take_input "$1"
 one_at_a_time
 mkdir -p "$store"

@@ -1,4 +1,5 @@
 # Gives the images that arrived to containerd. Arguments: SHA256 NAME, again and again.
+# Needs: step-lock
 one_at_a_time
 touch /var/lib/mainstay/imported
 # where a disk is nearly full kubelet deletes images that nobody uses yet, unless they are pinned

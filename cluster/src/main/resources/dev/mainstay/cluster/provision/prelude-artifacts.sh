@@ -1,4 +1,5 @@
 # What scripts share that take and install artifacts.
+# Needs: digest files ownership transfer
 store=/var/lib/mainstay/artifacts
 # what came over a slow line, for other hosts, and the port where they get it
 shared=/var/lib/mainstay/shared

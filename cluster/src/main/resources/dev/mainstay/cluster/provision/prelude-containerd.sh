@@ -1,10 +1,4 @@
-# Whether a file in containerd's drop-in directory was added, changed or removed since containerd started, which is when it reads them.
-has_new_drop_ins() {
-  local socket=/run/containerd/containerd.sock
-  [ -d /etc/containerd/conf.d ] && [ -S $socket ] || return 1
-  # A time in the future would cause a restart in every run.
-  [ -n "$(find -L /etc/containerd/conf.d -maxdepth 1 \( -type d -o -name '*.toml' \) -newer $socket ! -newermt now 2> /dev/null)" ]
-}
+# Validates containerd's drop-in files.
 # The settings of the containerd configuration $1 that the kubelet and Mainstay depend on.
 required_settings() {
   containerd --config "$1" config dump 2> /dev/null | awk '

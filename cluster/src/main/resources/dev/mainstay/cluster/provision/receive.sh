@@ -2,7 +2,7 @@
 # line, then those whose STATE is "send", one after the other, as take_artifact has them. Each is checked before it is used; what was
 # received whole stays if the rest never comes. $1: binaries-wait where the node's upgrade installs them. $2: share where other hosts
 # want them, too: what came over a slow line is kept for share.sh.
-# Needs: provision/artifacts
+# Needs: leftovers provision/artifacts step-lock
 one_at_a_time
 mkdir -p "$store"
 rm -f "$store"/*.part

@@ -1,5 +1,6 @@
 # Lists the artifacts that arrived whole but wait to be used, one sha256 a line. A power cut may have left less behind than
 # a name says: what differs from it goes.
+# Needs: digest step-lock
 one_at_a_time
 [ -d /var/lib/mainstay/artifacts ] || exit 0
 cd /var/lib/mainstay/artifacts

@@ -1,6 +1,6 @@
 # Lets other hosts get what came here over a slow line, for an hour at most. Standard input: the word that they must say first.
 # $2: this host's address.
-# Needs: provision/artifacts
+# Needs: input provision/artifacts
 take_input "$1"
 [ -d $shared ] || die "this host has no artifacts to share"
 if is_sharing; then

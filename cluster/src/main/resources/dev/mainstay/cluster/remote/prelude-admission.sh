@@ -1,5 +1,6 @@
 # Finds out by server-side dry runs whether admission control rejects what an upgrade creates or updates. Each function prints the API
 # server's message on one line if a webhook or a policy rejects the request, and nothing otherwise.
+# Needs: clients
 # Runs the kubectl command $@. Other errors, such as an unavailable API, say nothing about admission.
 rejection_of() {
   { "$@" --request-timeout 40s --dry-run=server 2>&1 > /dev/null || true; } | grep -v '^Warning: ' | tr '\n' ' ' |

@@ -1,4 +1,5 @@
 # What scripts share that give static pods new manifests: whether they take them, and whether they serve with them.
+# Needs: health images
 # What the component of manifest $1 says where it refuses the flags in it, as those of a feature gate that is gone. A manifest that
 # cannot be read is no reason to say anything.
 refused_flags() {

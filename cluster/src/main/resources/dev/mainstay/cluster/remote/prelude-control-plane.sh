@@ -1,4 +1,5 @@
 # What scripts share that end parts of the control plane in order.
+# Needs: clients kubeconfig node
 # How long this master's apiserver takes to end: it turns others away for its shutdown delay and serves meanwhile, then closes. What it waits
 # for after that are watches whose clients were told to go.
 drain_seconds() {

@@ -1,12 +1,6 @@
-# What the scripts of etcd share for snapshots, also the one that lies on masters. A snapshot holds every Secret of the
-# cluster: folders are 700, files 600.
-# The whole number called $1 in the JSON that is read; nothing where there is none.
-number_of() { sed -n "s/.*\"$1\":\(-\{0,1\}[0-9][0-9]*\).*/\1/p" | head -n 1; }
-# Whether an etcd serves the data of this host: its static pod runs, or somebody else has its database locked.
-etcd_runs() {
-  [ -z "$(static_process etcd)" ] || return 0
-  [ -e /var/lib/etcd/member/snap/db ] && ! flock -n -s /var/lib/etcd/member/snap/db true
-}
+# Takes and verifies etcd snapshots. A snapshot contains every Secret of the cluster, so directories have mode 700 and files 600.
+# This prelude is also part of the backup script on masters.
+# Needs: clients etcd-state node
 # Makes $scratch, a folder of this process on disk that ends with it, and clears those whose process died.
 make_scratch() {
   local root=/var/lib/mainstay/etcd-scratch old

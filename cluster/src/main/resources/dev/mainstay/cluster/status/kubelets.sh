@@ -7,9 +7,9 @@ api_timeout=2
 probe() {
   local path=/api/v1/nodes/$1/proxy/healthz response=$answers/$1 message
   # twice, because one timeout on a busy master proves nothing
-  asked "$path" "$response" || asked "$path" "$response" || {
+  api_fetch "$path" "$response" || api_fetch "$path" "$response" || {
     # If the API server itself does not respond, that is reported elsewhere.
-    asked /version "$response.version" || return
+    api_fetch /version "$response.version" || return
     message=$(cat "$response.whole" "$response.error" 2> /dev/null | sed -n 's/\\"//g; s/.*"message": *"\([^"]*\)".*/\1/p; s/^Error from server[^:]*: //p' | head -n 1)
     echo "unreachable-kubelet $1 ${message:-no response within $api_timeout seconds}"
   }

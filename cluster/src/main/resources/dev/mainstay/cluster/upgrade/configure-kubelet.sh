@@ -1,6 +1,6 @@
 # Gives this node's kubelet other settings; pods go on. Standard input: MODE NAME BASE64 a line: kubeadm.yaml, its configuration, and
 # settings.yaml, what the cluster file says, by which the next plan knows what kubelet was given.
-# Needs: upgrade/kubelet
+# Needs: files input step-lock upgrade/kubelet
 take_input "$1"
 one_at_a_time
 log=/run/mainstay/kubelet-settings.log

@@ -1,4 +1,5 @@
 # What the upgrades of masters and workers share.
+# Needs: provision/artifacts units write-files
 work=/var/lib/mainstay/upgrade log=/var/lib/mainstay/log/upgrade.log
 # Takes kubeadm's configuration from $input.
 take_files() {

@@ -1,4 +1,5 @@
 # How kubelet gets the settings that the cluster file has.
+# Needs: failures files kubelet-record
 config=/var/lib/kubelet/config.yaml
 # what it had before, as long as nobody has seen it run with the new ones
 old=/var/lib/mainstay/kubelet-before.yaml

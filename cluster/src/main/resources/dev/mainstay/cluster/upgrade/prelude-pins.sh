@@ -1,7 +1,7 @@
 # The kubelet deletes unused images when the disk is nearly full, unless they are pinned. A rollback needs the images of the old version,
 # so they stay pinned until the node is verified with the new one.
+# Needs: manifests
 pin_label=io.cri-containerd.pinned
-manifest_images() { sed -n 's/^ *\(- \)\{0,1\}image: *//p' "$@" 2> /dev/null | tr -d "\"'" || true; }
 # Pins the images of the manifests $@. An earlier release of Mainstay unpinned them when it imported newer ones.
 pin_images_of() {
   local image

@@ -1,4 +1,5 @@
 # What a master's upgrade does before anything stops.
+# Needs: addons/kube-proxy clients components digest failures upgrade/begin upgrade/kubelet
 components="etcd kube-apiserver kube-controller-manager kube-scheduler"
 configuration_of_cluster() { kubectl_here --request-timeout 20s -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}'; }
 image_of() { sed -n 's/^ *image: //p' "$work/new/$1.yaml"; }

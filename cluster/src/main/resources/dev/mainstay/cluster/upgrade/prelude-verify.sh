@@ -1,4 +1,5 @@
 # What is verified after a node's upgrade, before the next node's turn.
+# Needs: digest fingerprints
 # What no upgrade may change, a line each that ends with its file: certificates and keys, where kubeconfigs lead, the hosts block.
 what_lasts() {
   # kubelet rotates its own whenever they are due

@@ -1,6 +1,6 @@
 # Lays ready what this master is upgraded with, and ends where the new version refuses its settings. Nothing stops. Standard input and
 # arguments are those of master.sh, which goes on from there.
-# Needs: addons/kube-proxy components control-plane images provision/artifacts upgrade/begin upgrade/kubelet upgrade/prepare
+# Needs: input provision/artifacts step-lock upgrade/begin upgrade/prepare
 take_input "$1"
 one_at_a_time
 version=$2

@@ -9,9 +9,9 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -455,9 +455,7 @@ final class ObserveScriptIT extends ScriptSandbox {
             echo new | tee etcd.yaml > kube-scheduler.yaml
             (. %1$s; remember_what_kubelet_reads "$PWD/etcd.yaml")
             """
-                .formatted(
-                    Path.of("src/main/resources/dev/mainstay/cluster/remote/prelude.sh")
-                        .toAbsolutePath()));
+                .formatted(input(Scripts.assemble("# Needs: kubelet-record\n"))));
     assertThat(host.settings().changed())
         .extracting(ChangedFile::path)
         .containsExactly("/etc/kubernetes/manifests/kube-scheduler.yaml");

@@ -25,7 +25,7 @@ final class ComponentsPreludeIT extends ScriptSandbox {
               if component_ends; then echo "$start ends"; else echo "$start may serve"; fi
             done
             """
-                .formatted(input(Scripts.shared("components"))));
+                .formatted(input(Scripts.assemble("# Needs: components\n"))));
     assertThat(result.out()).as(result.err()).isEqualTo("5 may serve\n6 may serve\n7 ends\n");
   }
 }

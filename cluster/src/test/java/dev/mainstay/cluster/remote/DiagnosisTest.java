@@ -85,7 +85,7 @@ final class DiagnosisTest {
   @Test
   void messagesOfTheInstalledPreludeAreReworded() {
     for (Diagnosis.Installed installed : Diagnosis.INSTALLED) {
-      assertThat(Scripts.shared("snapshot")).contains("die \"" + installed.printed());
+      assertThat(Scripts.onHost("etcd/etcd-backup")).contains("die \"" + installed.printed());
       assertThat(Diagnosis.message(failed(installed.printed()), 1)).isEqualTo(installed.shown());
       assertThat(code(installed.printed())).isEqualTo(installed.code());
     }

@@ -39,7 +39,7 @@ final class ImagePinsIT extends ScriptSandbox {
     Result result =
         sandbox(
             HOST
-                + Scripts.shared("upgrade/pins")
+                + Scripts.assemble("# Needs: upgrade/pins\n")
                 + """
                 printf 'b k8s/%s\\n' pause:2 etcd:3.7 kube-apiserver:v2 kube-proxy:v2 >> /var/lib/mainstay/imported
                 echo '    image: k8s/etcd:3.6' > /etc/kubernetes/manifests/etcd.yaml

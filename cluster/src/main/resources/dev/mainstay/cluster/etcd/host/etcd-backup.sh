@@ -12,7 +12,10 @@ etcdctl_here() {
   etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt \
     --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key "$@"
 }
-@SNAPSHOT@
+# Needs: node
+# What the scripts of etcd share for snapshots, also the one that lies on masters. A snapshot holds every Secret of the
+# cluster: folders are 700, files 600.
+# Needs: etcd-state snapshot
 # not a master yet, or no longer
 [ "$(cat /etc/mainstay/stage 2> /dev/null)" = provisioned ] || exit 0
 backups=/var/lib/mainstay/etcd-backups

@@ -4,7 +4,7 @@
 # Usage: watch-apiserver.sh [ready]; ready: says so and ends. Written by Mainstay; changes are undone by the next apply.
 set -u
 about=progress
-@WATCH@
+# Needs: proxy/watch
 # so many looks in a row, 0.1 s apart, must find that it used nothing. The proxy itself asks it five times a second
 still_after=4
 meter='' there='' used='' still=0 looks=0 last=0

@@ -4,7 +4,7 @@
 # Usage: watch-etcd.sh [ready]; ready: says that it has one and ends. Written by Mainstay; changes are undone by the next apply.
 set -u
 about=leader
-@WATCH@
+# Needs: proxy/watch
 # so many answers with no other between, 0.5 s apart, decide: an election takes less, also one that must be held twice. One is
 # enough where there is nobody to elect or be elected by
 enough=6

@@ -1,0 +1,15 @@
+# Reads and replaces the CoreDNS configuration.
+# Needs: addons/dns clients
+read_corefile() { kube_dns get configmap coredns -o 'jsonpath={.data.Corefile}'; }
+# Gives CoreDNS the Corefile of standard input, and starts its pods anew: those that ended already would wait minutes for their next
+# try, and the others know the nameservers that their hosts had when they began.
+use_corefile() {
+  local folder=/run/mainstay/dns
+  mkdir -p $folder
+  cat > $folder/Corefile
+  ensure_new_pods 1
+  grep -q kubernetes $folder/Corefile || die "the CoreDNS configuration differs from kubeadm's, so it was not changed"
+  kube_dns create configmap coredns --from-file=$folder/Corefile --dry-run=client -o yaml | kubectl_here --request-timeout 20s replace -f - > /dev/null
+  rm -rf $folder
+  kube_dns delete pod -l k8s-app=kube-dns --field-selector status.phase!=Pending --wait=false > /dev/null
+}

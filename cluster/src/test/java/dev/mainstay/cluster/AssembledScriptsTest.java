@@ -1,0 +1,185 @@
+package dev.mainstay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.etcd.EtcdBackupFiles;
+import dev.mainstay.cluster.fixture.FakeHosts;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.remote.Scripts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks the scripts as hosts receive them, with their preludes. A missing {@code # Needs:} entry
+ * would otherwise fail only on a real host.
+ */
+final class AssembledScriptsTest {
+  private static final Path RESOURCES = Path.of("src/main/resources/dev/mainstay/cluster");
+  private static final Pattern DEFINITION = Pattern.compile("(?m)^ *(\\w+)\\(\\)");
+  private static final Pattern COMMENT = Pattern.compile("(?m)^ *#.*$| # [^\"'\\n]*$");
+
+  /** A word that is not a variable, an option or a part of a path. */
+  private static final Pattern WORD = Pattern.compile("(?<![\\w$./{]|[\\w-]-)\\w++(?![=./-])");
+
+  /** The preludes whose functions change nothing, except for their own temporary files. */
+  private static final Set<String> READ_ONLY_PRELUDES =
+      Set.of(
+          "addresses",
+          "admission",
+          "api",
+          "authorities",
+          "certificates",
+          "clients",
+          "damage",
+          "dns",
+          "drop-ins",
+          "etcd-state",
+          "faults",
+          "fingerprints",
+          "health",
+          "input",
+          "kubelet-files",
+          "manifests",
+          "mtu",
+          "network",
+          "node",
+          "other-masters",
+          "ownership",
+          "pods",
+          "running",
+          "runtime",
+          "webhooks");
+
+  private static final Pattern READ_ONLY_SCRIPTS =
+      Pattern.compile(
+          String.join(
+              "|",
+              "(observe|status|changes)/.*",
+              "access/admin-conf",
+              "addons/(description|dns-could-move|edits)",
+              "certificates/(certificates|master-serves|serving-requests|shared-files)",
+              "etcd/(authorities|backups|look|others)",
+              "nodes/(credentials|master-healthy)",
+              "plan/(answers|budgets|lone-pods|members-healthy|ready)",
+              "upgrade/(rebooted|removed-apis)"));
+
+  @Test
+  void everySharedFunctionThatAScriptUsesIsDefined() throws IOException {
+    Set<String> shared = new TreeSet<>();
+    for (Path prelude : files("prelude.*")) {
+      shared.addAll(functions(Files.readString(prelude)));
+    }
+    assertThat(shared).contains("die", "one_at_a_time", "api_fetch");
+
+    List<String> undefined = new ArrayList<>();
+    assembled()
+        .forEach((name, script) -> {
+          Set<String> defined = functions(script);
+          WORD.matcher(COMMENT.matcher(script).replaceAll(""))
+              .results()
+              .map(MatchResult::group)
+              .filter(word -> shared.contains(word) && !defined.contains(word))
+              .distinct()
+              .forEach(word -> undefined.add(name + " uses " + word));
+        });
+    assertThat(undefined).isEmpty();
+  }
+
+  @Test
+  void readOnlyScriptsIncludeOnlyReadOnlyFunctions() throws IOException {
+    Set<String> changing = new TreeSet<>();
+    for (Path prelude : files("prelude-.*")) {
+      String topic = prelude.getFileName().toString().replaceAll("^prelude-|\\.sh$", "");
+      if (!READ_ONLY_PRELUDES.contains(topic)) {
+        changing.add(Files.readString(prelude));
+      }
+    }
+    assertThat(FakeHosts.Vocabulary.NAMES)
+        .filteredOn(READ_ONLY_SCRIPTS.asMatchPredicate())
+        .contains("observe/observe", "etcd/look")
+        .allSatisfy(
+            name -> assertThat(changing).as(name).noneMatch(Scripts.script(name)::contains));
+  }
+
+  @Test
+  void aPreludeIsIncludedOnceAndAfterItsNeeds() {
+    assertThat(Scripts.assemble("# Needs: health faults clients\n"))
+        .containsOnlyOnce("kubectl_here() {")
+        .containsOnlyOnce("etcd_says() {")
+        .containsSubsequence("die() {", "static_process() {", "etcd_crash() {");
+  }
+
+  @Test
+  @Timeout(600)
+  void shellcheckAcceptsEveryScript(@TempDir Path directory) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "shellcheck",
+                "--norc",
+                "--shell=bash",
+                "--severity=warning",
+                "--format=gcc",
+                // A script need not use every variable of its preludes.
+                "--exclude=SC2034",
+                // The mode of "mkdir -p -m" is meant for the last directory only.
+                "--exclude=SC2174"));
+    for (Map.Entry<String, String> script : assembled().entrySet()) {
+      String file = script.getKey().replace('/', '-');
+      Files.writeString(directory.resolve(file), script.getValue());
+      command.add(file);
+    }
+    Process shellcheck =
+        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+    String findings =
+        new String(shellcheck.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(findings).isEmpty();
+    assertThat(shellcheck.waitFor()).isZero();
+  }
+
+  /** Every script that is sent to hosts or installed on them, by name. */
+  private static Map<String, String> assembled() throws IOException {
+    Map<String, String> scripts = new TreeMap<>();
+    FakeHosts.Vocabulary.NAMES.forEach(name -> scripts.put(name, Scripts.script(name)));
+    for (Path file : files(".*\\.sh")) {
+      String name = RESOURCES.relativize(file).toString().replaceFirst("\\.sh$", "");
+      if (name.contains("/host/")) {
+        scripts.put(name, Scripts.onHost(name.replace("/host/", "/")));
+      }
+    }
+    // The only script with values that Java fills in.
+    scripts.put(
+        "etcd/host/etcd-backup",
+        EtcdBackupFiles.of(Fixture.spec(1, 0).etcdBackup()).getFirst().content());
+    return scripts;
+  }
+
+  private static List<Path> files(String namePattern) throws IOException {
+    try (Stream<Path> files = Files.walk(RESOURCES)) {
+      return files.filter(file -> file.getFileName().toString().matches(namePattern)).toList();
+    }
+  }
+
+  private static Set<String> functions(String script) {
+    return DEFINITION
+        .matcher(script)
+        .results()
+        .map(definition -> definition.group(1))
+        .collect(Collectors.toSet());
+  }
+}
