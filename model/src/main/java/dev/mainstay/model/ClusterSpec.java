@@ -110,7 +110,22 @@ public record ClusterSpec(
     return Nodes.of(nodes).find(name);
   }
 
-  /** The node's full name, which is also its Kubernetes name. */
+  /** The name of the node's Node object, and of its etcd member if it is a master. */
+  public KubernetesName kubernetesName(NodeSpec node) {
+    return new KubernetesName(node.name().in(domain));
+  }
+
+  /** The name that resolves to the node's address: {@code m1.demo.internal}. */
+  public DnsName dnsName(NodeSpec node) {
+    return new DnsName(node.name().in(domain));
+  }
+
+  /**
+   * The node's DNS name, which is also its Kubernetes name.
+   *
+   * @deprecated use {@link #kubernetesName} or {@link #dnsName}
+   */
+  @Deprecated
   public String fullName(NodeSpec node) {
     return node.name().in(domain);
   }

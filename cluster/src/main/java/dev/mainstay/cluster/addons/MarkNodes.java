@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons;
 
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
@@ -39,11 +40,11 @@ final class MarkNodes {
    * takes its name, or its own is made anew, or registers itself again.
    */
   static Optional<NodeMarks> former(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
-    String name = spec.fullName(node);
+    KubernetesName name = spec.kubernetesName(node);
     return facts
         .api()
         .flatMap(api ->
-            Optional.ofNullable(api.deleted().get(name))
+            Optional.ofNullable(api.deleted().get(name.value()))
                 .or(() ->
                     api.node(name).filter(_ -> isReplaced(facts, node)).map(KubeNode::marks)));
   }
@@ -59,7 +60,7 @@ final class MarkNodes {
    */
   static List<String> changes(
       ClusterSpec spec, ClusterFacts facts, NodeSpec node, Optional<ClusterSpec> before) {
-    String name = spec.fullName(node);
+    KubernetesName name = spec.kubernetesName(node);
     Optional<KubeNode> known = facts.api().flatMap(api -> api.node(name));
     if (known.isEmpty() && facts.host(node.name()).isEmpty()) {
       return List.of(); // it is off, and was never there
@@ -93,10 +94,10 @@ final class MarkNodes {
             .or(() -> node.isMaster() ? Optional.of(List.of(MASTER_TAINT)) : Optional.empty()));
   }
 
-  private static void add(List<String> changes, String what, String node, List<String> its) {
+  private static void add(List<String> changes, String what, KubernetesName node, List<String> its) {
     if (!its.isEmpty()) {
       changes.add(what);
-      changes.add(node);
+      changes.add(node.value());
       changes.addAll(its);
       changes.add("--");
     }

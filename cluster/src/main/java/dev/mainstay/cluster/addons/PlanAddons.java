@@ -380,7 +380,7 @@ public final class PlanAddons {
       return Optional.of(after);
     }
     Set<String> leaving = new HashSet<>();
-    facts.removals().forEach(removal -> leaving.add(spec.fullName(removal.node())));
+    facts.removals().forEach(removal -> leaving.add(spec.kubernetesName(removal.node()).value()));
     if (around.empties() && dns.candidates().size() == 2) {
       // while one of two nodes is emptied, all of them are on the other
       return Optional.of(around.founded());

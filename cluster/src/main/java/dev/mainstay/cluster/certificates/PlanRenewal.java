@@ -247,7 +247,7 @@ public final class PlanRenewal {
               node.name().value(),
               "the kubelet's certificate is due for renewal, but no master has the CA key",
               "Issue a new certificate where the CA key is kept, with the subject `CN=system:node:%s, O=system:nodes`."
-                  .formatted(spec.fullName(node))));
+                  .formatted(spec.kubernetesName(node))));
       if (overdue.isEmpty()) {
         return Optional.empty();
       }

@@ -65,7 +65,7 @@ final class RenewKubelet {
             "certificates/sign-kubelet",
             Secret.of(KubeadmConfig.ofCluster(spec, signer)),
             List.of(
-                spec.fullName(node),
+                spec.kubernetesName(node).value(),
                 GoDuration.text(validity.compareTo(longest) < 0 ? validity : longest)),
             DEADLINE));
   }

@@ -40,7 +40,7 @@ public final class ServingRequests {
     this.spec = spec;
     this.facts = facts;
     for (NodeSpec node : spec.nodes()) {
-      nodesByUser.put("system:node:" + spec.fullName(node), node);
+      nodesByUser.put("system:node:" + spec.kubernetesName(node), node);
       nodeAddresses.add(node.address());
     }
   }
@@ -104,7 +104,7 @@ public final class ServingRequests {
   }
 
   private boolean belongsTo(NodeSpec node, String name) {
-    return name.equals("DNS:" + spec.fullName(node))
+    return name.equals("DNS:" + spec.dnsName(node))
         || address(name).filter(address -> owns(node, address)).isPresent();
   }
 

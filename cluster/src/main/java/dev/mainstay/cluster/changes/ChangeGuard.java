@@ -142,7 +142,7 @@ final class ChangeGuard {
   /** An empty machine that shows the host key of a node is a clone, or the node set up anew. */
   private void refuseOtherMachines(ClusterApi api) {
     for (NodeSpec node : spec.nodes()) {
-      Optional<ClusterApi.KubeNode> known = api.node(spec.fullName(node));
+      Optional<ClusterApi.KubeNode> known = api.node(spec.kubernetesName(node));
       Optional<HostFacts> host = facts.host(node.name());
       if (known.isPresent()
           && host.isPresent()
@@ -179,7 +179,7 @@ final class ChangeGuard {
     facts.removals().stream()
         .map(NodeRemoval::node)
         .filter(node ->
-            facts.api().isPresent() && facts.api().get().strangers().contains(spec.fullName(node)))
+            facts.api().isPresent() && facts.api().get().strangers().contains(spec.kubernetesName(node).value()))
         .forEach(node -> estranged.add(node.name()));
     if (!estranged.isEmpty()) {
       boolean newer = estranged.stream().anyMatch(name -> facts.isNewer(spec, name));

@@ -158,7 +158,7 @@ final class ReviewPlan {
     if (subjects.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    List<String> arguments = new ArrayList<>(List.of(spec.fullName(masters.getFirst())));
+    List<String> arguments = new ArrayList<>(List.of(spec.kubernetesName(masters.getFirst()).value()));
     arguments.addAll(subjects);
     Map<String, String> rejections = new TreeMap<>();
     new Queries(hosts)

@@ -170,7 +170,7 @@ final class DrillTurn {
 
   private Set<String> others(AbortCondition abort) {
     Set<String> notReady = abort.notReady();
-    notReady.remove(its.drill().spec().fullName(target));
+    notReady.remove(its.drill().spec().kubernetesName(target).value());
     return notReady;
   }
 

@@ -139,7 +139,7 @@ final class PlanDrill {
     Set<String> known = new HashSet<>();
     known.add(target.address().value());
     known.add(target.name().value());
-    known.add(spec.fullName(target));
+    known.add(spec.dnsName(target).value());
     target.ssh().destination().ifPresent(known::add);
     facts.host(target.name()).ifPresent(host -> known.addAll(host.bindings().local()));
     return spec.nodes().stream()
@@ -151,7 +151,7 @@ final class PlanDrill {
     return api.members().stream()
         .filter(Member::leader)
         .flatMap(member ->
-            spec.masters().stream().filter(master -> spec.fullName(master).equals(member.name())))
+            spec.masters().stream().filter(master -> spec.kubernetesName(master).value().equals(member.name())))
         .findFirst()
         .orElseThrow(() ->
             new Failure.Refused(

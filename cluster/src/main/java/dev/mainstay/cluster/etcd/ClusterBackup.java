@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -138,15 +139,15 @@ public final class ClusterBackup {
    */
   public void sendTo(NodeSpec master, String id, ClusterSpec spec, RemoteScripts remote)
       throws InterruptedException {
-    String name = spec.fullName(master);
+    KubernetesName name = spec.kubernetesName(master);
     EtcdSteps.prepare(
         remote,
         snapshot,
         new EtcdAction.Prepare(
             master,
             id,
-            name,
-            "%s=https://%s:2380".formatted(name, name),
+            name.value(),
+            "%s=https://%s:2380".formatted(name, spec.dnsName(master)),
             // nobody knows what workers have seen: more than any restore before
             System.currentTimeMillis() * 1000));
   }

@@ -188,7 +188,7 @@ final class EtcdSteps implements StepRunner<Action> {
   /** Each one's full name and its address, as scripts want them. */
   private static List<String> namesAndAddresses(ClusterSpec spec, List<NodeSpec> nodes) {
     return nodes.stream()
-        .flatMap(node -> Stream.of(spec.fullName(node), node.address().value()))
+        .flatMap(node -> Stream.of(spec.dnsName(node).value(), node.address().value()))
         .toList();
   }
 

@@ -112,7 +112,7 @@ public record EtcdView(
    */
   void refuseStrangers(List<EtcdFacts.Member> members) {
     Set<String> ours = new HashSet<>();
-    spec.masters().forEach(master -> ours.add(spec.fullName(master)));
+    spec.masters().forEach(master -> ours.add(spec.kubernetesName(master).value()));
     for (EtcdFacts.Member member : members) {
       if (!ours.contains(member.name())) {
         throw new Failure.Refused(

@@ -50,7 +50,7 @@ public final class ListMembers {
     Set<String> listed = new HashSet<>();
     for (NodeSpec master : spec.masters()) {
       Optional<EtcdFacts.Member> member =
-          members.stream().filter(one -> one.name().equals(spec.fullName(master))).findFirst();
+          members.stream().filter(one -> one.name().equals(spec.kubernetesName(master).value())).findFirst();
       member.ifPresent(one -> listed.add(one.id()));
       Optional<Problem> restore = restoreThatBrokeOff(view, master);
       restore.ifPresent(problems::add);
@@ -195,7 +195,7 @@ public final class ListMembers {
                   : Message.of(
                       "Run %s to see what is wrong with this master.", mainstay("status"))));
     }
-    String url = "https://" + view.spec().fullName(master) + ":2380";
+    String url = "https://" + view.spec().dnsName(master) + ":2380";
     if (member.isPresent() && !member.get().peerUrls().equals(List.of(url))) {
       problems.add(
           Problem.warning(

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
@@ -179,7 +180,7 @@ final class PlanRecovery {
                             Disruption.NONE,
                             Set.of(),
                             new EtcdAction.Rebuild(
-                                begun, id, spec.fullName(begun), PlanRestore.BUMP, List.of())))))));
+                                begun, id, spec.kubernetesName(begun).value(), PlanRestore.BUMP, List.of())))))));
   }
 
   private List<NodeSpec> unreached() {
@@ -238,7 +239,7 @@ final class PlanRecovery {
             Disruption.CONTROL_PLANE,
             asideFirst ? aside.stream().map(Step::id).collect(Collectors.toSet()) : Set.of(),
             new EtcdAction.Rebuild(
-                survivor, id, spec.fullName(survivor), PlanRestore.BUMP, unreached()));
+                survivor, id, spec.kubernetesName(survivor).value(), PlanRestore.BUMP, unreached()));
     phases.add(new Phase<>(REBUILD, "rebuild etcd on the surviving master", List.of(rebuild)));
     if (!asideFirst) {
       phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
@@ -246,7 +247,7 @@ final class PlanRecovery {
     List<String> names =
         spec.masters().stream()
             .filter(master -> others.contains(master) || givenUp.contains(master))
-            .map(spec::fullName)
+            .map(spec::kubernetesName).map(KubernetesName::value)
             .toList();
     Set<String> last = aside.stream().map(Step::id).collect(Collectors.toSet());
     last.add(rebuild.id());

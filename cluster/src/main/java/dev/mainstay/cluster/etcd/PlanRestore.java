@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.model.DnsName;
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
@@ -132,7 +133,7 @@ public final class PlanRestore {
               ids(keep),
               master ->
                   new EtcdAction.Prepare(
-                      master, id, spec.fullName(master), cluster(masters), bump()));
+                      master, id, spec.kubernetesName(master).value(), cluster(masters), bump()));
       phases.add(new Phase<>(PREPARE, "prepare the snapshot on every master", prepare));
       prepare.forEach(step -> prepared.add(step.id()));
     }
@@ -167,7 +168,7 @@ public final class PlanRestore {
                     master,
                     id,
                     starting.subList(0, starting.indexOf(master)).stream()
-                        .map(spec::fullName)
+                        .map(spec::dnsName).map(DnsName::value)
                         .toList()));
     phases.add(new Phase<>(START, "start every master", start));
     List<Step<Action>> register =
@@ -210,7 +211,7 @@ public final class PlanRestore {
     List<NodeSpec> masters = new ArrayList<>();
     List<String> lacking = new ArrayList<>();
     for (NodeSpec master : spec.masters()) {
-      String name = spec.fullName(master);
+      String name = spec.kubernetesName(master).value();
       Optional<EtcdFacts> facts = view.of(master);
       if (facts.isEmpty()) {
         // whoever cannot be asked would keep its old data
@@ -267,7 +268,7 @@ public final class PlanRestore {
     Set<String> memberNames = memberNames();
     return spec.masters().stream()
         .filter(master -> view.of(master).isEmpty())
-        .filter(master -> memberNames.isEmpty() || memberNames.contains(spec.fullName(master)))
+        .filter(master -> memberNames.isEmpty() || memberNames.contains(spec.kubernetesName(master).value()))
         .toList();
   }
 
@@ -431,8 +432,7 @@ public final class PlanRestore {
 
   private String cluster(List<NodeSpec> masters) {
     return masters.stream()
-        .map(spec::fullName)
-        .map(name -> name + "=https://" + name + ":2380")
+        .map(master -> spec.kubernetesName(master) + "=https://" + spec.dnsName(master) + ":2380")
         .collect(Collectors.joining(","));
   }
 

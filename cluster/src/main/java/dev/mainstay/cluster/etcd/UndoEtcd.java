@@ -85,7 +85,7 @@ public final class UndoEtcd {
                     Disruption.CONTROL_PLANE,
                     Set.of(),
                     new EtcdAction.Undo(master, restore.id(), before)));
-            before.add(view.spec().fullName(master));
+            before.add(view.spec().dnsName(master).value());
           });
     }
     return new Plan<>(

@@ -68,10 +68,10 @@ public record HostsBlock(
     lines.add("127.0.0.1 " + spec.domain().endpointName());
     names.put(spec.domain().endpointName(), "127.0.0.1");
     for (NodeSpec node : spec.nodes()) {
-      String fullName = spec.fullName(node);
+      String dnsName = spec.dnsName(node).value();
       String address = kept.getOrDefault(node.name(), node.address().value());
-      lines.add(address + " " + fullName + " " + node.name());
-      names.put(fullName, address);
+      lines.add(address + " " + dnsName + " " + node.name());
+      names.put(dnsName, address);
       names.put(node.name().value(), address);
       addresses.put(node.name().value(), address);
     }

@@ -82,7 +82,7 @@ public final class KubeadmConfig {
   private static Map<String, Object> ofNode(ClusterSpec spec, NodeSpec node) {
     Map<String, Object> init = document("InitConfiguration");
     init.put("localAPIEndpoint", localEndpoint(node));
-    init.put("nodeRegistration", ordered("name", spec.fullName(node), "criSocket", CRI_SOCKET));
+    init.put("nodeRegistration", ordered("name", spec.kubernetesName(node).value(), "criSocket", CRI_SOCKET));
     return init;
   }
 
@@ -202,7 +202,7 @@ public final class KubeadmConfig {
           volumes:
           - {name: host-hosts, hostPath: {path: /etc/hosts, type: File}}
         """
-            .replace("NODE", spec.fullName(node));
+            .replace("NODE", spec.dnsName(node).value());
     // with the address in it kubelet would kill the apiserver again and again after a move
     String apiserver =
         """
@@ -361,7 +361,7 @@ public final class KubeadmConfig {
   private static Map<String, Object> registration(
       ClusterSpec spec, NodeSpec node, HostTraits traits) {
     Map<String, Object> registration = new LinkedHashMap<>();
-    registration.put("name", spec.fullName(node));
+    registration.put("name", spec.kubernetesName(node).value());
     registration.put("criSocket", CRI_SOCKET);
     registration.put("imagePullPolicy", "IfNotPresent");
     List<String> ignored = new ArrayList<>();

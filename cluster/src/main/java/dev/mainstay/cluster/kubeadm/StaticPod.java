@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.kubeadm;
 
+import dev.mainstay.model.DnsName;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.yaml.KubernetesYaml;
@@ -105,15 +106,15 @@ public final class StaticPod {
   }
 
   /**
-   * etcd's manifest with the host's own /etc/hosts mounted, the name {@code fullName} as what
+   * etcd's manifest with the host's own /etc/hosts mounted, the name {@code name} as what
    * kubeadm finds it by, and {@code flags}; empty where {@code text} is so already, or is no
    * manifest.
    */
-  public static Optional<String> etcd(String text, String fullName, ComponentFlags flags) {
+  public static Optional<String> etcd(String text, DnsName name, ComponentFlags flags) {
     return amended(
         text,
         pod -> {
-          annotations(pod).put(CLIENT_URLS, "https://" + fullName + ":2379");
+          annotations(pod).put(CLIENT_URLS, "https://" + name + ":2379");
           Map<String, Object> hostPath = new LinkedHashMap<>();
           hostPath.put("path", "/etc/hosts");
           hostPath.put("type", "File");

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes;
 
+import dev.mainstay.model.DnsName;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
@@ -42,7 +43,7 @@ final class AmendMaster {
 
   boolean amend(NodeAction.AmendMaster amendment, Progress progress) throws InterruptedException {
     NodeSpec node = amendment.node();
-    List<String> serving = List.of();
+    List<DnsName> serving = List.of();
     if (!amendment.quorumIsLost()) {
       progress.at("waiting for the other masters to be healthy");
       serving = others.await(node, amendment.containers().contains("etcd"));
@@ -51,14 +52,14 @@ final class AmendMaster {
     StringBuilder files = new StringBuilder();
     amendment.manifests().forEach(file -> files.append(file.line()));
     List<String> arguments = new ArrayList<>();
-    arguments.add(spec.fullName(node));
+    arguments.add(spec.kubernetesName(node).value());
     arguments.add(node.address().value());
     arguments.add(amendment.from().orElse("-"));
     // nobody was led to a master that moved, so that there is nothing to drain
     arguments.add(amendment.from().isPresent() ? "1" : "-");
     arguments.add(
         amendment.containers().isEmpty() ? "-" : String.join(",", amendment.containers()));
-    arguments.addAll(serving);
+    serving.forEach(other -> arguments.add(other.value()));
     remote.feed(
         node,
         "restarting the static pods",

@@ -63,7 +63,7 @@ public final class ExpectedRemovals {
                     Cause.REMOVED,
                     Optional.empty(),
                     Optional.empty(),
-                    api.node(spec.fullName(last)).isPresent(),
+                    api.node(spec.kubernetesName(last)).isPresent(),
                     members));
           } else if (replaced.contains(name)) {
             replacement(spec, facts, api, now.get(), last, notes).ifPresent(removals::add);
@@ -85,7 +85,7 @@ public final class ExpectedRemovals {
       List<Problem> notes) {
     HostFacts host =
         facts.host(now.name()).orElseThrow(() -> new IllegalArgumentException("no host"));
-    Optional<ClusterApi.KubeNode> kube = api.node(spec.fullName(now));
+    Optional<ClusterApi.KubeNode> kube = api.node(spec.kubernetesName(now));
     Set<String> members = membersOf(spec, last, api);
     boolean isItsMachine =
         host.stage().compareTo(Stage.JOINED) >= 0
@@ -213,7 +213,7 @@ public final class ExpectedRemovals {
 
   /** The ids of the etcd members of a node; one that never started has no name, only an address. */
   private static Set<String> membersOf(ClusterSpec spec, NodeSpec node, ClusterApi api) {
-    String name = spec.fullName(node);
+    String name = spec.kubernetesName(node).value();
     String byAddress = "https://" + node.address().withPort(2380);
     boolean isItsAddress =
         spec.nodes().stream()

@@ -155,7 +155,7 @@ public final class FindRemovals {
                         && member.healthy()
                         && !member.learner())
             : removal.mayBeAlive()
-                && api.node(spec.fullName(removal.node()))
+                && api.node(spec.kubernetesName(removal.node()))
                     .map(ClusterApi.KubeNode::ready)
                     .orElse(false);
     if (lives) {
@@ -285,7 +285,7 @@ public final class FindRemovals {
     return host.stage() == Stage.EMPTY
         && facts
             .api()
-            .flatMap(api -> api.node(spec.fullName(expected.node())))
+            .flatMap(api -> api.node(spec.kubernetesName(expected.node())))
             .map(node -> node.machineId().equals(host.machineId()))
             .orElse(false);
   }

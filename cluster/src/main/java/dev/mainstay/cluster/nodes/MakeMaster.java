@@ -55,7 +55,7 @@ final class MakeMaster {
       backup.sendTo(node, id, spec, remote);
       files.append(new String(backup.keys().reveal(), StandardCharsets.US_ASCII));
       arguments.add(id);
-      arguments.add(spec.fullName(node));
+      arguments.add(spec.kubernetesName(node).value());
       arguments.addAll(rebuild.get().gone());
     } else {
       arguments.add("-");
@@ -79,7 +79,7 @@ final class MakeMaster {
         node,
         "switching the master from its address to its name",
         "nodes/normalise-master",
-        List.of(spec.fullName(node), "https://" + spec.endpoint()),
+        List.of(spec.kubernetesName(node).value(), "https://" + spec.endpoint()),
         Stdin.EMPTY,
         FINISHING);
     remote.feed(

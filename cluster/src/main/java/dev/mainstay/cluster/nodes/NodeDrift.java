@@ -127,7 +127,7 @@ public record NodeDrift(
       String etcd = bindings.manifests().getOrDefault("etcd", "");
       Optional<String> named =
           StaticPod.etcd(
-              etcd, spec.fullName(node), ComponentFlags.ofEtcd(spec, before.etcd().keySet()));
+              etcd, spec.dnsName(node), ComponentFlags.ofEtcd(spec, before.etcd().keySet()));
       named.ifPresent(text -> {
         List<String> flags = StaticPod.changedFlags(etcd, text);
         differs.add(
@@ -192,7 +192,7 @@ public record NodeDrift(
     known.add(bindings.advertises());
     if (bindings.local().contains(now)) {
       // behind address translation kubelet reports an address that nobody logs in to
-      api.flatMap(seen -> seen.node(spec.fullName(node)))
+      api.flatMap(seen -> seen.node(spec.kubernetesName(node)))
           .ifPresent(seen -> {
             known.add(seen.internalIp());
             // the pods' network says its own once, when its pod begins; another machine may have

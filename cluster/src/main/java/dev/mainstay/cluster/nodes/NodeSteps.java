@@ -99,7 +99,7 @@ public final class NodeSteps {
         node,
         "switching to the new address",
         "nodes/move-worker",
-        List.of(spec.fullName(node), node.address().value()),
+        List.of(spec.kubernetesName(node).value(), node.address().value()),
         Stdin.EMPTY,
         MOVING);
     return true;

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.nodes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.model.DnsName;
 import dev.mainstay.cluster.etcd.Quorum;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -37,11 +38,11 @@ public final class OtherMasters {
   /**
    * Waits until the other masters that can be reached serve.
    *
-   * @return their full names
+   * @return their DNS names
    * @throws Failure.Refused if etcd on {@code node} must restart and would take the quorum with it
    * @throws Failure.Failed if they do not serve in time
    */
-  public List<String> await(NodeSpec node, boolean etcdRestarts) throws InterruptedException {
+  public List<DnsName> await(NodeSpec node, boolean etcdRestarts) throws InterruptedException {
     List<NodeSpec> others =
         spec.masters().stream()
             .filter(master -> !master.equals(node))
@@ -65,7 +66,7 @@ public final class OtherMasters {
         other -> {
           try {
             awaitOne(node, other);
-            return spec.fullName(other);
+            return spec.dnsName(other);
           } catch (InterruptedException interrupted) {
             throw new CancellationException();
           }

@@ -200,11 +200,12 @@ public final class PlanAmendments {
   }
 
   private boolean memberIsKnownByAddress(NodeSpec master) {
-    String name = spec.fullName(master);
+    String name = spec.kubernetesName(master).value();
+String url = "https://" + spec.dnsName(master) + ":2380";
     return facts.api().stream()
         .flatMap(api -> api.members().stream())
         .filter(member -> member.name().equals(name))
-        .anyMatch(member -> !member.peerUrls().equals(List.of("https://" + name + ":2380")));
+        .anyMatch(member -> !member.peerUrls().equals(List.of(url)));
   }
 
   /**

@@ -251,7 +251,7 @@ public final class PlanJoins {
     for (NodeSpec node : spec.nodes()) {
       boolean isNode = facts.host(node.name()).map(HostFacts::isProvisioned).orElse(false);
       boolean isForgotten =
-          facts.api().map(api -> api.node(spec.fullName(node)).isEmpty()).orElse(false);
+          facts.api().map(api -> api.node(spec.kubernetesName(node)).isEmpty()).orElse(false);
       if (isNode && isForgotten) {
         draft.add(
             REGISTER,

@@ -333,7 +333,7 @@ public final class PlanRemovals {
       boolean retired = facts.host(master.name()).map(HostFacts::isRetired).orElse(false);
       if (retired
           && removals.stream().noneMatch(one -> one.node().name().equals(master.name()))
-          && members.stream().noneMatch(one -> one.name().equals(spec.fullName(master)))) {
+          && members.stream().noneMatch(one -> one.name().equals(spec.kubernetesName(master).value()))) {
         throw new Failure.Refused(
             NodeError.MASTER_PARTLY_REMOVED,
             master.name()

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.nodes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.hosts.HostFacts;
@@ -93,7 +94,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
         spec.nodes().stream()
             .filter(node -> seen.host(node.name()).filter(host -> !host.isNode()).isPresent())
             .filter(node -> !node.equals(spec.masters().getFirst()))
-            .map(spec::fullName)
+            .map(spec::kubernetesName).map(KubernetesName::value)
             .toList(),
         NodeSteps.traits(seen));
   }

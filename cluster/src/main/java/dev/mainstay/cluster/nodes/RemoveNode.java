@@ -92,7 +92,7 @@ final class RemoveNode {
    */
   public boolean removeMember(NodeAction.RemoveMember removal, Progress progress)
       throws InterruptedException {
-    controlPlane.connectPeers(Set.of(spec.fullName(removal.node())));
+    controlPlane.connectPeers(Set.of(spec.dnsName(removal.node()).value()));
     long giveUp = System.nanoTime() + GATE.toNanos();
     while (true) {
       NodeSpec master = onceOthersAreAMajority(removal.node(), removal.memberIds(), progress);
@@ -165,7 +165,7 @@ final class RemoveNode {
         controlPlane.readyMaster(),
         "deleting the Node object of " + node.name(),
         "plan/delete-nodes",
-        List.of(spec.fullName(node)),
+        List.of(spec.kubernetesName(node).value()),
         Stdin.EMPTY,
         DELETING);
     return true;

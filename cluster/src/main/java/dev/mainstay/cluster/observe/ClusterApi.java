@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IndexedList;
@@ -315,7 +316,7 @@ public record ClusterApi(
     return workloads.stream().anyMatch(workload -> workload.name().equals(name));
   }
 
-  public Optional<KubeNode> node(String fullName) {
-    return Nodes.of(nodes).find(fullName);
+  public Optional<KubeNode> node(KubernetesName name) {
+    return Nodes.of(nodes).find(name.value());
   }
 }

@@ -145,8 +145,8 @@ public record ClusterFacts(
                 .filter(host -> host.isProvisioned() && !host.isRetired() && !host.isHeld())
                 .isPresent())
         .filter(master ->
-            !members.contains(spec.fullName(master))
-                || api.get().strangers().contains(spec.fullName(master)))
+            !members.contains(spec.kubernetesName(master).value())
+                || api.get().strangers().contains(spec.kubernetesName(master).value()))
         .map(NodeSpec::name)
         .toList();
   }
@@ -155,7 +155,7 @@ public record ClusterFacts(
   public boolean isNewer(ClusterSpec spec, NodeName master) {
     return api.isPresent()
         && spec.node(master)
-            .filter(node -> api.get().newer().contains(spec.fullName(node)))
+            .filter(node -> api.get().newer().contains(spec.kubernetesName(node).value()))
             .isPresent();
   }
 
@@ -165,7 +165,7 @@ public record ClusterFacts(
 
   /** The Node of {@code node}; empty where there is none, or no API answered. */
   public Optional<ClusterApi.KubeNode> kubeNode(ClusterSpec spec, NodeSpec node) {
-    return api.flatMap(seen -> seen.node(spec.fullName(node)));
+    return api.flatMap(seen -> seen.node(spec.kubernetesName(node)));
   }
 
   /** How far {@code node}'s host is; {@link Stage#EMPTY} where it was not observed. */
@@ -193,7 +193,7 @@ public record ClusterFacts(
             api.stream()
                 .flatMap(seen -> seen.members().stream())
                 .anyMatch(
-                    member -> member.leader() && member.name().equals(spec.fullName(master))));
+                    member -> member.leader() && member.name().equals(spec.kubernetesName(master).value())));
   }
 
   /** Whether there is a cluster, as far as hosts that answer know. */

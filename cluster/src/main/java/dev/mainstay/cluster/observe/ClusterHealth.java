@@ -71,7 +71,7 @@ public final class ClusterHealth {
     Set<String> silent = new HashSet<>();
     spec.nodes().stream()
         .filter(node -> facts.host(node.name()).isEmpty())
-        .forEach(node -> silent.add(spec.fullName(node)));
+        .forEach(node -> silent.add(spec.kubernetesName(node).value()));
     for (ClusterApi.Member member : api.members()) {
       memberNames.add(member.name());
       if (silent.contains(member.name())) {
@@ -96,7 +96,7 @@ public final class ClusterHealth {
       if (host.isEmpty()) {
         continue;
       }
-      Optional<ClusterApi.KubeNode> seen = api.node(spec.fullName(node));
+      Optional<ClusterApi.KubeNode> seen = api.node(spec.kubernetesName(node));
       if (seen.isEmpty()) {
         lacks.add(new Lack(node.name().value(), "is not registered as a node"));
       } else if (!seen.get().ready() && !(noNetwork && seen.get().awaitsNetwork())) {
@@ -104,7 +104,7 @@ public final class ClusterHealth {
       } else if (host.get().bindings().local().contains(node.address().value())) {
         addresses(node, seen.get(), lacks);
       }
-      if (node.isMaster() && !memberNames.contains(spec.fullName(node))) {
+      if (node.isMaster() && !memberNames.contains(spec.kubernetesName(node).value())) {
         lacks.add(new Lack(node.name().value(), "has no etcd member"));
       }
     }
@@ -129,7 +129,7 @@ public final class ClusterHealth {
     String pressed =
         spec.nodes().stream()
             .flatMap(node ->
-                api.node(spec.fullName(node)).stream()
+                api.node(spec.kubernetesName(node)).stream()
                     .flatMap(seen -> seen.pressures().stream())
                     .map(what -> node.name() + " has " + what + " pressure"))
             .collect(Collectors.joining(", "));

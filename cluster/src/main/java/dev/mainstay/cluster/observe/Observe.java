@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KnownBlocks;
@@ -77,7 +78,7 @@ public final class Observe {
     List<NodeSpec> missing =
         spec.nodes().stream()
             .filter(node -> facts.containsKey(node.name()))
-            .filter(node -> api.flatMap(seen -> seen.node(spec.fullName(node))).isEmpty())
+            .filter(node -> api.flatMap(seen -> seen.node(spec.kubernetesName(node))).isEmpty())
             .toList();
     if (api.isEmpty() || missing.isEmpty()) {
       return List.of();
@@ -85,7 +86,7 @@ public final class Observe {
     Optional<ClusterSpec> recorded = api.get().recorded();
     return missing.stream()
         .filter(node -> recorded.flatMap(before -> before.node(node.name())).isPresent())
-        .map(spec::fullName)
+        .map(spec::kubernetesName).map(KubernetesName::value)
         .toList();
   }
 

@@ -48,7 +48,7 @@ public final class PodRoutes {
 
   private static void check(
       ClusterSpec spec, NodeSpec node, List<Cidr> known, KubeNode other, List<Lack> missing) {
-    String name = spec.fullName(node);
+    String name = spec.kubernetesName(node).value();
     if (other.name().equals(name)) {
       if (other.flannelIp().isEmpty()) {
         missing.add(new Lack(node.name().value(), "flannel has not started on this node"));

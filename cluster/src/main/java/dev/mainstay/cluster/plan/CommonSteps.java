@@ -37,7 +37,7 @@ public final class CommonSteps {
             "registering the node",
             "plan/register",
             List.of(
-                spec.fullName(node),
+                spec.kubernetesName(node).value(),
                 node.role().word(),
                 node.marks().taints().isPresent() ? "taints-of-file" : "usual-taints"),
             Stdin.EMPTY,

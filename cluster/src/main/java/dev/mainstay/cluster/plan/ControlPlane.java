@@ -2,6 +2,7 @@ package dev.mainstay.cluster.plan;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import java.util.HashSet;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -191,10 +192,12 @@ public final class ControlPlane {
         .host(node.name())
         .map(host -> host.hostsFile().addresses().get(node.name().value()))
         .ifPresent(addresses::add);
-    List<String> arguments = new ArrayList<>(List.of(spec.fullName(node)));
+    List<String> arguments = new ArrayList<>(List.of(spec.kubernetesName(node).value()));
     arguments.addAll(addresses);
     if (node.isMaster()) {
-      connectPeers(Set.copyOf(arguments));
+      Set<String> peerHosts = new HashSet<>(addresses);
+      peerHosts.add(spec.dnsName(node).value());
+      connectPeers(Set.copyOf(peerHosts));
     }
     NodeSpec master = readyMaster();
     remote.run(

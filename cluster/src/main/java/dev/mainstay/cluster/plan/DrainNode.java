@@ -59,7 +59,7 @@ public final class DrainNode {
           remote.tryRun(
               master,
               "plan/drain",
-              List.of(spec.fullName(node), String.valueOf(Math.max(1, slice.toSeconds()))),
+              List.of(spec.kubernetesName(node).value(), String.valueOf(Math.max(1, slice.toSeconds()))),
               Stdin.EMPTY,
               ONE_DRAIN.plus(SHORT));
       if (output.isSuccess()) {
@@ -95,7 +95,7 @@ public final class DrainNode {
         controlPlane.readyMaster(),
         "uncordoning " + node.name(),
         "plan/undrain",
-        List.of(spec.fullName(node)),
+        List.of(spec.kubernetesName(node).value()),
         Stdin.EMPTY,
         SHORT);
   }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.plan;
 
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
@@ -42,7 +43,7 @@ public final class FindBlockingBudgets {
     List<String> drained =
         plan.steps().stream()
             .flatMap(step -> step.action().drains().stream())
-            .map(spec::fullName)
+            .map(spec::kubernetesName).map(KubernetesName::value)
             .distinct()
             .toList();
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());

@@ -36,7 +36,7 @@ public final class FindLonePods {
     Map<String, String> drained = new TreeMap<>();
     plan.steps().stream()
         .flatMap(step -> step.action().drains().stream())
-        .forEach(node -> drained.put(spec.fullName(node), node.name().value()));
+        .forEach(node -> drained.put(spec.kubernetesName(node).value(), node.name().value()));
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
     if (drained.isEmpty() || masters.isEmpty()) {
       return List.of();

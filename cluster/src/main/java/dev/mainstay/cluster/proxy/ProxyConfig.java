@@ -252,7 +252,7 @@ public final class ProxyConfig {
 
   /** By its name, of which the family has to be said. */
   private static String apiserver(ClusterSpec spec, NodeSpec master) {
-    return (master.address().isIpv6() ? "ipv6@" : "ipv4@") + spec.fullName(master) + ":6443";
+    return (master.address().isIpv6() ? "ipv6@" : "ipv4@") + spec.dnsName(master) + ":6443";
   }
 
   private static List<NodeSpec> otherMasters(ClusterSpec spec, NodeSpec node) {
@@ -271,7 +271,7 @@ public final class ProxyConfig {
             .map(node ->
                 isIpv6(spec)
                     ? Cidr.around(node.address() + "/64").orElseThrow().toString()
-                    : spec.fullName(node))
+                    : spec.dnsName(node).value())
             .distinct()
             .toList();
     StringBuilder lines = new StringBuilder();

@@ -538,11 +538,11 @@ public final class AssessStatus {
         Math.max(0, peers.canLose(voters)));
   }
 
-  private static String shortName(ClusterSpec spec, String fullName) {
+  private static String shortName(ClusterSpec spec, String kubernetesName) {
     return spec.nodes().stream()
-        .filter(node -> spec.fullName(node).equals(fullName))
+        .filter(node -> spec.kubernetesName(node).value().equals(kubernetesName))
         .map(node -> node.name().value())
         .findFirst()
-        .orElse(fullName);
+        .orElse(kubernetesName);
   }
 }

@@ -49,12 +49,12 @@ final class ProbeKubelets {
         .forEach(node -> ready.add(node.name()));
     List<String> nodes = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
-      if (ready.contains(spec.fullName(node))
+      if (ready.contains(spec.kubernetesName(node).value())
           && facts
               .host(node.name())
               .filter(host -> host.isActive("kubelet") && !host.isInDrill())
               .isPresent()) {
-        nodes.add(spec.fullName(node));
+        nodes.add(spec.kubernetesName(node).value());
       }
     }
     if (nodes.isEmpty()) {

@@ -66,7 +66,7 @@ final class DrillTurnTest {
   private static String list(String each) {
     return SPEC.masters().stream()
         .map(master ->
-            each.replace("NAME", SPEC.fullName(master))
+            each.replace("NAME", SPEC.kubernetesName(master).value())
                 .replace("ADDRESS", master.address().value())
                 .replace("NUMBER", master.name().value().substring(1)))
         .collect(Collectors.joining(","));

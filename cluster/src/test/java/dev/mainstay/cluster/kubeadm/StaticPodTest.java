@@ -2,6 +2,7 @@ package dev.mainstay.cluster.kubeadm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.DnsName;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
@@ -129,7 +130,7 @@ public final class StaticPodTest {
   @Test
   void whatFitsIsLeftAlone() {
     assertThat(apiserver(APISERVER, new Address("10.77.0.11"))).isEmpty();
-    assertThat(StaticPod.etcd(ETCD, "m1.demo.internal", ComponentFlags.NONE)).isEmpty();
+    assertThat(StaticPod.etcd(ETCD, new DnsName("m1.demo.internal"), ComponentFlags.NONE)).isEmpty();
     assertThat(StaticPod.etcdThatFoundsNothing(ETCD)).isEmpty();
   }
 
@@ -216,16 +217,16 @@ public final class StaticPodTest {
                 "")
             .replace("m1.demo.internal:2379", "10.77.0.11:2379");
     assertThat(bare).doesNotContain("host-hosts");
-    String amended = StaticPod.etcd(bare, "m1.demo.internal", ComponentFlags.NONE).orElseThrow();
+    String amended = StaticPod.etcd(bare, new DnsName("m1.demo.internal"), ComponentFlags.NONE).orElseThrow();
     assertThat(amended)
         .contains("mountPath: /etc/hosts", "type: File", "https://m1.demo.internal:2379")
         .contains("--initial-cluster=m1.demo.internal=https://10.77.0.11:2380");
-    assertThat(StaticPod.etcd(amended, "m1.demo.internal", ComponentFlags.NONE)).isEmpty();
+    assertThat(StaticPod.etcd(amended, new DnsName("m1.demo.internal"), ComponentFlags.NONE)).isEmpty();
   }
 
   @Test
   void etcdGetsTheFilesFlagsAndKubeadmsBack() {
-    String name = "m1.demo.internal";
+    DnsName name = new DnsName("m1.demo.internal");
     ComponentFlags set =
         new ComponentFlags(
             Map.of("quota-backend-bytes", "8589934592", "snapshot-count", "5000"),
@@ -256,7 +257,7 @@ public final class StaticPodTest {
   void whatIsNoManifestIsLeftAlone() {
     for (String torn : new String[] {"", "{", "- a\n", "kind: Pod\n", "null"}) {
       assertThat(apiserver(torn, NEW)).as(torn).isEmpty();
-      assertThat(StaticPod.etcd(torn, "m1.demo.internal", ComponentFlags.NONE)).as(torn).isEmpty();
+      assertThat(StaticPod.etcd(torn, new DnsName("m1.demo.internal"), ComponentFlags.NONE)).as(torn).isEmpty();
       assertThat(StaticPod.etcdThatFoundsNothing(torn)).as(torn).isEmpty();
     }
   }

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.observe;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.KubernetesName;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -93,8 +94,8 @@ public final class ClusterAnswersTest {
             new ClusterApi.KubeNode(
                 "m1.demo.internal", true, "v1.36.3", "10.77.0.11", "", "", false),
             new ClusterApi.KubeNode("m2.demo.internal", false, "", "", "", "", false));
-    assertThat(parsed().node("m2.demo.internal")).isPresent();
-    assertThat(parsed().node("m2")).isEmpty();
+    assertThat(parsed().node(new KubernetesName("m2.demo.internal"))).isPresent();
+    assertThat(parsed().node(new KubernetesName("m2"))).isEmpty();
   }
 
   @Test

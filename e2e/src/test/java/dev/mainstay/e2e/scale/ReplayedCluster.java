@@ -136,8 +136,8 @@ final class ReplayedCluster {
       items.addRawValue(
           new RawValue(
               byName
-                  .getOrDefault(real.fullName(model), "")
-                  .replace(real.fullName(model), large.fullName(node))
+                  .getOrDefault(real.kubernetesName(model).value(), "")
+                  .replace(real.kubernetesName(model).value(), large.kubernetesName(node).value())
                   .replaceFirst("(?<=\"machineID\":\")[0-9a-f]+", machineId(node))
                   .replace(
                       '"' + model.address().value() + '"', '"' + node.address().value() + '"')));
