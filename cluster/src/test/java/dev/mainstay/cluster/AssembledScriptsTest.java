@@ -2,9 +2,9 @@ package dev.mainstay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.fixture.FakeHosts;
-import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.remote.Scripts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -137,6 +137,8 @@ final class AssembledScriptsTest {
                 "--format=gcc",
                 // A script need not use every variable of its preludes.
                 "--exclude=SC2034",
+                // Nor need it pass the optional arguments of their functions.
+                "--exclude=SC2120",
                 // The mode of "mkdir -p -m" is meant for the last directory only.
                 "--exclude=SC2174"));
     for (Map.Entry<String, String> script : assembled().entrySet()) {
@@ -165,7 +167,7 @@ final class AssembledScriptsTest {
     // The only script with values that Java fills in.
     scripts.put(
         "etcd/host/etcd-backup",
-        EtcdBackupFiles.of(Fixture.spec(1, 0).etcdBackup()).getFirst().content());
+        EtcdBackupFiles.of(EtcdBackupSpec.DEFAULT).getFirst().content());
     return scripts;
   }
 

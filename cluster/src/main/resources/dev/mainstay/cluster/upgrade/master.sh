@@ -4,7 +4,7 @@
 #
 # kubeadm alone replaces one static pod after the other and waits for kubelet in between, for minutes. Here kubelet rests meanwhile, all
 # static pods change at once, and kubeadm finds them as it wants them. A kubelet of another minor would restart them all anyhow.
-# Needs: addons/kube-proxy admission clients components control-plane digest failures files health input kubelet-record provision/artifacts running step-lock upgrade/begin upgrade/kubelet upgrade/pins upgrade/prepare upgrade/verify
+# Needs: addons/kube-proxy admission clients components control-plane digest failures files health input kubelet-record provision/artifacts running step-lock upgrade/begin upgrade/kubelet upgrade/kubelet-pause upgrade/pins upgrade/prepare upgrade/verify
 take_input "$1"
 one_at_a_time
 version=$2 name=$3

@@ -1,5 +1,5 @@
 # Reboots this host; rebooted.sh says when it is back. $1: master or worker.
-# Needs: control-plane step-lock upgrade/begin
+# Needs: control-plane step-lock upgrade/kubelet-pause
 one_at_a_time
 touch /run/mainstay/reboots
 rest_kubelet

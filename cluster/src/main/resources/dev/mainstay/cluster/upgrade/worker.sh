@@ -1,7 +1,7 @@
 # Upgrades this worker. Standard input: MODE PATH BASE64 a line, kubeadm's configuration. $2: the
 # version, as v1.37.2. $3: the node's full name. Then SHA256 DESTINATION, again and again: the new binaries, which wait among the
 # artifacts. May be run again wherever it ended.
-# Needs: failures files input provision/artifacts step-lock upgrade/begin upgrade/kubelet upgrade/pins upgrade/verify
+# Needs: failures files input provision/artifacts step-lock upgrade/begin upgrade/kubelet upgrade/kubelet-pause upgrade/pins upgrade/verify
 take_input "$1"
 one_at_a_time
 version=$2 name=$3

@@ -1,0 +1,22 @@
+# Stops the kubelet for a while, with a timer that starts it again if the script is killed.
+# Needs: units
+back=mainstay-kubelet-back
+forget_timer() {
+  stop_units $back.timer $back.service
+  systemctl reset-failed $back.timer $back.service 2> /dev/null || true
+}
+# Lets kubelet rest: whatever ends this script, it starts again.
+rest_kubelet() {
+  forget_timer
+  systemd-run --quiet --unit $back --on-active 5min systemctl start kubelet.service 8>&-
+  trap 'rm -f "${input:-}"; systemctl start kubelet.service' EXIT
+  systemctl stop kubelet.service
+}
+wake_kubelet() {
+  # kubelet has no such flag since 1.35, and kubeadm takes it away only when kubelet has to run already
+  ! grep -qs -e --pod-infra-container-image /var/lib/kubelet/kubeadm-flags.env ||
+    sed -i -E 's/ ?--pod-infra-container-image=[^ "]*//' /var/lib/kubelet/kubeadm-flags.env
+  systemctl start kubelet.service
+  trap 'rm -f "${input:-}"' EXIT
+  forget_timer
+}
