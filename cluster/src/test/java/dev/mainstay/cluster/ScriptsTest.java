@@ -178,18 +178,18 @@ final class ScriptsTest {
     HostFacts facts =
         HostFacts.parse(new NodeName("m1"), "SHA256:x", said, from, System.currentTimeMillis());
     assertThat(facts.architecture()).isEqualTo("x86_64");
-    assertThat(facts.cpus()).isPositive();
-    assertThat(facts.memoryMib()).isPositive();
-    assertThat(facts.diskFreeMib()).isPositive();
-    assertThat(facts.hostname()).isNotEmpty();
-    assertThat(facts.clockAhead()).isZero();
-    assertThat(facts.hostsFile().text()).isEqualTo(Files.readString(Path.of("/etc/hosts")));
-    assertThat(facts.files()).containsOnlyKeys("/etc/os-release");
-    assertThat(facts.modes()).containsExactly(Map.entry("/etc/os-release", "644"));
-    assertThat(facts.lacks()).isEmpty();
-    assertThat(facts.roundTrips().isWhole()).isTrue();
-    assertThat(facts.roundTrips().farthest().orElseThrow())
+    assertThat(facts.machine().cpus()).isPositive();
+    assertThat(facts.machine().memoryMib()).isPositive();
+    assertThat(facts.machine().diskFreeMib()).isPositive();
+    assertThat(facts.machine().hostname()).isNotEmpty();
+    assertThat(facts.machine().clockAhead()).isZero();
+    assertThat(facts.network().hostsFile().text()).isEqualTo(Files.readString(Path.of("/etc/hosts")));
+    assertThat(facts.installed().files()).containsOnlyKeys("/etc/os-release");
+    assertThat(facts.installed().modes()).containsExactly(Map.entry("/etc/os-release", "644"));
+    assertThat(facts.os().lacks()).isEmpty();
+    assertThat(facts.network().roundTrips().isWhole()).isTrue();
+    assertThat(facts.network().roundTrips().farthest().orElseThrow())
         .isBetween(Duration.ofNanos(1), Duration.ofMillis(900));
-    assertThat(facts.roundTrips().assumed()).isEmpty();
+    assertThat(facts.network().roundTrips().assumed()).isEmpty();
   }
 }

@@ -91,7 +91,7 @@ final class ChangeGuard {
     if (!host.isNode()) {
       return;
     }
-    host.hostsFile()
+    host.network().hostsFile()
         .domain()
         .filter(domain -> !domain.equals(spec.domain().value()))
         .ifPresent(domain -> {
@@ -148,14 +148,14 @@ final class ChangeGuard {
           && host.isPresent()
           && host.get().stage() == Stage.EMPTY
           && facts.removals().stream().noneMatch(one -> one.node().name().equals(node.name()))
-          && !known.get().machineId().equals(host.get().machineId())) {
+          && !known.get().machineId().equals(host.get().machine().machineId())) {
         throw new Failure.Unreachable(
             ObservationError.MACHINE_ID_CHANGED,
             "%s (%s): a different machine responds at this address: its machine ID is %s, but the node %s has %s (host key: %s)"
                 .formatted(
                     node.name(),
                     node.address(),
-                    host.get().machineId(),
+                    host.get().machine().machineId(),
                     node.name(),
                     known.get().machineId(),
                     host.get().fingerprint()),
@@ -235,9 +235,9 @@ final class ChangeGuard {
   static void refuseInRestore(ClusterFacts facts, Set<NodeName> replaced) {
     String names =
         facts.hosts().values().stream()
-            .filter(host -> host.isProvisioned() && host.isInRestore())
+            .filter(host -> host.isProvisioned() && host.traces().isInRestore())
             // that it serves on the new data was only not noted
-            .filter(host -> host.isHeld() || !host.ready())
+            .filter(host -> host.traces().isHeld() || !host.kubernetes().ready())
             .map(HostFacts::node)
             .filter(node -> !replaced.contains(node))
             .sorted()
@@ -272,7 +272,7 @@ final class ChangeGuard {
         .filter(
             master -> !replaced.contains(master.name()) && NodeFaults.hasCorruptData(facts, master))
         // an upgrade that was interrupted repairs the manifests, or rolls them back
-        .filter(master -> facts.host(master.name()).filter(HostFacts::isInUpgrade).isEmpty())
+        .filter(master -> facts.host(master.name()).filter(host -> host.traces().isInUpgrade()).isEmpty())
         .flatMap(master -> NodeFaults.etcdCrash(spec, facts, master).stream())
         .findFirst()
         .ifPresent(crash -> {

@@ -92,7 +92,7 @@ public final class Changes {
    */
   boolean restartsNodesUnchecked() {
     return isApiDown()
-        && facts.hosts().values().stream().noneMatch(HostFacts::isInUpgrade)
+        && facts.hosts().values().stream().noneMatch(host -> host.traces().isInUpgrade())
         && plan.steps().stream()
             .anyMatch(step ->
                 step.reason() == StepReason.VERSION_DIFFERS

@@ -224,7 +224,7 @@ public final class PlanChanges {
             .all(wanted.nodes().stream().filter(node -> first.isNode(node)).toList(), lost);
     ClusterFacts seen = first.without(lost);
     seen.hosts().values().stream()
-        .filter(HostFacts::isInDrill)
+        .filter(host -> host.traces().isInDrill())
         .findFirst()
         .ifPresent(host -> {
           throw host.inDrill();

@@ -168,7 +168,7 @@ final class ReviewPlan {
         .filter(words -> words.length == 2)
         .forEach(words -> rejections.putIfAbsent(words[0], words[1]));
     // The webhook may be down only because an upgrade was interrupted, which has to be finished.
-    boolean resumes = facts.hosts().values().stream().anyMatch(HostFacts::isInUpgrade);
+    boolean resumes = facts.hosts().values().stream().anyMatch(host -> host.traces().isInUpgrade());
     if (!resumes && rejections.keySet().stream().anyMatch(replaced::contains)) {
       throw new Failure.Refused(
           ChangeError.ADMISSION_REJECTS_PODS,

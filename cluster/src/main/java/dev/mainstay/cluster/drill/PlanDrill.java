@@ -97,7 +97,7 @@ final class PlanDrill {
 
   private static void refuseTheUnwell(Look look) {
     for (HostFacts host : look.facts().hosts().values()) {
-      if (host.isInDrill()) {
+      if (host.traces().isInDrill()) {
         throw host.inDrill();
       }
     }
@@ -203,7 +203,7 @@ final class PlanDrill {
     boolean another =
         spec.masters().stream()
             .filter(master -> !master.equals(target))
-            .anyMatch(master -> facts.host(master.name()).map(HostFacts::ready).orElse(false));
+            .anyMatch(master -> facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false));
     return fault.takesApi() && !another
         ? Optional.of("no other API server is ready")
         : Optional.empty();

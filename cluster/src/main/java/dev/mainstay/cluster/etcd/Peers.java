@@ -54,7 +54,7 @@ public record Peers(Map<String, Set<String>> misses) {
 
   /** The same of the masters that were looked at. */
   public static Peers of(ClusterFacts facts) {
-    return of(facts.hosts(), HostFacts::peers);
+    return of(facts.hosts(), host -> host.kubernetes().peers());
   }
 
   /** The short names of the voters that live. */

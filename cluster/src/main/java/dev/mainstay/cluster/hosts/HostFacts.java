@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
@@ -23,104 +24,134 @@ import java.util.TreeMap;
 /**
  * The observed state of one host.
  *
- * @param cgroup the version of the cgroup hierarchy, 1 or 2
- * @param nameservers the number of its nameservers that pods can reach
- * @param clockAhead the minimum by which the host's clock is ahead of the control machine's;
- *     negative if it is behind
- * @param listeners what listens on a TCP port, by port
- * @param hostsFile the content of /etc/hosts, with one character for each byte
- * @param lacks the programs that Mainstay's scripts need and that are missing on the host
- * @param cpus how many processors it has
- * @param files the sha256 of managed files that are there, by path
- * @param modes their modes in octal digits, by path, as far as they are known
- * @param units {@code ACTIVE ENABLED} by unit, as systemd reports them
- * @param unsettled whether files were written whose changes have not taken effect yet
- * @param artifacts the sha256 of the artifacts that are installed and unchanged
- * @param traces the existing paths that belong to this or another cluster
- * @param foreignNode the size and version of the other cluster that the host is a node of, if there
- *     is one
+ * @param fingerprint the fingerprint of its SSH host key
  * @param bindings the configuration that ties it to names and addresses
- * @param etcdDataLost whether etcd should run here but its data is missing
- * @param peers the peers that its etcd member cannot reach; empty if it reports none
- * @param ready whether the host's own apiserver is ready to serve
- * @param upgradesTo the target version of an unfinished upgrade
- * @param wantsReboot whether package updates require a reboot
- * @param roundTrips the latency to the other masters
  * @param settings the settings that the host's administrator controls
  * @param runtime what runs on it, and its disks
  */
 public record HostFacts(
     NodeName node,
     String fingerprint,
-    String architecture,
-    String init,
-    int cgroup,
-    String hostname,
-    String machineId,
-    Set<String> lacks,
-    int cpus,
-    long memoryMib,
-    long diskFreeMib,
-    List<String> swaps,
-    boolean capSysResource,
-    boolean conntrackWritable,
-    int nameservers,
-    Duration clockAhead,
-    Map<Integer, String> listeners,
-    HostsFile hostsFile,
+    Machine machine,
+    OperatingSystem os,
+    Network network,
     Optional<NodeIdentity> identity,
     Stage stage,
-    Map<String, String> files,
-    Map<String, String> modes,
-    Map<String, String> units,
-    boolean unsettled,
-    Set<String> artifacts,
-    Set<String> traces,
-    String clusterEndpoint,
-    Optional<String> foreignNode,
+    Installed installed,
+    Kubernetes kubernetes,
+    Traces traces,
     Bindings bindings,
-    boolean etcdDataLost,
-    Optional<UnreachedPeers> peers,
-    boolean ready,
-    String kubelet,
-    Optional<KubernetesVersion> upgradesTo,
-    boolean wantsReboot,
-    RoundTrips roundTrips,
     HostSettings settings,
     NodeRuntime runtime) {
 
-  /** Where the manifests of a master that is about to leave lie aside. */
-  public static final String RETIRED = "/var/lib/mainstay/retired";
+  /**
+   * The identity and the resources of the machine.
+   *
+   * @param clockAhead the minimum by which the host's clock is ahead of the control machine's;
+   *     negative if it is behind
+   */
+  public record Machine(String architecture, String hostname, String machineId, int cpus, long memoryMib, long diskFreeMib, Duration clockAhead) {}
 
-  /** Whether a removal that did not end has stopped this master's static pods. */
-  public boolean isRetired() {
-    return traces.contains(RETIRED);
+  /**
+   * The capabilities and the state of the operating system.
+   *
+   * @param cgroup the version of the cgroup hierarchy, 1 or 2
+   * @param lacks the programs that Mainstay's scripts need and that are missing on the host
+   * @param wantsReboot whether package updates require a reboot
+   */
+  public record OperatingSystem(String init, int cgroup, Set<String> lacks, List<String> swaps, boolean capSysResource, boolean conntrackWritable, boolean wantsReboot) {}
+
+  /**
+   * The host's name resolution, ports and latency.
+   *
+   * @param nameservers the number of its nameservers that pods can reach
+   * @param listeners what listens on a TCP port, by port
+   * @param hostsFile the content of /etc/hosts, with one character for each byte
+   * @param roundTrips the latency to the other masters
+   */
+  public record Network(int nameservers, Map<Integer, String> listeners, HostsFile hostsFile, RoundTrips roundTrips) {}
+
+  /**
+   * The files, systemd units and artifacts on the host.
+   *
+   * @param files the sha256 of the managed files that exist, by path
+   * @param modes their modes in octal digits, by path, as far as they are known
+   * @param units {@code ACTIVE ENABLED} by unit, as systemd reports them
+   * @param unsettled whether files were written whose changes have not taken effect yet
+   * @param artifacts the sha256 of the artifacts that are installed and unchanged
+   */
+  public record Installed(Map<String, String> files, Map<String, String> modes, Map<String, String> units, boolean unsettled, Set<String> artifacts) {
+    public boolean isActive(String unit) {
+      return units.getOrDefault(unit, "").startsWith("active ");
+    }
+
+    public boolean isEnabled(String unit) {
+      return units.getOrDefault(unit, "").endsWith(" enabled");
+    }
   }
 
-  private static final String UPGRADE = "/var/lib/mainstay/upgrade";
+  /**
+   * The state of the Kubernetes components on the host.
+   *
+   * @param kubelet the kubelet's version; empty if it is not installed
+   * @param ready whether the host's own API server is ready to serve
+   * @param foreignNode the size and version of the other cluster that the host is a node of, if
+   *     there is one
+   * @param etcdDataLost whether etcd should run here but its data is missing
+   * @param peers the peers that its etcd member cannot reach; empty if it reports none
+   * @param upgradesTo the target version of an unfinished upgrade
+   */
+  public record Kubernetes(String kubelet, boolean ready, String clusterEndpoint, Optional<String> foreignNode, boolean etcdDataLost, Optional<UnreachedPeers> peers, Optional<KubernetesVersion> upgradesTo) {}
 
-  /** Whether an upgrade of this node began and did not end. */
-  public boolean isInUpgrade() {
-    return traces.contains(UPGRADE);
+  /** The paths that a cluster or an unfinished operation has left on the host. */
+  public record Traces(Set<String> paths) {
+    /** Where a master that is being removed keeps its static pod manifests. */
+    public static final String RETIRED = "/var/lib/mainstay/retired";
+
+    private static final String UPGRADE = "/var/lib/mainstay/upgrade";
+    private static final String DRILL = "/run/mainstay/drill";
+    private static final String HOLD = "/var/lib/mainstay/etcd-restore/hold";
+    private static final String RESTORE = "/var/lib/mainstay/etcd-restore/state";
+    private static final String ETCD_DATA = "/var/lib/etcd/member";
+
+    /** Whether an unfinished removal has stopped this master's static pods. */
+    public boolean isRetired() {
+      return paths.contains(RETIRED);
+    }
+
+    /** Whether an upgrade of this node has started and not finished. */
+    public boolean isInUpgrade() {
+      return paths.contains(UPGRADE);
+    }
+
+    /** Whether a restore or recovery of etcd keeps the kubelet from starting. */
+    public boolean isHeld() {
+      return paths.contains(HOLD);
+    }
+
+    /** Whether a restore or recovery of etcd has stopped this master and not finished. */
+    public boolean isInRestore() {
+      return isHeld() || paths.contains(RESTORE);
+    }
+
+    /** Whether a drill has injected a fault here and not reverted it yet. */
+    public boolean isInDrill() {
+      return paths.contains(DRILL);
+    }
+
+    /** The sorted paths that conflict with a new node. etcd's data does no harm on a worker. */
+    public List<String> conflictingWith(NodeSpec node) {
+      return paths.stream().filter(path -> node.isMaster() || !path.equals(ETCD_DATA)).sorted().toList();
+    }
   }
 
-  private static final String DRILL = "/run/mainstay/drill";
-  private static final String HOLD = "/var/lib/mainstay/etcd-restore/hold";
-  private static final String RESTORE = "/var/lib/mainstay/etcd-restore/state";
-
-  /** Whether a restore or recovery of etcd keeps kubelet from starting. */
-  public boolean isHeld() {
-    return traces.contains(HOLD);
-  }
-
-  /** Whether a restore or recovery of etcd that stopped this master did not come to its end. */
-  public boolean isInRestore() {
-    return isHeld() || traces.contains(RESTORE);
+  public String architecture() {
+    return machine.architecture();
   }
 
   /** Whether what this finished master's etcd member had is gone, and no restore is why. */
   public boolean hasLostItsMember() {
-    return isProvisioned() && etcdDataLost && !isInRestore();
+    return isProvisioned() && kubernetes.etcdDataLost() && !traces.isInRestore();
   }
 
   /** What to do then. */
@@ -132,11 +163,6 @@ public record HostFacts(
         mainstay("apply --replace " + master),
         mainstay("etcd recover"),
         mainstay("etcd restore FILE"));
-  }
-
-  /** Whether a drill has broken something here and not healed it yet. */
-  public boolean isInDrill() {
-    return traces.contains(DRILL);
   }
 
   /** What whoever comes while a drill's fault is there is refused with. */
@@ -151,45 +177,7 @@ public record HostFacts(
 
   /** These facts of a host whose node has to be made anew. */
   public HostFacts unfinished() {
-    return new HostFacts(
-        node,
-        fingerprint,
-        architecture,
-        init,
-        cgroup,
-        hostname,
-        machineId,
-        lacks,
-        cpus,
-        memoryMib,
-        diskFreeMib,
-        swaps,
-        capSysResource,
-        conntrackWritable,
-        nameservers,
-        clockAhead,
-        listeners,
-        hostsFile,
-        identity,
-        Stage.STARTED,
-        files,
-        modes,
-        units,
-        unsettled,
-        artifacts,
-        traces,
-        clusterEndpoint,
-        foreignNode,
-        bindings,
-        etcdDataLost,
-        peers,
-        ready,
-        kubelet,
-        upgradesTo,
-        wantsReboot,
-        roundTrips,
-        settings,
-        runtime);
+    return new HostFacts(node, fingerprint, machine, os, network, identity, Stage.STARTED, installed, kubernetes, traces, bindings, settings, runtime);
   }
 
   /**
@@ -197,7 +185,7 @@ public record HostFacts(
    * {@code spec} says the same by now.
    */
   public List<Problem> changedByHand(ClusterSpec spec) {
-    return !isProvisioned() || isInRestore() || isInUpgrade()
+    return !isProvisioned() || traces.isInRestore() || traces.isInUpgrade()
         ? List.of()
         : settings.changed().stream()
             .filter(file -> !file.onlySets(spec.settings().flagsOf(file.component())))
@@ -213,14 +201,14 @@ public record HostFacts(
 
   /** The components that do not run as their manifests specify, unless a run is changing them. */
   public List<StaticPodState.Stale> staleComponents() {
-    return !isProvisioned() || isInRestore() || isInUpgrade()
+    return !isProvisioned() || traces.isInRestore() || traces.isInUpgrade()
         ? List.of()
         : runtime.staticPods().stale();
   }
 
   /** Whether its pods get nameservers that they can reach. */
   public boolean givesNameservers(ClusterSpec spec) {
-    return nameservers > 0 || hasOwnResolvConf(spec);
+    return network.nameservers() > 0 || hasOwnResolvConf(spec);
   }
 
   /** Whether the cluster file names another file for them than the one that was looked at. */
@@ -239,15 +227,6 @@ public record HostFacts(
 
   public boolean isProvisioned() {
     return stage == Stage.PROVISIONED;
-  }
-
-  /** Whether systemd says that {@code unit} is active. */
-  public boolean isActive(String unit) {
-    return units.getOrDefault(unit, "").startsWith("active ");
-  }
-
-  public boolean isEnabled(String unit) {
-    return units.getOrDefault(unit, "").endsWith(" enabled");
   }
 
   /**
@@ -285,47 +264,21 @@ public record HostFacts(
     Map<String, String> modes = new TreeMap<>();
     list(all, "mode").forEach(mode -> modes.put(after(mode), before(mode)));
     String stage = decoded(all, "stage").replace("\0", "").strip();
-    Set<String> traces = Set.copyOf(list(all, "trace"));
     Bindings bindings = bindings(all);
     return new HostFacts(
         node,
         fingerprint,
-        one(all, "architecture"),
-        one(all, "init"),
-        Integer.parseInt(one(all, "cgroup")),
-        one(all, "hostname"),
-        one(all, "machine-id"),
-        Set.copyOf(list(all, "lacks")),
-        Integer.parseInt(one(all, "cpus")),
-        Long.parseLong(one(all, "memory-mib")),
-        Long.parseLong(one(all, "disk-free-mib")),
-        List.copyOf(list(all, "swap")),
-        one(all, "cap-sys-resource").equals("1"),
-        one(all, "conntrack-writable").equals("1"),
-        Integer.parseInt(one(all, "nameservers")),
-        ahead(Long.parseLong(one(all, "clock")), from, to),
-        Map.copyOf(listeners),
-        blocks.parse(one(all, "hosts-file")),
-        NodeIdentity.parse(decoded(all, "node-json")),
-        stage.isEmpty() ? Stage.EMPTY : Stage.of(stage),
-        Map.copyOf(files),
-        Map.copyOf(modes),
-        keyed(all, "unit"),
-        one(all, "unsettled").equals("1"),
-        Set.copyOf(new HashSet<>(list(all, "artifact"))),
-        traces,
-        one(all, "cluster-endpoint"),
-        list(all, "foreign-node").stream().findFirst(),
-        bindings,
-        one(all, "etcd-data-lost").equals("1"),
-        UnreachedPeers.find(text),
-        one(all, "ready").equals("1"),
-        one(all, "kubelet"),
-        KubernetesVersion.parse(one(all, "upgrades-to")),
-        one(all, "wants-reboot").equals("1"),
-        RoundTrips.parse(
-            list(all, "master-asked"), list(all, "round-trip"), list(all, "round-trip-class")),
-        HostSettings.parse(
+        new Machine(one(all, "architecture"), one(all, "hostname"), one(all, "machine-id"), Integer.parseInt(one(all, "cpus")), Long.parseLong(one(all, "memory-mib")), Long.parseLong(one(all, "disk-free-mib")), ahead(Long.parseLong(one(all, "clock")), from, to)),
+new OperatingSystem(one(all, "init"), Integer.parseInt(one(all, "cgroup")), Set.copyOf(list(all, "lacks")), List.copyOf(list(all, "swap")), one(all, "cap-sys-resource").equals("1"), one(all, "conntrack-writable").equals("1"), one(all, "wants-reboot").equals("1")),
+new Network(Integer.parseInt(one(all, "nameservers")), Map.copyOf(listeners), blocks.parse(one(all, "hosts-file")), RoundTrips.parse(
+            list(all, "master-asked"), list(all, "round-trip"), list(all, "round-trip-class"))),
+NodeIdentity.parse(decoded(all, "node-json")),
+stage.isEmpty() ? Stage.EMPTY : Stage.of(stage),
+new Installed(Map.copyOf(files), Map.copyOf(modes), keyed(all, "unit"), one(all, "unsettled").equals("1"), Set.copyOf(new HashSet<>(list(all, "artifact")))),
+new Kubernetes(one(all, "kubelet"), one(all, "ready").equals("1"), one(all, "cluster-endpoint"), list(all, "foreign-node").stream().findFirst(), one(all, "etcd-data-lost").equals("1"), UnreachedPeers.find(text), KubernetesVersion.parse(one(all, "upgrades-to"))),
+new Traces(Set.copyOf(list(all, "trace"))),
+bindings,
+HostSettings.parse(
             one(all, "resolv-conf"),
             one(all, "loopback-nameserver"),
             !all.containsKey("hosts-unreadable"),

@@ -43,7 +43,7 @@ public record HostsBlock(
     Map<String, String> newest = Map.of();
     int generation = 0;
     for (HostFacts host : hosts) {
-      HostsFile file = host.hostsFile();
+      HostsFile file = host.network().hostsFile();
       if (!silent.isEmpty() && file.generation() > generation) {
         generation = file.generation();
         newest = file.addresses();

@@ -89,7 +89,7 @@ public final class ExpectedRemovals {
     Set<String> members = membersOf(spec, last, api);
     boolean isItsMachine =
         host.stage().compareTo(Stage.JOINED) >= 0
-            || kube.map(node -> node.machineId().equals(host.machineId())).orElse(false);
+            || kube.map(node -> node.machineId().equals(host.machine().machineId())).orElse(false);
     if (!isItsMachine) {
       return kube.isEmpty() && members.isEmpty()
           ? Optional.empty()
@@ -179,7 +179,7 @@ public final class ExpectedRemovals {
   private static List<HostsFile> blocks(Stream<HostFacts> hosts) {
     Set<List<Object>> seen = new HashSet<>();
     return hosts
-        .map(HostFacts::hostsFile)
+        .map(host -> host.network().hostsFile())
         .filter(file ->
             file.block().text().isEmpty()
                 || seen.add(List.of(file.generation(), file.block(), file.addresses().size())))

@@ -234,7 +234,7 @@ public final class FindRemovals {
                       && identity.cluster().equals(spec.name().value())
                       && clusterIds(facts).contains(identity.clusterId())
                       && (identity.machineId().isEmpty()
-                          || identity.machineId().equals(host.machineId())))
+                          || identity.machineId().equals(host.machine().machineId())))
               .orElse(false);
       if (isIt) {
         boolean isMaster =
@@ -286,7 +286,7 @@ public final class FindRemovals {
         && facts
             .api()
             .flatMap(api -> api.node(spec.kubernetesName(expected.node())))
-            .map(node -> node.machineId().equals(host.machineId()))
+            .map(node -> node.machineId().equals(host.machine().machineId()))
             .orElse(false);
   }
 

@@ -124,8 +124,8 @@ public sealed interface NodeAction extends Action.OfNodes {
     public static Reset of(NodeSpec node, HostFacts seen) {
       return new Reset(
           node,
-          seen.hostsFile().withoutBlock().text(),
-          HostFile.hosts(seen.hostsFile().text()).sha256(),
+          seen.network().hostsFile().withoutBlock().text(),
+          HostFile.hosts(seen.network().hostsFile().text()).sha256(),
           seen.identity().map(NodeIdentity::clusterId).orElse(""));
     }
   }

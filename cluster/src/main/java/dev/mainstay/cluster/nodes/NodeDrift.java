@@ -200,7 +200,7 @@ public record NodeDrift(
           });
     }
     if (bindings.settled().isEmpty()) {
-      known.add(host.hostsFile().addresses().getOrDefault(node.name().value(), now));
+      known.add(host.network().hostsFile().addresses().getOrDefault(node.name().value(), now));
     }
     return known.stream().filter(address -> !address.isEmpty() && !address.equals(now)).findFirst();
   }

@@ -56,8 +56,8 @@ public final class NodeSteps {
   /** What the hosts have in common that kubeadm must know. */
   public static KubeadmConfig.HostTraits traits(ClusterFacts facts) {
     return new KubeadmConfig.HostTraits(
-        facts.hosts().values().stream().anyMatch(host -> host.cgroup() == 1),
-        facts.hosts().values().stream().allMatch(HostFacts::conntrackWritable));
+        facts.hosts().values().stream().anyMatch(host -> host.os().cgroup() == 1),
+        facts.hosts().values().stream().allMatch(host -> host.os().conntrackWritable()));
   }
 
   /** Carries {@code action} out; false where its effect held already. */

@@ -68,7 +68,7 @@ public final class PlanAmendments {
                     ? NodeDrift.asRecorded(spec, node, host, facts.api())
                     : NodeDrift.of(spec, node, host, facts.api());
             // one in the middle of it may have the new manifests already
-            boolean isWritten = isUpgraded && (host.ready() || host.isInUpgrade());
+            boolean isWritten = isUpgraded && (host.kubernetes().ready() || host.traces().isInUpgrade());
             return isWritten ? all.withUpgrade() : allServe ? all : all.ofNow();
           })
           .ifPresent(drift -> amendments.put(node.name(), drift));

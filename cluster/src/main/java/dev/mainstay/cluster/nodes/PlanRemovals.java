@@ -256,7 +256,7 @@ public final class PlanRemovals {
                     removal.memberIds(),
                     removal
                         .host()
-                        .map(host -> ProxyTimeouts.of(host.roundTrips()))
+                        .map(host -> ProxyTimeouts.of(host.network().roundTrips()))
                         .orElse(ProxyTimeouts.NEAR))));
         after = lastOf(removal);
       }
@@ -330,7 +330,7 @@ public final class PlanRemovals {
     }
     List<Member> members = facts.api().get().members();
     for (NodeSpec master : spec.masters()) {
-      boolean retired = facts.host(master.name()).map(HostFacts::isRetired).orElse(false);
+      boolean retired = facts.host(master.name()).map(host -> host.traces().isRetired()).orElse(false);
       if (retired
           && removals.stream().noneMatch(one -> one.node().name().equals(master.name()))
           && members.stream().noneMatch(one -> one.name().equals(spec.kubernetesName(master).value()))) {
@@ -355,7 +355,7 @@ public final class PlanRemovals {
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       boolean drained = facts.kubeNode(spec, node).map(ClusterApi.KubeNode::drained).orElse(false);
-      boolean retired = facts.host(node.name()).map(HostFacts::isRetired).orElse(false);
+      boolean retired = facts.host(node.name()).map(host -> host.traces().isRetired()).orElse(false);
       if (!leaving.contains(node.name()) && (drained || retired)) {
         steps.add(
             new Step<>(

@@ -129,8 +129,8 @@ public final class ResetCluster {
   private static boolean isUntouched(HostFacts host) {
     return host.identity().isEmpty()
         && host.stage() == Stage.EMPTY
-        && host.artifacts().isEmpty()
-        && host.hostsFile().generation() == 0;
+        && host.installed().artifacts().isEmpty()
+        && host.network().hostsFile().generation() == 0;
   }
 
   /** Carries the reset out; one result a host. */

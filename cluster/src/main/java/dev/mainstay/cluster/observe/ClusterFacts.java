@@ -114,7 +114,7 @@ public record ClusterFacts(
         .flatMap(host ->
             kubeNode(spec, node)
                 .filter(kube ->
-                    !kube.machineId().isEmpty() && !kube.machineId().equals(host.machineId()))
+                    !kube.machineId().isEmpty() && !kube.machineId().equals(host.machine().machineId()))
                 // of one that nobody reports any more it is merely old
                 .filter(ClusterApi.KubeNode::ready)
                 .filter(kube -> !host.bindings().local().contains(kube.internalIp()))
@@ -126,7 +126,7 @@ public record ClusterFacts(
                             kube.internalIp(),
                             kube.machineId(),
                             node.address(),
-                            host.machineId())));
+                            host.machine().machineId())));
   }
 
   /**
@@ -142,7 +142,7 @@ public record ClusterFacts(
     return spec.masters().stream()
         .filter(master ->
             host(master.name())
-                .filter(host -> host.isProvisioned() && !host.isRetired() && !host.isHeld())
+                .filter(host -> host.isProvisioned() && !host.traces().isRetired() && !host.traces().isHeld())
                 .isPresent())
         .filter(master ->
             !members.contains(spec.kubernetesName(master).value())
@@ -180,7 +180,7 @@ public record ClusterFacts(
 
   /** Whether the apiserver of {@code master} was seen ready. */
   public boolean isReady(NodeSpec master) {
-    return host(master.name()).map(HostFacts::ready).orElse(false);
+    return host(master.name()).map(host -> host.kubernetes().ready()).orElse(false);
   }
 
   /**

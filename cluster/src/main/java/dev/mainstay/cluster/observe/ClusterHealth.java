@@ -47,7 +47,7 @@ public final class ClusterHealth {
     List<Lack> silent = new ArrayList<>();
     for (NodeSpec master : spec.masters()) {
       Optional<HostFacts> host = facts.host(master.name());
-      if (host.map(HostFacts::ready).orElse(false)) {
+      if (host.map(seen -> seen.kubernetes().ready()).orElse(false)) {
         serving.add(master.name());
       } else if (host.map(HostFacts::isProvisioned).orElse(false)) {
         silent.add(new Lack(master.name().value(), "the API server is not ready"));

@@ -162,7 +162,7 @@ public final class Observe {
     List<NodeSpec> ready = new ArrayList<>();
     for (NodeSpec master : spec.masters()) {
       HostFacts host = facts.get(master.name());
-      if (host != null && host.ready() && findsAQuorum(spec, facts, host) && host.isNode()) {
+      if (host != null && host.kubernetes().ready() && findsAQuorum(spec, facts, host) && host.isNode()) {
         ready.add(master);
       }
     }
@@ -176,7 +176,7 @@ public final class Observe {
    */
   private static boolean findsAQuorum(
       ClusterSpec spec, Map<NodeName, HostFacts> facts, HostFacts master) {
-    Map<String, String> addresses = master.hostsFile().addresses();
+    Map<String, String> addresses = master.network().hostsFile().addresses();
     List<NodeSpec> peers = ClusterFacts.members(spec, facts);
     long found =
         peers.stream()

@@ -190,7 +190,7 @@ public final class ControlPlane {
     Set<String> addresses = new TreeSet<>(Set.of(node.address().value()));
     facts
         .host(node.name())
-        .map(host -> host.hostsFile().addresses().get(node.name().value()))
+        .map(host -> host.network().hostsFile().addresses().get(node.name().value()))
         .ifPresent(addresses::add);
     List<String> arguments = new ArrayList<>(List.of(spec.kubernetesName(node).value()));
     arguments.addAll(addresses);

@@ -83,9 +83,9 @@ public record HostDrift(
     List<HostFile> differing =
         wanted.stream()
             .filter(file ->
-                !file.isWhatIsThere(host.files().get(file.path()), host.modes().get(file.path())))
+                !file.isWhatIsThere(host.installed().files().get(file.path()), host.installed().modes().get(file.path())))
             .toList();
-    HostsFile hosts = host.hostsFile();
+    HostsFile hosts = host.network().hostsFile();
     Optional<HostFile> newHosts =
         hosts.isCurrent(block) && host.settings().hostsReadable()
             ? Optional.empty()
@@ -107,14 +107,14 @@ public record HostDrift(
         differing,
         newHosts,
         stale,
-        units(host, wanted).filter(unit -> !host.isActive(unit) || !host.isEnabled(unit)).toList(),
+        units(host, wanted).filter(unit -> !host.installed().isActive(unit) || !host.installed().isEnabled(unit)).toList(),
         roundTrip(host, differing),
-        proxyFileIsRight && host.isActive("mainstay-proxy")
+        proxyFileIsRight && host.installed().isActive("mainstay-proxy")
             ? proxyElsewhere(spec, node, host, block)
             : Optional.empty(),
         node.isMaster() && host.isProvisioned() && authorityLost(host),
         host.isNode() ? kernel(spec, host) : List.of(),
-        host.unsettled(),
+        host.installed().unsettled(),
         host.runtime().hasNewDropIns());
   }
 
@@ -132,16 +132,16 @@ public record HostDrift(
     String authority = host.bindings().fingerprints().get(AUTHORITY);
     // without that one there is none to lay
     return authority != null
-        && !(authority.equals(host.files().get(ProxyConfig.AUTHORITY))
-            && host.modes().getOrDefault(ProxyConfig.AUTHORITY, "644").equals("644"));
+        && !(authority.equals(host.installed().files().get(ProxyConfig.AUTHORITY))
+            && host.installed().modes().getOrDefault(ProxyConfig.AUTHORITY, "644").equals("644"));
   }
 
   private static Optional<Duration> roundTrip(HostFacts host, List<HostFile> differing) {
     return differing.stream()
         .filter(
-            file -> file.path().equals(ProxyConfig.PATH) && host.files().containsKey(file.path()))
+            file -> file.path().equals(ProxyConfig.PATH) && host.installed().files().containsKey(file.path()))
         .map(file -> ProxyConfig.timeouts(file.content()))
-        .filter(wanted -> wanted != ProxyTimeouts.inForce(host.roundTrips()))
+        .filter(wanted -> wanted != ProxyTimeouts.inForce(host.network().roundTrips()))
         .map(ProxyTimeouts::limit)
         .findFirst();
   }
@@ -150,7 +150,7 @@ public record HostDrift(
     return Stream.of(
             UNITS.stream(),
             // before it is a node kubelet has nothing to run with
-            Stream.of(KUBELET).filter(_ -> host.isProvisioned() && !host.isHeld()),
+            Stream.of(KUBELET).filter(_ -> host.isProvisioned() && !host.traces().isHeld()),
             wanted.stream()
                 .filter(file -> !file.isAbsent())
                 .flatMap(file -> Stream.ofNullable(OPTIONAL_UNITS.get(file.path()))))
@@ -165,7 +165,7 @@ public record HostDrift(
     }
     Map<String, String> addresses = block.addresses();
     Map<String, String> wanted = new HashMap<>();
-    boolean serves = node.isMaster() && host.isProvisioned() && !host.isRetired();
+    boolean serves = node.isMaster() && host.isProvisioned() && !host.traces().isRetired();
     if (running.containsKey("self") || serves) {
       wanted.put("self", "127.0.0.1:6443");
     } else {

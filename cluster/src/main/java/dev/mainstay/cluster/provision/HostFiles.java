@@ -78,10 +78,10 @@ public final class HostFiles {
                 spec.name().value(),
                 node.name().value(),
                 node.role().word(),
-                facts.machineId())
+                facts.machine().machineId())
             .file());
-    files.add(ProxyConfig.render(spec, node, mode, ProxyTimeouts.of(facts.roundTrips())));
-    files.add(KubeadmConfig.kubeletPatch(spec, facts.settings().resolvConf(), facts.cgroup() == 1));
+    files.add(ProxyConfig.render(spec, node, mode, ProxyTimeouts.of(facts.network().roundTrips())));
+    files.add(KubeadmConfig.kubeletPatch(spec, facts.settings().resolvConf(), facts.os().cgroup() == 1));
     if (node.isMaster()) {
       files.addAll(KubeadmConfig.patches(spec, node));
       // a master in use gets other ones with the apiserver that reads them, when it is its turn
@@ -96,7 +96,7 @@ public final class HostFiles {
       }
     }
     pauseImage.ifPresent(image -> files.add(containerd(facts, image)));
-    files.addAll(RegistryMirrors.of(spec, facts.files().keySet()));
+    files.addAll(RegistryMirrors.of(spec, facts.installed().files().keySet()));
     files.add(
         new HostFile(
             "/etc/crictl.yaml",
@@ -176,7 +176,7 @@ public final class HostFiles {
             .replace("DROP_INS", HostDrift.DROP_INS)
             .replace("PAUSE", pauseImage)
             .replace("MIRRORS", HostPaths.REGISTRIES)
-            .replace("RESTRICT", String.valueOf(!facts.capSysResource())));
+            .replace("RESTRICT", String.valueOf(!facts.os().capSysResource())));
   }
 
   private static HostFile sysctls(ClusterSpec spec) {
@@ -277,7 +277,7 @@ public final class HostFiles {
             Environment="HTTP_PROXY=%s" "HTTPS_PROXY=%s" "NO_PROXY=%s"
             """
                 .formatted(url, url, none));
-    if (earlier.sha256().equals(facts.files().get(CONTAINERD_PROXY))) {
+    if (earlier.sha256().equals(facts.installed().files().get(CONTAINERD_PROXY))) {
       // it says the same, and another form would restart containerd
       return List.of(earlier, HostFile.absent(CONTAINERD_ENVIRONMENT));
     }

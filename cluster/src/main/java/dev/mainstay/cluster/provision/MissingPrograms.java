@@ -13,7 +13,7 @@ final class MissingPrograms {
 
   /** Adds problems for those that it lacks. */
   static void check(DeliverySpec delivery, HostFacts seen, String where, List<Problem> problems) {
-    Set<String> lacks = new TreeSet<>(seen.lacks());
+    Set<String> lacks = new TreeSet<>(seen.os().lacks());
     if (lacks.remove("bash 5")) {
       problems.add(
           Problem.error(

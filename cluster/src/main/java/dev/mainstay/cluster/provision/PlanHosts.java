@@ -91,7 +91,7 @@ public final class PlanHosts {
     int newest = 0;
     boolean allCurrent = true;
     for (HostFacts host : facts.hosts().values()) {
-      HostsFile hosts = host.hostsFile();
+      HostsFile hosts = host.network().hostsFile();
       newest = Math.max(newest, hosts.generation());
       // a host without a block is new: it takes the generation that the others have
       allCurrent &= hosts.generation() == 0 || hosts.isCurrent(block);
@@ -110,7 +110,7 @@ public final class PlanHosts {
   }
 
   private void prepare(NodeSpec node, HostFacts host, String phase, Set<String> after) {
-    boolean fresh = host.stage() == Stage.EMPTY && host.artifacts().isEmpty();
+    boolean fresh = host.stage() == Stage.EMPTY && host.installed().artifacts().isEmpty();
     List<Artifact> lacking = lacking(node, host);
     Set<String> before = new HashSet<>();
     // etcd waits for its disk: never on all masters at once
@@ -125,7 +125,7 @@ public final class PlanHosts {
     List<Artifact> images =
         lacking.stream().filter(artifact -> artifact.kind() == Kind.IMAGE).toList();
     // containerd's new configuration may name an image that is among them
-    boolean imagesFirst = !images.isEmpty() && host.isNode() && host.isActive("containerd");
+    boolean imagesFirst = !images.isEmpty() && host.isNode() && host.installed().isActive("containerd");
     if (imagesFirst) {
       before = Set.of(importImages(DELIVER, node, images, before));
     }
@@ -146,7 +146,7 @@ public final class PlanHosts {
    */
   private Set<String> turn(NodeSpec node, HostFacts host, List<Artifact> lacking) {
     if (!host.isNode()
-        || !host.isActive("containerd")
+        || !host.installed().isActive("containerd")
         || upgraded.contains(node.name())
         || lacking.stream().noneMatch(artifact -> artifact.kind() == Kind.BINARY)) {
       return served(node);
@@ -158,7 +158,7 @@ public final class PlanHosts {
 
   private List<Artifact> lacking(NodeSpec node, HostFacts host) {
     return bundle.on(host.architecture()).artifactsFor(node.role()).stream()
-        .filter(artifact -> !host.artifacts().contains(artifact.sha256()))
+        .filter(artifact -> !host.installed().artifacts().contains(artifact.sha256()))
         .toList();
   }
 
@@ -176,7 +176,7 @@ public final class PlanHosts {
     for (NodeSpec node : spec.nodes()) {
       List<Map.Entry<String, String>> kept =
           facts.host(node.name()).stream()
-              .flatMap(host -> host.files().entrySet().stream())
+              .flatMap(host -> host.installed().files().entrySet().stream())
               .filter(file -> file.getKey().startsWith(HostPaths.SHARED + "/"))
               .toList();
       if (kept.stream().anyMatch(file -> file.getKey().endsWith(".gz"))) {
@@ -204,7 +204,7 @@ public final class PlanHosts {
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {
     return lacking.stream()
         .filter(
-            artifact -> !host.files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
+            artifact -> !host.installed().files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
         .toList();
   }
 
@@ -270,7 +270,7 @@ public final class PlanHosts {
       return Optional.empty();
     }
     Set<String> after = new HashSet<>(first);
-    if (host.isNode() && host.isActive("containerd") && drift.changesNode()) {
+    if (host.isNode() && host.installed().isActive("containerd") && drift.changesNode()) {
       // what does not start here would start nowhere. Who is down already waits for nobody, and
       // nobody for him
       after.addAll(disturbed);
@@ -296,7 +296,7 @@ public final class PlanHosts {
                 fresh || !drift.disturbsNode() ? Disruption.NONE : Disruption.NODE,
                 after,
                 new HostAction.Configure(
-                    node, drift, HostFile.hosts(host.hostsFile().text()).sha256()))));
+                    node, drift, HostFile.hosts(host.network().hostsFile().text()).sha256()))));
   }
 
   private ProxyConfig.Mode mode(NodeSpec node, HostFacts host) {

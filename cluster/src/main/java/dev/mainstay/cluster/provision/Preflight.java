@@ -72,24 +72,24 @@ public final class Preflight {
       String where = node.name() + " (" + node.address() + ")";
       HostFacts seen = host.get();
       checkOwner(spec, node, seen, where, problems);
-      NodeSpec twin = machineIds.putIfAbsent(seen.machineId(), node);
+      NodeSpec twin = machineIds.putIfAbsent(seen.machine().machineId(), node);
       if (twin != null) {
         problems.add(
             Problem.error(
                 ProvisionError.DUPLICATE_MACHINE_ID,
                 where,
-                "has the same machine ID as " + twin.name() + ": " + seen.machineId(),
+                "has the same machine ID as " + twin.name() + ": " + seen.machine().machineId(),
                 "If the host is a clone, run `rm /etc/machine-id /var/lib/dbus/machine-id` and"
                     + " `systemd-machine-id-setup` on it, then reboot it. Otherwise two nodes in"
                     + " the cluster file point to the same machine."));
       }
-      NodeSpec namesake = hostnames.putIfAbsent(seen.hostname(), node);
+      NodeSpec namesake = hostnames.putIfAbsent(seen.machine().hostname(), node);
       if (namesake != null) {
         Problem same =
             Problem.error(
                 ProvisionError.DUPLICATE_HOSTNAME,
                 where,
-                "has the same hostname as " + namesake.name() + ": " + seen.hostname(),
+                "has the same hostname as " + namesake.name() + ": " + seen.machine().hostname(),
                 "Run `hostnamectl set-hostname %s` on the host.".formatted(node.name()));
         boolean nodes =
             seen.isNode() && facts.host(namesake.name()).filter(HostFacts::isNode).isPresent();
@@ -127,7 +127,7 @@ public final class Preflight {
       if (seen.stage() == Stage.EMPTY) {
         checkRoom(node, seen, where, problems);
         HostHazards.check(spec, seen, where, problems);
-        if (seen.wantsReboot()) {
+        if (seen.os().wantsReboot()) {
           problems.add(
               Problem.warning(
                   ProvisionError.REBOOT_BEFORE_JOIN,
@@ -171,19 +171,19 @@ public final class Preflight {
                             + " free the host, but it would also destroy that cluster.",
                         mainstay("reset"), identity.cluster())));
       }
-      if (!identity.machineId().isEmpty() && !identity.machineId().equals(seen.machineId())) {
+      if (!identity.machineId().isEmpty() && !identity.machineId().equals(seen.machine().machineId())) {
         problems.add(
             Problem.error(
                 ProvisionError.CLONED_HOST,
                 where,
                 "the machine ID has changed from %s to %s since the host became a node, so it may be a clone of %s"
-                    .formatted(identity.machineId(), seen.machineId(), identity.node()),
+                    .formatted(identity.machineId(), seen.machine().machineId(), identity.node()),
                 "Give this address back to the node's original machine. If you changed the ID deliberately, update it in %s on the host."
                     .formatted(NodeIdentity.PATH)));
       }
-    } else if (seen.foreignNode().isPresent()) {
+    } else if (seen.kubernetes().foreignNode().isPresent()) {
       String about =
-          Stream.of(seen.clusterEndpoint(), seen.foreignNode().get())
+          Stream.of(seen.kubernetes().clusterEndpoint(), seen.kubernetes().foreignNode().get())
               .filter(text -> !text.isEmpty())
               .collect(Collectors.joining("; "));
       problems.add(
@@ -193,26 +193,18 @@ public final class Preflight {
               "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
               "Use a free host. To reuse this one, drain and delete its node in the other cluster,"
                   + " then stop Kubernetes on it."));
-    } else if (!traces(node, seen).isEmpty()) {
+    } else if (!seen.traces().conflictingWith(node).isEmpty()) {
       problems.add(
           Problem.error(
               ProvisionError.LEFTOVER_CLUSTER_FILES,
               where,
               "has leftover files from another cluster"
-                  + (seen.clusterEndpoint().isEmpty() ? "" : " (" + seen.clusterEndpoint() + ")")
+                  + (seen.kubernetes().clusterEndpoint().isEmpty() ? "" : " (" + seen.kubernetes().clusterEndpoint() + ")")
                   + ": "
-                  + String.join(", ", traces(node, seen).stream().limit(3).toList()),
+                  + String.join(", ", seen.traces().conflictingWith(node).stream().limit(3).toList()),
               "If they are no longer needed, run `kubeadm reset -f` or the other tool's uninstaller"
                   + " on the host. Then delete what remains of these paths."));
     }
-  }
-
-  /** Whatever has its data where only masters have etcd's does no worker any harm. */
-  private static List<String> traces(NodeSpec node, HostFacts seen) {
-    return seen.traces().stream()
-        .filter(trace -> node.isMaster() || !trace.equals("/var/lib/etcd/member"))
-        .sorted()
-        .toList();
   }
 
   private static void checkMachine(
@@ -226,43 +218,43 @@ public final class Preflight {
               "the architecture %s is not supported".formatted(seen.architecture()),
               "Use an x86_64 or aarch64 host."));
     }
-    if (!seen.init().equals("systemd")) {
+    if (!seen.os().init().equals("systemd")) {
       problems.add(
           Problem.error(
               ProvisionError.SYSTEMD_REQUIRED,
               where,
-              "the init system is %s, not systemd".formatted(seen.init()),
+              "the init system is %s, not systemd".formatted(seen.os().init()),
               "Use a host that runs systemd."));
     }
     checkSwap(spec, seen, where, problems);
-    if (seen.clockAhead().abs().compareTo(MAX_SKEW) > 0) {
+    if (seen.machine().clockAhead().abs().compareTo(MAX_SKEW) > 0) {
       problems.add(
           Problem.error(
               ProvisionError.CLOCK_SKEW,
               where,
               "the host's clock is %s s %s this machine's clock"
                   .formatted(
-                      seen.clockAhead().abs().toSeconds(),
-                      seen.clockAhead().isNegative() ? "behind" : "ahead of"),
+                      seen.machine().clockAhead().abs().toSeconds(),
+                      seen.machine().clockAhead().isNegative() ? "behind" : "ahead of"),
               "Set up time synchronization (systemd-timesyncd or chrony) on the host and on this"
                   + " machine."));
     }
-    if (node.isMaster() && seen.cpus() < MASTER_CPUS) {
+    if (node.isMaster() && seen.machine().cpus() < MASTER_CPUS) {
       problems.add(
           Problem.error(
               ProvisionError.TOO_FEW_CPUS,
               where,
-              "has " + seen.cpus() + " CPU, but a master needs " + MASTER_CPUS,
+              "has " + seen.machine().cpus() + " CPU, but a master needs " + MASTER_CPUS,
               "Add CPUs, or make the host a worker."));
     }
     long memory = node.isMaster() ? MASTER_MEMORY_MIB : WORKER_MEMORY_MIB;
-    if (seen.memoryMib() < memory) {
+    if (seen.machine().memoryMib() < memory) {
       problems.add(
           Problem.error(
               ProvisionError.TOO_LITTLE_MEMORY,
               where,
               "has %d MiB of memory, but a %s needs %d MiB"
-                  .formatted(seen.memoryMib(), node.role().word(), memory),
+                  .formatted(seen.machine().memoryMib(), node.role().word(), memory),
               "Add memory to the host."));
     }
   }
@@ -272,12 +264,12 @@ public final class Preflight {
     if (Boolean.FALSE.equals(spec.settings().kubelet().get("failSwapOn"))) {
       return;
     }
-    if (!seen.swaps().isEmpty()) {
+    if (!seen.os().swaps().isEmpty()) {
       problems.add(
           Problem.error(
               ProvisionError.SWAP_ENABLED,
               where,
-              "swap is enabled: " + String.join(", ", seen.swaps()),
+              "swap is enabled: " + String.join(", ", seen.os().swaps()),
               Stream.concat(Stream.of("Run `swapoff -a`"), keepSwapOff(seen).stream())
                   .collect(Collectors.joining(" and ", "", "."))));
     } else if (!seen.settings().swapAtBoot().isEmpty()) {
@@ -309,8 +301,8 @@ public final class Preflight {
    * cluster begins, and where fewer than two hosts have one.
    */
   private static boolean isLeftOut(ClusterSpec spec, HostFacts seen, ClusterFacts facts) {
-    long others = facts.hosts().values().stream().filter(host -> host.nameservers() > 0).count();
-    return seen.nameservers() == 0
+    long others = facts.hosts().values().stream().filter(host -> host.network().nameservers() > 0).count();
+    return seen.network().nameservers() == 0
         && !facts.clusterExists()
         && others > 0
         && (others < 2 || facts.founder(spec).name().equals(seen.node()));
@@ -320,7 +312,7 @@ public final class Preflight {
   private static void checkOwnResolvConf(
       ClusterSpec spec, HostFacts seen, String where, List<Problem> problems) {
     String file = spec.settings().nameserverFile().orElse("");
-    if (!seen.files().containsKey(file)) {
+    if (!seen.installed().files().containsKey(file)) {
       problems.add(
           Problem.error(
               ProvisionError.RESOLV_CONF_MISSING,
@@ -337,7 +329,7 @@ public final class Preflight {
       ClusterSpec spec, HostFacts seen, String where, List<Problem> problems) {
     ApiServerFlags.onHosts(spec.settings().apiServer())
         .forEach((flag, file) -> {
-          if (!seen.files().containsKey(file)) {
+          if (!seen.installed().files().containsKey(file)) {
             problems.add(
                 Problem.error(
                     ProvisionError.APISERVER_FILE_MISSING,
@@ -364,7 +356,7 @@ public final class Preflight {
               "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
                   + ", or put it in a separate file and set `kubelet: {resolvConf: FILE}`."));
-    } else if (own.isPresent() && seen.nameservers() == 0) {
+    } else if (own.isPresent() && seen.network().nameservers() == 0) {
       problems.add(
           Problem.warning(
               ProvisionError.NAMESERVER_UNUSABLE,
@@ -390,7 +382,7 @@ public final class Preflight {
 
   private static void checkWay(
       NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
-    Duration farthest = seen.roundTrips().farthest().orElse(Duration.ZERO);
+    Duration farthest = seen.network().roundTrips().farthest().orElse(Duration.ZERO);
     Duration most = ProxyTimeouts.REMOTE.limit();
     String what = "a round trip to the farthest master takes %d ms".formatted(farthest.toMillis());
     if (farthest.compareTo(most) > 0) {
@@ -415,20 +407,20 @@ public final class Preflight {
 
   private static void checkRoom(
       NodeSpec node, HostFacts seen, String where, List<Problem> problems) {
-    if (seen.diskFreeMib() < DISK_MIB && seen.artifacts().isEmpty()) {
+    if (seen.machine().diskFreeMib() < DISK_MIB && seen.installed().artifacts().isEmpty()) {
       problems.add(
           Problem.error(
               ProvisionError.NOT_ENOUGH_DISK_SPACE,
               where,
               "/var/lib has %d MiB free, but a node needs %d MiB"
-                  .formatted(seen.diskFreeMib(), DISK_MIB),
+                  .formatted(seen.machine().diskFreeMib(), DISK_MIB),
               "Free disk space on the host."));
     }
     List<HostSettings.Mount> used =
         seen.settings().mounts().stream()
             .filter(mount -> node.isMaster() || !mount.folder().equals("/var/lib/etcd"))
             .toList();
-    if (seen.artifacts().isEmpty()) {
+    if (seen.installed().artifacts().isEmpty()) {
       used.stream()
           .collect(
               Collectors.groupingBy(
@@ -457,12 +449,12 @@ public final class Preflight {
                     .formatted(mount.point())));
       }
     }
-    if (seen.foreignNode().isPresent()) {
+    if (seen.kubernetes().foreignNode().isPresent()) {
       return; // whoever has the ports is in use
     }
-    boolean ourProxy = seen.isActive("mainstay-proxy");
+    boolean ourProxy = seen.installed().isActive("mainstay-proxy");
     for (int port : node.isMaster() ? MASTER_PORTS : WORKER_PORTS) {
-      String listener = seen.listeners().get(port);
+      String listener = seen.network().listeners().get(port);
       if (listener != null
           && !listener.equals(CheckPorts.LISTENER)
           && !(ourProxy && listener.equals("haproxy"))) {

@@ -37,10 +37,10 @@ final class UnmanagedInterfaces {
 
   static List<HostFile> of(HostFacts facts) {
     List<HostFile> files = new ArrayList<>();
-    if (facts.isActive("systemd-networkd")) {
+    if (facts.installed().isActive("systemd-networkd")) {
       files.add(NETWORKD);
     }
-    if (facts.isActive("NetworkManager")) {
+    if (facts.installed().isActive("NetworkManager")) {
       files.add(NETWORK_MANAGER);
     }
     return files;

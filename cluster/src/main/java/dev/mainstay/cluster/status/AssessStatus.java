@@ -311,8 +311,8 @@ public final class AssessStatus {
       problems.add(
           Problem.error(unreachable.code(), where, unreachable.what(), unreachable.remedy()));
     }
-    boolean proxyActive = host.map(seen -> seen.isActive("mainstay-proxy")).orElse(false);
-    boolean inDrill = host.map(HostFacts::isInDrill).orElse(false);
+    boolean proxyActive = host.map(seen -> seen.installed().isActive("mainstay-proxy")).orElse(false);
+    boolean inDrill = host.map(seen -> seen.traces().isInDrill()).orElse(false);
     if (inDrill) {
       problems.add(
           Problem.warning(
@@ -328,7 +328,7 @@ public final class AssessStatus {
     }
     boolean isAnother =
         host.filter(seen -> seen.stage() == Stage.EMPTY)
-            .flatMap(seen -> kube.map(its -> !its.machineId().equals(seen.machineId())))
+            .flatMap(seen -> kube.map(its -> !its.machineId().equals(seen.machine().machineId())))
             .orElse(false);
     if (isAnother) {
       problems.add(
@@ -342,7 +342,7 @@ public final class AssessStatus {
                       + " meant to replace the node, run %s.",
                   mainstay("apply --replace " + node.name()))));
     }
-    String hostsBlock = host.map(seen -> hostsBlock(block, seen.hostsFile())).orElse("unknown");
+    String hostsBlock = host.map(seen -> hostsBlock(block, seen.network().hostsFile())).orElse("unknown");
     if (hostsBlock.equals("old")
         || (hostsBlock.equals("missing") && kube.isPresent() && !isAnother)) {
       problems.add(
@@ -388,7 +388,7 @@ public final class AssessStatus {
         .ifPresent(what ->
             problems.add(
                 Problem.warning(StatusError.NODE_VERSION_DIFFERS, where, what, toVersion)));
-    host.filter(seen -> seen.isProvisioned() && seen.wantsReboot())
+    host.filter(seen -> seen.isProvisioned() && seen.os().wantsReboot())
         .ifPresent(_ ->
             problems.add(
                 Problem.warning(
@@ -406,14 +406,14 @@ public final class AssessStatus {
                     where,
                     "has lost its etcd data",
                     HostFacts.madeAnew(node.name()))));
-    host.filter(HostFacts::isInRestore)
+    host.filter(seen -> seen.traces().isInRestore())
         .ifPresent(seen ->
             problems.add(
                 Problem.warning(
                     EtcdError.RESTORE_UNFINISHED,
                     where,
                     "an etcd restore or recovery has not finished on this master"
-                        + (seen.isHeld() ? "; its kubelet is kept stopped" : ""),
+                        + (seen.traces().isHeld() ? "; its kubelet is kept stopped" : ""),
                     PlanRestore.GO_ON)));
     problems.addAll(CertificateHealth.problems(where, certificates, now));
     if (node.isMaster()) {
@@ -488,11 +488,11 @@ public final class AssessStatus {
                     parameter + ", so pods on this node cannot reach other pods",
                     ADVICE)));
     for (String unit : drift.unitsDown()) {
-      if (PODS_NEED.contains(unit) && !host.isActive(unit)) {
+      if (PODS_NEED.contains(unit) && !host.installed().isActive(unit)) {
         // its Node is called Ready for a while yet
         problems.add(
             Problem.error(StatusError.UNIT_NOT_RUNNING, where, unit + " is not running", ADVICE));
-      } else if (!unit.equals("mainstay-proxy") || host.isActive(unit)) {
+      } else if (!unit.equals("mainstay-proxy") || host.installed().isActive(unit)) {
         differs.add(
             (unit.contains(".") ? unit : unit + ".service")
                 + " is not running or is not enabled at boot");

@@ -52,7 +52,7 @@ final class ProbeKubelets {
       if (ready.contains(spec.kubernetesName(node).value())
           && facts
               .host(node.name())
-              .filter(host -> host.isActive("kubelet") && !host.isInDrill())
+              .filter(host -> host.installed().isActive("kubelet") && !host.traces().isInDrill())
               .isPresent()) {
         nodes.add(spec.kubernetesName(node).value());
       }

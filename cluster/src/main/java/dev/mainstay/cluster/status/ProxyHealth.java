@@ -54,7 +54,7 @@ final class ProxyHealth {
 
   private static boolean serves(
       NodeSpec master, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
-    return facts.host(master.name()).map(HostFacts::ready).orElse(false)
+    return facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false)
         && healths.getOrDefault(master.name(), HostHealth.NONE).serving();
   }
 }

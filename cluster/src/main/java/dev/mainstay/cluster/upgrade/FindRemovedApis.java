@@ -34,7 +34,7 @@ public final class FindRemovedApis {
             .filter(master ->
                 facts
                     .host(master.name())
-                    .filter(HostFacts::ready)
+                    .filter(host -> host.kubernetes().ready())
                     .filter(host -> UpgradePath.isBehind(host, spec.kubernetes()))
                     .isPresent())
             .toList();

@@ -170,14 +170,14 @@ public final class PlanUpgrade {
     return hasBegun()
         || spec.masters().stream()
             .flatMap(master -> facts.host(master.name()).stream())
-            .anyMatch(HostFacts::isInUpgrade);
+            .anyMatch(host -> host.traces().isInUpgrade());
   }
 
   /** Whether the cluster knows {@code node} with the new version. */
   private boolean isUpgraded(NodeSpec node) {
     return facts
         .kubeNode(spec, node)
-        .flatMap(seen -> KubernetesVersion.parse(seen.kubelet()))
+        .flatMap(seen -> KubernetesVersion.parse(seen.kubernetes().kubelet()))
         .filter(version -> version.compareTo(spec.kubernetes()) >= 0)
         .isPresent();
   }
@@ -199,7 +199,7 @@ public final class PlanUpgrade {
         spec.masters().stream().anyMatch(facts::isReady)
             || masters.stream()
                 .flatMap(master -> facts.host(master.name()).stream())
-                .noneMatch(HostFacts::isInUpgrade);
+                .noneMatch(host -> host.traces().isInUpgrade());
     if (!masters.isEmpty() && answers) {
       previous = Set.of(snapshot(ready));
     }
@@ -207,7 +207,7 @@ public final class PlanUpgrade {
     // one that a run left half upgraded waits for nobody; each does the same when its turn comes
     if (masters.stream()
         .flatMap(master -> facts.host(master.name()).stream())
-        .noneMatch(HostFacts::isInUpgrade)) {
+        .noneMatch(host -> host.traces().isInUpgrade())) {
       masters.stream()
           .filter(facts::isReady)
           .forEach(master -> prepared.add(prepare(master, ready)));
@@ -357,14 +357,14 @@ public final class PlanUpgrade {
     if (host.isEmpty() || upgraded.contains(node.name())) {
       return false;
     }
-    if (host.get().files().containsKey(HostPaths.KUBELET_BEFORE)) {
+    if (host.get().installed().files().containsKey(HostPaths.KUBELET_BEFORE)) {
       return true; // a change of them did not end
     }
     HostSettings settings = host.get().settings();
     if (settings.nameserversGone().filter(gone -> hasOthers(gone, settings)).isPresent()) {
       return true;
     }
-    String told = host.get().files().get(HostPaths.KUBELET_SETTINGS);
+    String told = host.get().installed().files().get(HostPaths.KUBELET_SETTINGS);
     return told == null
         ? !spec.settings().kubelet().isEmpty() || isRecordedOtherwise()
         : !told.equals(KubeletSettings.file(spec).sha256());
@@ -455,7 +455,7 @@ public final class PlanUpgrade {
     return facts.host(node.name()).stream()
         .flatMap(host ->
             bundle.on(host.architecture()).artifactsFor(node.role()).stream()
-                .filter(artifact -> !host.artifacts().contains(artifact.sha256())))
+                .filter(artifact -> !host.installed().artifacts().contains(artifact.sha256())))
         .filter(artifact -> artifact.kind() == Kind.BINARY)
         .toList();
   }

@@ -58,7 +58,7 @@ public record Reboots(Set<NodeName> nodes, List<NodeName> waiting) {
             .filter(name ->
                 facts
                     .host(name)
-                    .filter(host -> host.isProvisioned() && host.wantsReboot())
+                    .filter(host -> host.isProvisioned() && host.os().wantsReboot())
                     .isPresent())
             .toList();
     Set<NodeName> nodes = new HashSet<>(named);

@@ -50,7 +50,7 @@ public final class UpgradePath {
    * upgrade that did not end left parts of the old one.
    */
   static Optional<KubernetesVersion> runs(HostFacts host) {
-    Optional<KubernetesVersion> kubelet = KubernetesVersion.parse(host.kubelet());
+    Optional<KubernetesVersion> kubelet = KubernetesVersion.parse(host.kubernetes().kubelet());
     Matcher apiserver =
         APISERVER.matcher(host.bindings().manifests().getOrDefault("kube-apiserver", ""));
     Optional<KubernetesVersion> serves =
@@ -81,7 +81,7 @@ public final class UpgradePath {
   /** Whether {@code host} has an older version than {@code wanted}, or an upgrade did not end. */
   static boolean isBehind(HostFacts host, KubernetesVersion wanted) {
     return host.isNode()
-        && (host.isInUpgrade()
+        && (host.traces().isInUpgrade()
             || runs(host).filter(version -> version.compareTo(wanted) < 0).isPresent());
   }
 
@@ -95,7 +95,7 @@ public final class UpgradePath {
     long needed = ROOM_MIB + further * FURTHER_MIB;
     return spec.nodes().stream()
         .flatMap(node -> facts.host(node.name()).stream())
-        .filter(host -> isBehind(host, spec.kubernetes()) && !host.isInUpgrade())
+        .filter(host -> isBehind(host, spec.kubernetes()) && !host.traces().isInUpgrade())
         // images take the most of it
         .filter(host ->
             bundle
@@ -103,14 +103,14 @@ public final class UpgradePath {
                 .artifactsFor(spec.node(host.node()).orElseThrow().role())
                 .stream()
                 .anyMatch(artifact ->
-                    artifact.kind() == Kind.IMAGE && !host.artifacts().contains(artifact.sha256())))
-        .filter(host -> host.diskFreeMib() < needed)
+                    artifact.kind() == Kind.IMAGE && !host.installed().artifacts().contains(artifact.sha256())))
+        .filter(host -> host.machine().diskFreeMib() < needed)
         .map(host ->
             Problem.error(
                 UpgradeError.UPGRADE_NEEDS_DISK_SPACE,
                 host.node().value(),
                 "/var/lib has %d MiB free, but the upgrade needs %d MiB"
-                    .formatted(host.diskFreeMib(), needed),
+                    .formatted(host.machine().diskFreeMib(), needed),
                 "Free disk space on the host. Backups from earlier changes are in"
                     + " /var/lib/mainstay/backup."))
         .toList();
@@ -128,7 +128,7 @@ public final class UpgradePath {
     if (!host.isNode()) {
       return Optional.empty();
     }
-    return host.isInUpgrade()
+    return host.traces().isInUpgrade()
         ? Optional.of("an upgrade of this node has not finished")
         : runs(host)
             .filter(version -> !version.equals(wanted))
@@ -202,7 +202,7 @@ public final class UpgradePath {
             .orElse(lowest);
     Optional<KubernetesVersion> begun =
         masters.stream()
-            .flatMap(host -> host.upgradesTo().stream())
+            .flatMap(host -> host.kubernetes().upgradesTo().stream())
             .filter(version -> version.compareTo(highest) >= 0 && version.compareTo(wanted) <= 0)
             .min(Comparator.naturalOrder());
     if (begun.isPresent() || highest.compareTo(lowest) > 0 || lowest.compareTo(wanted) >= 0) {

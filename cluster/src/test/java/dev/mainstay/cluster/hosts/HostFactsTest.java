@@ -94,7 +94,7 @@ public final class HostFactsTest {
     byte[] bytes = "127.0.0.1 localhost\n# B\u00fcro\n".getBytes(StandardCharsets.ISO_8859_1);
     String base64 = Base64.getEncoder().encodeToString(bytes);
     HostFacts facts = parse(MASTER.replace(base64("127.0.0.1 localhost\n"), base64));
-    HostFile file = HostFile.hosts(facts.hostsFile().text());
+    HostFile file = HostFile.hosts(facts.network().hostsFile().text());
     assertThat(file.bytes()).isEqualTo(bytes);
     assertThat(file.line()).isEqualTo("644 /etc/hosts " + base64 + "\n");
     assertThat(file.sha256()).isEqualTo(HostFile.sha256(bytes));
@@ -103,16 +103,16 @@ public final class HostFactsTest {
   @Test
   void readsAMaster() {
     HostFacts facts = parse(MASTER);
-    assertThat(facts.lacks()).containsExactly("tar");
-    assertThat(facts.init()).isEqualTo("systemd");
-    assertThat(facts.cgroup()).isEqualTo(2);
-    assertThat(facts.cpus()).isEqualTo(4);
-    assertThat(facts.memoryMib()).isEqualTo(3924);
-    assertThat(facts.diskFreeMib()).isEqualTo(31337);
-    assertThat(facts.swaps()).containsExactly("/dev/sda5", "/swapfile");
-    assertThat(facts.capSysResource()).isTrue();
-    assertThat(facts.conntrackWritable()).isTrue();
-    assertThat(facts.nameservers()).isEqualTo(2);
+    assertThat(facts.os().lacks()).containsExactly("tar");
+    assertThat(facts.os().init()).isEqualTo("systemd");
+    assertThat(facts.os().cgroup()).isEqualTo(2);
+    assertThat(facts.machine().cpus()).isEqualTo(4);
+    assertThat(facts.machine().memoryMib()).isEqualTo(3924);
+    assertThat(facts.machine().diskFreeMib()).isEqualTo(31337);
+    assertThat(facts.os().swaps()).containsExactly("/dev/sda5", "/swapfile");
+    assertThat(facts.os().capSysResource()).isTrue();
+    assertThat(facts.os().conntrackWritable()).isTrue();
+    assertThat(facts.network().nameservers()).isEqualTo(2);
     assertThat(facts.settings())
         .isEqualTo(
             new HostSettings(
@@ -125,24 +125,24 @@ public final class HostFactsTest {
                     new HostSettings.Mount("/usr/local/bin", "/", 812, false, false),
                     new HostSettings.Mount("/var/lib/etcd", "/var", 9000, true, false))));
     assertThat(facts.changedByHand(Fixture.spec(1, 0))).isEmpty();
-    assertThat(facts.peers()).contains(new UnreachedPeers("a1", Set.of("b2")));
-    assertThat(facts.listeners()).containsEntry(7443, "haproxy").containsEntry(22, "sshd");
-    assertThat(facts.hostsFile().text()).isEqualTo("127.0.0.1 localhost\n");
+    assertThat(facts.kubernetes().peers()).contains(new UnreachedPeers("a1", Set.of("b2")));
+    assertThat(facts.network().listeners()).containsEntry(7443, "haproxy").containsEntry(22, "sshd");
+    assertThat(facts.network().hostsFile().text()).isEqualTo("127.0.0.1 localhost\n");
     assertThat(facts.identity()).contains(new NodeIdentity(Fixture.ID, "demo", "m1", "master", ""));
     assertThat(facts.stage()).isEqualTo(Stage.PROVISIONED);
     assertThat(facts.isProvisioned()).isTrue();
-    assertThat(facts.files()).containsEntry("/etc/crictl.yaml", "bbbb");
-    assertThat(facts.modes()).containsExactly(Map.entry("/etc/crictl.yaml", "644"));
-    assertThat(facts.unsettled()).isTrue();
-    assertThat(facts.artifacts()).containsExactlyInAnyOrder("1111", "2222");
-    assertThat(facts.traces()).containsExactly("/etc/kubernetes/kubelet.conf");
-    assertThat(facts.clusterEndpoint()).isEqualTo("https://api.demo.internal:7443");
+    assertThat(facts.installed().files()).containsEntry("/etc/crictl.yaml", "bbbb");
+    assertThat(facts.installed().modes()).containsExactly(Map.entry("/etc/crictl.yaml", "644"));
+    assertThat(facts.installed().unsettled()).isTrue();
+    assertThat(facts.installed().artifacts()).containsExactlyInAnyOrder("1111", "2222");
+    assertThat(facts.traces().paths()).containsExactly("/etc/kubernetes/kubelet.conf");
+    assertThat(facts.kubernetes().clusterEndpoint()).isEqualTo("https://api.demo.internal:7443");
     assertThat(facts.bindings().kubeconfigs())
         .containsEntry("scheduler", "https://10.77.0.11:6443");
     assertThat(facts.bindings().advertises()).isEqualTo("10.77.0.11");
-    assertThat(facts.ready()).isTrue();
-    assertThat(facts.kubelet()).isEqualTo("v1.36.3");
-    assertThat(facts.roundTrips())
+    assertThat(facts.kubernetes().ready()).isTrue();
+    assertThat(facts.kubernetes().kubelet()).isEqualTo("v1.36.3");
+    assertThat(facts.network().roundTrips())
         .isEqualTo(
             new RoundTrips(
                 Optional.of(Duration.ofMillis(60)), false, Optional.of(Duration.ofMillis(150))));
@@ -151,12 +151,12 @@ public final class HostFactsTest {
   @Test
   void unitsAreActiveAndEnabledOnlyInTheseWords() {
     HostFacts facts = parse(MASTER);
-    assertThat(facts.isActive("containerd")).isTrue();
-    assertThat(facts.isEnabled("containerd")).isTrue();
-    assertThat(facts.isActive("kubelet")).isFalse();
-    assertThat(facts.isActive("mainstay-proxy")).isFalse();
-    assertThat(facts.isEnabled("mainstay-proxy")).isFalse();
-    assertThat(facts.isActive("no-such-unit")).isFalse();
+    assertThat(facts.installed().isActive("containerd")).isTrue();
+    assertThat(facts.installed().isEnabled("containerd")).isTrue();
+    assertThat(facts.installed().isActive("kubelet")).isFalse();
+    assertThat(facts.installed().isActive("mainstay-proxy")).isFalse();
+    assertThat(facts.installed().isEnabled("mainstay-proxy")).isFalse();
+    assertThat(facts.installed().isActive("no-such-unit")).isFalse();
   }
 
   @Test
@@ -173,13 +173,13 @@ public final class HostFactsTest {
     HostFacts facts = parse(String.join("\n", there));
     assertThat(facts.stage()).isEqualTo(Stage.EMPTY);
     assertThat(facts.identity()).isEmpty();
-    assertThat(facts.hostsFile().text()).isEmpty();
-    assertThat(facts.swaps()).isEmpty();
-    assertThat(facts.ready()).isFalse();
-    assertThat(facts.unsettled()).isFalse();
-    assertThat(facts.conntrackWritable()).isFalse();
-    assertThat(facts.kubelet()).isEmpty();
-    assertThat(facts.roundTrips()).isEqualTo(RoundTrips.NONE);
+    assertThat(facts.network().hostsFile().text()).isEmpty();
+    assertThat(facts.os().swaps()).isEmpty();
+    assertThat(facts.kubernetes().ready()).isFalse();
+    assertThat(facts.installed().unsettled()).isFalse();
+    assertThat(facts.os().conntrackWritable()).isFalse();
+    assertThat(facts.kubernetes().kubelet()).isEmpty();
+    assertThat(facts.network().roundTrips()).isEqualTo(RoundTrips.NONE);
   }
 
   @Test
@@ -211,7 +211,7 @@ public final class HostFactsTest {
   }
 
   private static Duration clock(long theirs) {
-    return parse(MASTER.replace("clock 1795450000500", "clock " + theirs)).clockAhead();
+    return parse(MASTER.replace("clock 1795450000500", "clock " + theirs)).machine().clockAhead();
   }
 
   @Test

@@ -485,7 +485,7 @@ final class PlanRemovalsTest {
         api.nodes().stream().map(node -> Fixture.bare(node, node.name().startsWith("m3"))).toList();
     Map<NodeName, HostFacts> hosts = finished(THREE);
     FakeHost retired = FakeHost.of(THREE, "m3").at(Stage.PROVISIONED, THREE, bundle);
-    retired.traces.add(HostFacts.RETIRED);
+    retired.traces.add(HostFacts.Traces.RETIRED);
     retired.files.put(ProxyConfig.PATH, "leads to the others");
     hosts.put(new NodeName("m3"), retired.facts());
     Plan<Action> plan =
@@ -511,7 +511,7 @@ final class PlanRemovalsTest {
   void aMasterWithoutItsMemberIsNotStartedAgain() {
     Map<NodeName, HostFacts> hosts = finished(THREE);
     FakeHost retired = FakeHost.of(THREE, "m3").at(Stage.PROVISIONED, THREE, bundle);
-    retired.traces.add(HostFacts.RETIRED);
+    retired.traces.add(HostFacts.Traces.RETIRED);
     hosts.put(new NodeName("m3"), retired.facts());
     ClusterApi api = Fixture.api(THREE, bundle);
     ClusterApi gone =

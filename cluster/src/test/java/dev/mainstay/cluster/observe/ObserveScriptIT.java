@@ -96,8 +96,8 @@ final class ObserveScriptIT extends ScriptSandbox {
         /run/kubelet 30 > /dev/null &
         trap 'kill $(jobs -p)' EXIT
         """;
-    assertThat(observed(kubelet).foreignNode()).isEmpty();
-    assertThat(observed("touch /etc/kubernetes/kubelet.conf\n" + kubelet).foreignNode())
+    assertThat(observed(kubelet).kubernetes().foreignNode()).isEmpty();
+    assertThat(observed("touch /etc/kubernetes/kubelet.conf\n" + kubelet).kubernetes().foreignNode())
         .isPresent();
   }
 
@@ -109,10 +109,10 @@ final class ObserveScriptIT extends ScriptSandbox {
         printf '#!/bin/sh\\necho package kernel-rt is not installed; echo 1000; echo %s\\n' > /usr/local/bin/rpm
         chmod 755 /usr/local/bin/rpm
         """;
-    assertThat(observed("touch /run/reboot-required\n").wantsReboot()).isTrue();
-    assertThat(observed("touch /run/reboot-needed\n").wantsReboot()).isTrue();
-    assertThat(observed(installed.formatted("$(date +%%s)")).wantsReboot()).isTrue();
-    assertThat(observed(installed.formatted("2000")).wantsReboot()).isFalse();
+    assertThat(observed("touch /run/reboot-required\n").os().wantsReboot()).isTrue();
+    assertThat(observed("touch /run/reboot-needed\n").os().wantsReboot()).isTrue();
+    assertThat(observed(installed.formatted("$(date +%%s)")).os().wantsReboot()).isTrue();
+    assertThat(observed(installed.formatted("2000")).os().wantsReboot()).isFalse();
   }
 
   /** What {@code observe.sh} says of a host that {@code lines} of bash have made. */
@@ -127,9 +127,9 @@ final class ObserveScriptIT extends ScriptSandbox {
   @Test
   void aHostThatWantsARebootCarriesNothingOfACluster() throws Exception {
     HostFacts host = observed("touch /run/reboot-required\n");
-    assertThat(host.wantsReboot()).isTrue();
-    assertThat(host.traces()).isEmpty();
-    assertThat(observed("").wantsReboot()).isFalse();
+    assertThat(host.os().wantsReboot()).isTrue();
+    assertThat(host.traces().paths()).isEmpty();
+    assertThat(observed("").os().wantsReboot()).isFalse();
   }
 
   @Test
@@ -154,7 +154,7 @@ final class ObserveScriptIT extends ScriptSandbox {
   void countsTheNameserversThatPodsCanReach() throws Exception {
     HostFacts host =
         observed("printf 'nameserver 127.0.0.1\\nnameserver 192.0.2.1\\n' > /etc/resolv.conf\n");
-    assertThat(host.nameservers()).isEqualTo(1);
+    assertThat(host.network().nameservers()).isEqualTo(1);
     assertThat(host.settings().loopbackNameserver()).contains("127.0.0.1");
     host = observed("echo 'nameserver 192.0.2.1' > /etc/resolv.conf\n");
     assertThat(host.settings().loopbackNameserver()).isEmpty();
@@ -167,7 +167,7 @@ final class ObserveScriptIT extends ScriptSandbox {
     Map<String, Integer> expected = Map.of("ipv4", 0, "ipv6", 1, "ipv4,ipv6", 1);
     for (Map.Entry<String, Integer> one : expected.entrySet()) {
       HostFacts host = parsed(sandbox(resolv + observe + one.getKey()));
-      assertThat(host.nameservers()).as(one.getKey()).isEqualTo(one.getValue());
+      assertThat(host.network().nameservers()).as(one.getKey()).isEqualTo(one.getValue());
       assertThat(host.settings().hazards().containsKey("nameservers-unreached"))
           .as(one.getKey())
           .isEqualTo(one.getValue() == 0);
@@ -408,7 +408,7 @@ final class ObserveScriptIT extends ScriptSandbox {
             echo v1.35.4 > /var/lib/mainstay/upgrade/version
             """);
     assertThat(host.settings().nameserversGone()).contains("/run/systemd/resolve/resolv.conf");
-    assertThat(host.upgradesTo().map(KubernetesVersion::tag)).contains("v1.35.4");
+    assertThat(host.kubernetes().upgradesTo().map(KubernetesVersion::tag)).contains("v1.35.4");
     assertThat(
             observed(
                     "mkdir -p /var/lib/kubelet; echo 'resolvConf: \"/etc/hosts\"' >"

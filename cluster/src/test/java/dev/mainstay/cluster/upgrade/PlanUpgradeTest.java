@@ -438,7 +438,7 @@ final class PlanUpgradeTest {
   void aNodeTakesPodsAgainBeforeItIsEmptiedOnceMore() {
     List<FakeHost> hosts = hosts(List.of());
     hosts.getLast().kubelet = "v1.35.4";
-    hosts.getLast().traces.add(HostFacts.RETIRED);
+    hosts.getLast().traces.add(HostFacts.Traces.RETIRED);
     assertThat(waits(plan(SPEC, hosts), "workers/upgrade/w4", "nodes/return/w4")).isTrue();
   }
 

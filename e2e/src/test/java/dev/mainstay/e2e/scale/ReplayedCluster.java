@@ -93,7 +93,7 @@ final class ReplayedCluster {
             "hostname",
             _ -> node.name().value());
     HostFacts facts = HostFacts.parse(node.name(), "", recorded, 0, 0);
-    hostsFiles.put(model.name().value(), facts.hostsFile());
+    hostsFiles.put(model.name().value(), facts.network().hostsFile());
     String clusterId = facts.identity().map(NodeIdentity::clusterId).orElseThrow();
     ProxyConfig.Mode mode = node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS;
     String answer =
@@ -101,7 +101,7 @@ final class ReplayedCluster {
             .replace(model.address() + "\n", node.address() + "\n")
             .replace(" " + model.address() + " ", " " + node.address() + " ");
     for (HostFile file : HostFiles.of(large, node, facts, clusterId, Optional.empty(), mode)) {
-      String there = facts.files().getOrDefault(file.path(), "");
+      String there = facts.installed().files().getOrDefault(file.path(), "");
       answer =
           answer.replace(
               "file " + there + " " + file.path() + "\n",
