@@ -124,7 +124,8 @@ final class ArchitectureTest {
           Map.entry("proxy", List.of("hosts", "remote")),
           Map.entry("plan", List.of("observe", "hosts", "remote")),
           Map.entry("etcd", List.of("plan", "observe", "hosts", "remote")),
-          Map.entry("addons", List.of("plan", "observe", "hosts", "kubeadm", "remote")),
+          Map.entry("stored", List.of("observe", "hosts", "remote")),
+          Map.entry("addons", List.of("stored", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry(
               "certificates", List.of("etcd", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry(
@@ -132,7 +133,7 @@ final class ArchitectureTest {
               List.of("etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
           Map.entry(
               "nodes",
-              List.of("addons", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
+              List.of("stored", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
           Map.entry(
               "upgrade", List.of("nodes", "plan", "lock", "observe", "hosts", "kubeadm", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
@@ -144,6 +145,7 @@ final class ArchitectureTest {
                   "provision",
                   "certificates",
                   "addons",
+                  "stored",
                   "etcd",
                   "plan",
                   "lock",
@@ -154,7 +156,7 @@ final class ArchitectureTest {
               "status",
               List.of(
                   "access",
-                  "addons",
+                  "stored",
                   "upgrade",
                   "nodes",
                   "provision",

@@ -69,9 +69,9 @@ final class AssembledScriptsTest {
       Pattern.compile(
           String.join(
               "|",
-              "(observe|status|changes)/.*",
+              "(changes|observe|status|stored)/.*",
               "access/admin-conf",
-              "addons/(description|dns-could-move|edits)",
+              "addons/(dns-could-move|edits)",
               "certificates/(certificates|master-serves|serving-requests|shared-files)",
               "etcd/(authorities|backups|look|others)",
               "nodes/(credentials|master-healthy)",

@@ -38,7 +38,7 @@ final class ScriptsTest {
           "plan/lone-pods",
           "plan/connect-peers", // closes connections and changes no file
           "plan/delete-nodes", // what it changes is the cluster, as the next ones do
-          "addons/description",
+          "stored/description",
           "plan/drain",
           "addons/dns-could-move",
           "addons/mark-nodes", // what it changes is the cluster

@@ -2,8 +2,8 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.AddonError;
-import dev.mainstay.cluster.addons.RecallDescription;
+import dev.mainstay.cluster.stored.StoredError;
+import dev.mainstay.cluster.stored.RecallDescription;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
@@ -95,7 +95,7 @@ public final class InitOperation {
             ClusterFile.decodeStored(stored.file(), file, userHome)
                 .orElseThrow(() ->
                     new Failure.Failed(
-                        AddonError.STORED_CONFIGURATION_DAMAGED,
+                        StoredError.STORED_CONFIGURATION_DAMAGED,
                         "this version of Mainstay cannot read the configuration stored in cluster "
                             + stored.cluster(),
                         Message.of(

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.addons;
 
+import dev.mainstay.cluster.stored.StoredSettings;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterFacts;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.nodes.Rebuild;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.nodes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;

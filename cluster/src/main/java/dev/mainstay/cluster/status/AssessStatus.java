@@ -2,7 +2,7 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.StoredFormat;
+import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.etcd.EtcdError;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.fixture.FakeHost;

@@ -3,7 +3,7 @@ package dev.mainstay.e2e.scale;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.BundleCache;
-import dev.mainstay.cluster.addons.ClusterDescription;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons;
+package dev.mainstay.cluster.stored;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
@@ -36,7 +36,7 @@ public final class StoredFormat {
     if (format > CURRENT) {
       return Optional.of(
           Problem.error(
-              AddonError.STORED_CONFIGURATION_TOO_NEW,
+              StoredError.STORED_CONFIGURATION_TOO_NEW,
               "kube-system/mainstay",
               "a newer version of Mainstay manages this cluster: the stored configuration has format %d, but this version reads only format %d"
                   .formatted(format, CURRENT),
@@ -46,7 +46,7 @@ public final class StoredFormat {
     if (!stored.isBlank() && ClusterApi.recordedIn(stored).isEmpty()) {
       return Optional.of(
           Problem.warning(
-              AddonError.STORED_CONFIGURATION_DAMAGED,
+              StoredError.STORED_CONFIGURATION_DAMAGED,
               "kube-system/mainstay",
               "the stored configuration cannot be read, so some changes to settings may not be"
                   + " detected",

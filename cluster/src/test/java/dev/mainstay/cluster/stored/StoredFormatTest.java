@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons;
+package dev.mainstay.cluster.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,7 +44,7 @@ final class StoredFormatTest {
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->
-                assertThat(refused.code()).isEqualTo(AddonError.STORED_CONFIGURATION_TOO_NEW));
+                assertThat(refused.code()).isEqualTo(StoredError.STORED_CONFIGURATION_TOO_NEW));
   }
 
   @Test
@@ -53,7 +53,7 @@ final class StoredFormatTest {
       assertThat(StoredFormat.problem(stored))
           .get()
           .extracting(Problem::code, Problem::isError)
-          .containsExactly(AddonError.STORED_CONFIGURATION_DAMAGED, false);
+          .containsExactly(StoredError.STORED_CONFIGURATION_DAMAGED, false);
       assertThat(DESCRIPTION.isStoredIn(stored, "id")).isFalse();
     }
   }

@@ -1,9 +1,9 @@
-package dev.mainstay.cluster.addons;
+package dev.mainstay.cluster.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.addons.RecallDescription.Recalled;
+import dev.mainstay.cluster.stored.RecallDescription.Recalled;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.NodeIdentity;
@@ -51,7 +51,7 @@ final class RecallDescriptionTest {
   }
 
   private Recalled recall(String answer) throws InterruptedException {
-    hosts.answer("addons/description", new Output(0, answer, ""));
+    hosts.answer("stored/description", new Output(0, answer, ""));
     return new RecallDescription(hosts).recall(HOST);
   }
 

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons;
+package dev.mainstay.cluster.stored;
 
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.HostFile;

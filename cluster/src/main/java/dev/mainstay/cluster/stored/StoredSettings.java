@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons;
+package dev.mainstay.cluster.stored;
 
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.remote.HostFile;
@@ -13,11 +13,11 @@ import java.util.TreeSet;
  * Digests of the settings that kubeadm stores for joining nodes. The stored cluster file cannot be
  * used instead, because an interrupted run may have uploaded settings without storing its file.
  */
-final class StoredSettings {
+public final class StoredSettings {
   private StoredSettings() {}
 
   /** Those of {@code spec}. */
-  static Stored of(ClusterSpec spec) {
+  public static Stored of(ClusterSpec spec) {
     ComponentSettings settings = spec.settings();
     Map<String, Object> controlPlane = new TreeMap<>();
     controlPlane.put("apiServer", new TreeMap<>(settings.apiServer()));

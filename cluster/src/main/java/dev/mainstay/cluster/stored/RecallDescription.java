@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons;
+package dev.mainstay.cluster.stored;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
@@ -62,18 +62,18 @@ public final class RecallDescription {
    *     answer is torn
    */
   public Recalled recall(NodeSpec host) throws InterruptedException {
-    Output output = remote.tryRun(host, "addons/description", List.of(), Stdin.EMPTY, SHORT);
+    Output output = remote.tryRun(host, "stored/description", List.of(), Stdin.EMPTY, SHORT);
     Map<String, String> parts = parts(host, output);
     Optional<NodeIdentity> identity = NodeIdentity.parse(parts.getOrDefault("node", ""));
     if (identity.isEmpty()) {
       throw new Failure.Failed(
-          AddonError.NOT_A_MASTER,
+          StoredError.NOT_A_MASTER,
           host.address() + ": this host is not a node of a cluster that Mainstay created",
           "Pass the address of one of the cluster's masters.");
     }
     if (!identity.get().role().equals("master")) {
       throw new Failure.Failed(
-          AddonError.NOT_A_MASTER,
+          StoredError.NOT_A_MASTER,
           "%s: this host is the worker %s of the cluster %s, but only a master can provide the configuration"
               .formatted(host.address(), identity.get().node(), identity.get().cluster()),
           "Pass the address of a master. This worker's /etc/hosts lists these nodes: "
@@ -88,7 +88,7 @@ public final class RecallDescription {
     String file = tree(stored).path("file").asString("");
     if (file.isEmpty()) {
       throw new Failure.Failed(
-          AddonError.STORED_CONFIGURATION_UNAVAILABLE,
+          StoredError.STORED_CONFIGURATION_UNAVAILABLE,
           "%s: the master %s of the cluster %s cannot provide the stored configuration: %s"
               .formatted(
                   host.address(),
@@ -116,7 +116,7 @@ public final class RecallDescription {
   private static Map<String, String> parts(NodeSpec host, Output output) {
     if (output.stdout().lines().noneMatch("end"::equals)) {
       throw new Failure.Failed(
-          AddonError.HOST_RESPONSE_INVALID,
+          StoredError.HOST_RESPONSE_INVALID,
           "%s: the response is truncated: %s"
               .formatted(
                   host.address(),
@@ -138,7 +138,7 @@ public final class RecallDescription {
       return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
-          AddonError.HOST_RESPONSE_INVALID,
+          StoredError.HOST_RESPONSE_INVALID,
           "%s: the \"%s\" part of the response is not valid base64: %s"
               .formatted(host.address(), key, base64),
           "Check whether root's shell profile on that host prints anything, then run the same"
