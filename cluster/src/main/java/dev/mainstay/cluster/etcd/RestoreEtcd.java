@@ -218,7 +218,7 @@ public final class RestoreEtcd {
       undo.unreachable().forEach(host -> failed.add(host.report()));
       undoing.run(undo, List.of(), new StopSignal()).values().stream()
           .filter(result -> !result.isDone())
-          .forEach(result -> failed.add(Message.from(result.detail())));
+          .forEach(result -> failed.add(result.report()));
       if (failed.isEmpty()) {
         told.accept(Message.of("the restore was undone: every master runs on its previous data"));
         return;
