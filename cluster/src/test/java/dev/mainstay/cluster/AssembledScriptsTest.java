@@ -2,10 +2,10 @@ package dev.mainstay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.model.EtcdBackupSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -166,8 +166,7 @@ final class AssembledScriptsTest {
     }
     // The only script with values that Java fills in.
     scripts.put(
-        "etcd/host/etcd-backup",
-        EtcdBackupFiles.of(EtcdBackupSpec.DEFAULT).getFirst().content());
+        "etcd/host/etcd-backup", EtcdBackupFiles.of(EtcdBackupSpec.DEFAULT).getFirst().content());
     return scripts;
   }
 

@@ -183,7 +183,8 @@ final class ScriptsTest {
     assertThat(facts.machine().diskFreeMib()).isPositive();
     assertThat(facts.machine().hostname()).isNotEmpty();
     assertThat(facts.machine().clockAhead()).isZero();
-    assertThat(facts.network().hostsFile().text()).isEqualTo(Files.readString(Path.of("/etc/hosts")));
+    assertThat(facts.network().hostsFile().text())
+        .isEqualTo(Files.readString(Path.of("/etc/hosts")));
     assertThat(facts.installed().files()).containsOnlyKeys("/etc/os-release");
     assertThat(facts.installed().modes()).containsExactly(Map.entry("/etc/os-release", "644"));
     assertThat(facts.os().lacks()).isEmpty();

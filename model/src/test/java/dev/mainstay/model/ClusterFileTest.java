@@ -51,7 +51,7 @@ final class ClusterFileTest {
     assertThat(m3.ssh().user()).isEqualTo("admin");
     assertThat(m3.ssh().key()).contains(Path.of("/home/ada/.ssh/id_ed25519"));
     assertThat(spec.kubernetesName(m3)).hasToString("m3.demo.internal");
-assertThat(spec.dnsName(m3)).hasToString("m3.demo.internal");
+    assertThat(spec.dnsName(m3)).hasToString("m3.demo.internal");
   }
 
   @Test

@@ -1,12 +1,12 @@
 package dev.mainstay.cluster.addons;
 
-import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.ControlPlane;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;

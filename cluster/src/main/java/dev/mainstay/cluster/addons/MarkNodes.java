@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.addons;
 
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -94,7 +94,8 @@ final class MarkNodes {
             .or(() -> node.isMaster() ? Optional.of(List.of(MASTER_TAINT)) : Optional.empty()));
   }
 
-  private static void add(List<String> changes, String what, KubernetesName node, List<String> its) {
+  private static void add(
+      List<String> changes, String what, KubernetesName node, List<String> its) {
     if (!its.isEmpty()) {
       changes.add(what);
       changes.add(node.value());

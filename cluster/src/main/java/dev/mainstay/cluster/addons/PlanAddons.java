@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.addons;
 
-import dev.mainstay.cluster.stored.StoredSettings;
-import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -10,6 +8,8 @@ import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.stored.ClusterDescription;
+import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.changes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.etcd.PlanRestore;
 import dev.mainstay.cluster.hosts.HostError;
@@ -16,6 +15,7 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.provision.ProvisionError;
 import dev.mainstay.cluster.remote.Logins;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -91,7 +91,8 @@ final class ChangeGuard {
     if (!host.isNode()) {
       return;
     }
-    host.network().hostsFile()
+    host.network()
+        .hostsFile()
         .domain()
         .filter(domain -> !domain.equals(spec.domain().value()))
         .ifPresent(domain -> {
@@ -179,7 +180,8 @@ final class ChangeGuard {
     facts.removals().stream()
         .map(NodeRemoval::node)
         .filter(node ->
-            facts.api().isPresent() && facts.api().get().strangers().contains(spec.kubernetesName(node).value()))
+            facts.api().isPresent()
+                && facts.api().get().strangers().contains(spec.kubernetesName(node).value()))
         .forEach(node -> estranged.add(node.name()));
     if (!estranged.isEmpty()) {
       boolean newer = estranged.stream().anyMatch(name -> facts.isNewer(spec, name));
@@ -272,7 +274,8 @@ final class ChangeGuard {
         .filter(
             master -> !replaced.contains(master.name()) && NodeFaults.hasCorruptData(facts, master))
         // an upgrade that was interrupted repairs the manifests, or rolls them back
-        .filter(master -> facts.host(master.name()).filter(host -> host.traces().isInUpgrade()).isEmpty())
+        .filter(master ->
+            facts.host(master.name()).filter(host -> host.traces().isInUpgrade()).isEmpty())
         .flatMap(master -> NodeFaults.etcdCrash(spec, facts, master).stream())
         .findFirst()
         .ifPresent(crash -> {

@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
@@ -20,6 +19,7 @@ import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.provision.PlanHosts;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;

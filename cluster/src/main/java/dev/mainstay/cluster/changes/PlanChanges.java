@@ -4,9 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
-import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
-import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
@@ -27,6 +25,8 @@ import dev.mainstay.cluster.provision.CheckMtu;
 import dev.mainstay.cluster.provision.CheckPorts;
 import dev.mainstay.cluster.provision.PlanMissingImages;
 import dev.mainstay.cluster.provision.Preflight;
+import dev.mainstay.cluster.stored.ClusterDescription;
+import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.upgrade.Reboots;
 import dev.mainstay.cluster.upgrade.UpgradePath;

@@ -1,12 +1,12 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;

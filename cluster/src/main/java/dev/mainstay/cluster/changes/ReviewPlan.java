@@ -3,7 +3,6 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.cluster.addons.AddonAction;
 import dev.mainstay.cluster.addons.FindLostEdits;
 import dev.mainstay.cluster.hosts.HostError;
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.nodes.PlanJoins;
@@ -158,7 +157,8 @@ final class ReviewPlan {
     if (subjects.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    List<String> arguments = new ArrayList<>(List.of(spec.kubernetesName(masters.getFirst()).value()));
+    List<String> arguments =
+        new ArrayList<>(List.of(spec.kubernetesName(masters.getFirst()).value()));
     arguments.addAll(subjects);
     Map<String, String> rejections = new TreeMap<>();
     new Queries(hosts)

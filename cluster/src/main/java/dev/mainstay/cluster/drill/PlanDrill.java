@@ -151,7 +151,8 @@ final class PlanDrill {
     return api.members().stream()
         .filter(Member::leader)
         .flatMap(member ->
-            spec.masters().stream().filter(master -> spec.kubernetesName(master).value().equals(member.name())))
+            spec.masters().stream()
+                .filter(master -> spec.kubernetesName(master).value().equals(member.name())))
         .findFirst()
         .orElseThrow(() ->
             new Failure.Refused(
@@ -203,7 +204,8 @@ final class PlanDrill {
     boolean another =
         spec.masters().stream()
             .filter(master -> !master.equals(target))
-            .anyMatch(master -> facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false));
+            .anyMatch(master ->
+                facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false));
     return fault.takesApi() && !another
         ? Optional.of("no other API server is ready")
         : Optional.empty();

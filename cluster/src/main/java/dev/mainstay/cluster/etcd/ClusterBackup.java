@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import java.io.IOException;

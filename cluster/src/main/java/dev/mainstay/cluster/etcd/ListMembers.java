@@ -50,7 +50,9 @@ public final class ListMembers {
     Set<String> listed = new HashSet<>();
     for (NodeSpec master : spec.masters()) {
       Optional<EtcdFacts.Member> member =
-          members.stream().filter(one -> one.name().equals(spec.kubernetesName(master).value())).findFirst();
+          members.stream()
+              .filter(one -> one.name().equals(spec.kubernetesName(master).value()))
+              .findFirst();
       member.ifPresent(one -> listed.add(one.id()));
       Optional<Problem> restore = restoreThatBrokeOff(view, master);
       restore.ifPresent(problems::add);

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
@@ -11,6 +10,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -180,7 +180,11 @@ final class PlanRecovery {
                             Disruption.NONE,
                             Set.of(),
                             new EtcdAction.Rebuild(
-                                begun, id, spec.kubernetesName(begun).value(), PlanRestore.BUMP, List.of())))))));
+                                begun,
+                                id,
+                                spec.kubernetesName(begun).value(),
+                                PlanRestore.BUMP,
+                                List.of())))))));
   }
 
   private List<NodeSpec> unreached() {
@@ -239,7 +243,11 @@ final class PlanRecovery {
             Disruption.CONTROL_PLANE,
             asideFirst ? aside.stream().map(Step::id).collect(Collectors.toSet()) : Set.of(),
             new EtcdAction.Rebuild(
-                survivor, id, spec.kubernetesName(survivor).value(), PlanRestore.BUMP, unreached()));
+                survivor,
+                id,
+                spec.kubernetesName(survivor).value(),
+                PlanRestore.BUMP,
+                unreached()));
     phases.add(new Phase<>(REBUILD, "rebuild etcd on the surviving master", List.of(rebuild)));
     if (!asideFirst) {
       phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
@@ -247,7 +255,8 @@ final class PlanRecovery {
     List<String> names =
         spec.masters().stream()
             .filter(master -> others.contains(master) || givenUp.contains(master))
-            .map(spec::kubernetesName).map(KubernetesName::value)
+            .map(spec::kubernetesName)
+            .map(KubernetesName::value)
             .toList();
     Set<String> last = aside.stream().map(Step::id).collect(Collectors.toSet());
     last.add(rebuild.id());

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.model.DnsName;
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
@@ -13,6 +12,7 @@ import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.DnsName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -168,7 +168,8 @@ public final class PlanRestore {
                     master,
                     id,
                     starting.subList(0, starting.indexOf(master)).stream()
-                        .map(spec::dnsName).map(DnsName::value)
+                        .map(spec::dnsName)
+                        .map(DnsName::value)
                         .toList()));
     phases.add(new Phase<>(START, "start every master", start));
     List<Step<Action>> register =
@@ -268,7 +269,8 @@ public final class PlanRestore {
     Set<String> memberNames = memberNames();
     return spec.masters().stream()
         .filter(master -> view.of(master).isEmpty())
-        .filter(master -> memberNames.isEmpty() || memberNames.contains(spec.kubernetesName(master).value()))
+        .filter(master ->
+            memberNames.isEmpty() || memberNames.contains(spec.kubernetesName(master).value()))
         .toList();
   }
 

@@ -2,12 +2,12 @@ package dev.mainstay.cluster.hosts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,7 +50,14 @@ public record HostFacts(
    * @param clockAhead the minimum by which the host's clock is ahead of the control machine's;
    *     negative if it is behind
    */
-  public record Machine(String architecture, String hostname, String machineId, int cpus, long memoryMib, long diskFreeMib, Duration clockAhead) {}
+  public record Machine(
+      String architecture,
+      String hostname,
+      String machineId,
+      int cpus,
+      long memoryMib,
+      long diskFreeMib,
+      Duration clockAhead) {}
 
   /**
    * The capabilities and the state of the operating system.
@@ -59,7 +66,14 @@ public record HostFacts(
    * @param lacks the programs that Mainstay's scripts need and that are missing on the host
    * @param wantsReboot whether package updates require a reboot
    */
-  public record OperatingSystem(String init, int cgroup, Set<String> lacks, List<String> swaps, boolean capSysResource, boolean conntrackWritable, boolean wantsReboot) {}
+  public record OperatingSystem(
+      String init,
+      int cgroup,
+      Set<String> lacks,
+      List<String> swaps,
+      boolean capSysResource,
+      boolean conntrackWritable,
+      boolean wantsReboot) {}
 
   /**
    * The host's name resolution, ports and latency.
@@ -69,7 +83,11 @@ public record HostFacts(
    * @param hostsFile the content of /etc/hosts, with one character for each byte
    * @param roundTrips the latency to the other masters
    */
-  public record Network(int nameservers, Map<Integer, String> listeners, HostsFile hostsFile, RoundTrips roundTrips) {}
+  public record Network(
+      int nameservers,
+      Map<Integer, String> listeners,
+      HostsFile hostsFile,
+      RoundTrips roundTrips) {}
 
   /**
    * The files, systemd units and artifacts on the host.
@@ -80,7 +98,12 @@ public record HostFacts(
    * @param unsettled whether files were written whose changes have not taken effect yet
    * @param artifacts the sha256 of the artifacts that are installed and unchanged
    */
-  public record Installed(Map<String, String> files, Map<String, String> modes, Map<String, String> units, boolean unsettled, Set<String> artifacts) {
+  public record Installed(
+      Map<String, String> files,
+      Map<String, String> modes,
+      Map<String, String> units,
+      boolean unsettled,
+      Set<String> artifacts) {
     public boolean isActive(String unit) {
       return units.getOrDefault(unit, "").startsWith("active ");
     }
@@ -101,7 +124,14 @@ public record HostFacts(
    * @param peers the peers that its etcd member cannot reach; empty if it reports none
    * @param upgradesTo the target version of an unfinished upgrade
    */
-  public record Kubernetes(String kubelet, boolean ready, String clusterEndpoint, Optional<String> foreignNode, boolean etcdDataLost, Optional<UnreachedPeers> peers, Optional<KubernetesVersion> upgradesTo) {}
+  public record Kubernetes(
+      String kubelet,
+      boolean ready,
+      String clusterEndpoint,
+      Optional<String> foreignNode,
+      boolean etcdDataLost,
+      Optional<UnreachedPeers> peers,
+      Optional<KubernetesVersion> upgradesTo) {}
 
   /** The paths that a cluster or an unfinished operation has left on the host. */
   public record Traces(Set<String> paths) {
@@ -141,7 +171,10 @@ public record HostFacts(
 
     /** The sorted paths that conflict with a new node. etcd's data does no harm on a worker. */
     public List<String> conflictingWith(NodeSpec node) {
-      return paths.stream().filter(path -> node.isMaster() || !path.equals(ETCD_DATA)).sorted().toList();
+      return paths.stream()
+          .filter(path -> node.isMaster() || !path.equals(ETCD_DATA))
+          .sorted()
+          .toList();
     }
   }
 
@@ -177,7 +210,20 @@ public record HostFacts(
 
   /** These facts of a host whose node has to be made anew. */
   public HostFacts unfinished() {
-    return new HostFacts(node, fingerprint, machine, os, network, identity, Stage.STARTED, installed, kubernetes, traces, bindings, settings, runtime);
+    return new HostFacts(
+        node,
+        fingerprint,
+        machine,
+        os,
+        network,
+        identity,
+        Stage.STARTED,
+        installed,
+        kubernetes,
+        traces,
+        bindings,
+        settings,
+        runtime);
   }
 
   /**
@@ -268,17 +314,47 @@ public record HostFacts(
     return new HostFacts(
         node,
         fingerprint,
-        new Machine(one(all, "architecture"), one(all, "hostname"), one(all, "machine-id"), Integer.parseInt(one(all, "cpus")), Long.parseLong(one(all, "memory-mib")), Long.parseLong(one(all, "disk-free-mib")), ahead(Long.parseLong(one(all, "clock")), from, to)),
-new OperatingSystem(one(all, "init"), Integer.parseInt(one(all, "cgroup")), Set.copyOf(list(all, "lacks")), List.copyOf(list(all, "swap")), one(all, "cap-sys-resource").equals("1"), one(all, "conntrack-writable").equals("1"), one(all, "wants-reboot").equals("1")),
-new Network(Integer.parseInt(one(all, "nameservers")), Map.copyOf(listeners), blocks.parse(one(all, "hosts-file")), RoundTrips.parse(
-            list(all, "master-asked"), list(all, "round-trip"), list(all, "round-trip-class"))),
-NodeIdentity.parse(decoded(all, "node-json")),
-stage.isEmpty() ? Stage.EMPTY : Stage.of(stage),
-new Installed(Map.copyOf(files), Map.copyOf(modes), keyed(all, "unit"), one(all, "unsettled").equals("1"), Set.copyOf(new HashSet<>(list(all, "artifact")))),
-new Kubernetes(one(all, "kubelet"), one(all, "ready").equals("1"), one(all, "cluster-endpoint"), list(all, "foreign-node").stream().findFirst(), one(all, "etcd-data-lost").equals("1"), UnreachedPeers.find(text), KubernetesVersion.parse(one(all, "upgrades-to"))),
-new Traces(Set.copyOf(list(all, "trace"))),
-bindings,
-HostSettings.parse(
+        new Machine(
+            one(all, "architecture"),
+            one(all, "hostname"),
+            one(all, "machine-id"),
+            Integer.parseInt(one(all, "cpus")),
+            Long.parseLong(one(all, "memory-mib")),
+            Long.parseLong(one(all, "disk-free-mib")),
+            ahead(Long.parseLong(one(all, "clock")), from, to)),
+        new OperatingSystem(
+            one(all, "init"),
+            Integer.parseInt(one(all, "cgroup")),
+            Set.copyOf(list(all, "lacks")),
+            List.copyOf(list(all, "swap")),
+            one(all, "cap-sys-resource").equals("1"),
+            one(all, "conntrack-writable").equals("1"),
+            one(all, "wants-reboot").equals("1")),
+        new Network(
+            Integer.parseInt(one(all, "nameservers")),
+            Map.copyOf(listeners),
+            blocks.parse(one(all, "hosts-file")),
+            RoundTrips.parse(
+                list(all, "master-asked"), list(all, "round-trip"), list(all, "round-trip-class"))),
+        NodeIdentity.parse(decoded(all, "node-json")),
+        stage.isEmpty() ? Stage.EMPTY : Stage.of(stage),
+        new Installed(
+            Map.copyOf(files),
+            Map.copyOf(modes),
+            keyed(all, "unit"),
+            one(all, "unsettled").equals("1"),
+            Set.copyOf(new HashSet<>(list(all, "artifact")))),
+        new Kubernetes(
+            one(all, "kubelet"),
+            one(all, "ready").equals("1"),
+            one(all, "cluster-endpoint"),
+            list(all, "foreign-node").stream().findFirst(),
+            one(all, "etcd-data-lost").equals("1"),
+            UnreachedPeers.find(text),
+            KubernetesVersion.parse(one(all, "upgrades-to"))),
+        new Traces(Set.copyOf(list(all, "trace"))),
+        bindings,
+        HostSettings.parse(
             one(all, "resolv-conf"),
             one(all, "loopback-nameserver"),
             !all.containsKey("hosts-unreadable"),

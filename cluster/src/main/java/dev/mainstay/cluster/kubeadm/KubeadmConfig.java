@@ -82,7 +82,9 @@ public final class KubeadmConfig {
   private static Map<String, Object> ofNode(ClusterSpec spec, NodeSpec node) {
     Map<String, Object> init = document("InitConfiguration");
     init.put("localAPIEndpoint", localEndpoint(node));
-    init.put("nodeRegistration", ordered("name", spec.kubernetesName(node).value(), "criSocket", CRI_SOCKET));
+    init.put(
+        "nodeRegistration",
+        ordered("name", spec.kubernetesName(node).value(), "criSocket", CRI_SOCKET));
     return init;
   }
 

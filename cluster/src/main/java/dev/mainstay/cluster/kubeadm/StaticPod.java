@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.kubeadm;
 
-import dev.mainstay.model.DnsName;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
+import dev.mainstay.model.DnsName;
 import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -106,9 +106,8 @@ public final class StaticPod {
   }
 
   /**
-   * etcd's manifest with the host's own /etc/hosts mounted, the name {@code name} as what
-   * kubeadm finds it by, and {@code flags}; empty where {@code text} is so already, or is no
-   * manifest.
+   * etcd's manifest with the host's own /etc/hosts mounted, the name {@code name} as what kubeadm
+   * finds it by, and {@code flags}; empty where {@code text} is so already, or is no manifest.
    */
   public static Optional<String> etcd(String text, DnsName name, ComponentFlags flags) {
     return amended(

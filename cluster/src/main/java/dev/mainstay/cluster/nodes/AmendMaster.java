@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.nodes;
 
-import dev.mainstay.model.DnsName;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.DnsName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.nodes;
 
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;

@@ -68,7 +68,8 @@ public final class PlanAmendments {
                     ? NodeDrift.asRecorded(spec, node, host, facts.api())
                     : NodeDrift.of(spec, node, host, facts.api());
             // one in the middle of it may have the new manifests already
-            boolean isWritten = isUpgraded && (host.kubernetes().ready() || host.traces().isInUpgrade());
+            boolean isWritten =
+                isUpgraded && (host.kubernetes().ready() || host.traces().isInUpgrade());
             return isWritten ? all.withUpgrade() : allServe ? all : all.ofNow();
           })
           .ifPresent(drift -> amendments.put(node.name(), drift));
@@ -201,7 +202,7 @@ public final class PlanAmendments {
 
   private boolean memberIsKnownByAddress(NodeSpec master) {
     String name = spec.kubernetesName(master).value();
-String url = "https://" + spec.dnsName(master) + ":2380";
+    String url = "https://" + spec.dnsName(master) + ":2380";
     return facts.api().stream()
         .flatMap(api -> api.members().stream())
         .filter(member -> member.name().equals(name))

@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.mainstay.cluster.etcd.Peers;
 import dev.mainstay.cluster.etcd.Quorum;
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Member;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -330,10 +329,12 @@ public final class PlanRemovals {
     }
     List<Member> members = facts.api().get().members();
     for (NodeSpec master : spec.masters()) {
-      boolean retired = facts.host(master.name()).map(host -> host.traces().isRetired()).orElse(false);
+      boolean retired =
+          facts.host(master.name()).map(host -> host.traces().isRetired()).orElse(false);
       if (retired
           && removals.stream().noneMatch(one -> one.node().name().equals(master.name()))
-          && members.stream().noneMatch(one -> one.name().equals(spec.kubernetesName(master).value()))) {
+          && members.stream()
+              .noneMatch(one -> one.name().equals(spec.kubernetesName(master).value()))) {
         throw new Failure.Refused(
             NodeError.MASTER_PARTLY_REMOVED,
             master.name()
@@ -355,7 +356,8 @@ public final class PlanRemovals {
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       boolean drained = facts.kubeNode(spec, node).map(ClusterApi.KubeNode::drained).orElse(false);
-      boolean retired = facts.host(node.name()).map(host -> host.traces().isRetired()).orElse(false);
+      boolean retired =
+          facts.host(node.name()).map(host -> host.traces().isRetired()).orElse(false);
       if (!leaving.contains(node.name()) && (drained || retired)) {
         steps.add(
             new Step<>(

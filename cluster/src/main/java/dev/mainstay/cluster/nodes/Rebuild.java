@@ -2,7 +2,6 @@ package dev.mainstay.cluster.nodes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.hosts.HostFacts;
@@ -12,6 +11,7 @@ import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -94,7 +94,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
         spec.nodes().stream()
             .filter(node -> seen.host(node.name()).filter(host -> !host.isNode()).isPresent())
             .filter(node -> !node.equals(spec.masters().getFirst()))
-            .map(spec::kubernetesName).map(KubernetesName::value)
+            .map(spec::kubernetesName)
+            .map(KubernetesName::value)
             .toList(),
         NodeSteps.traits(seen));
   }

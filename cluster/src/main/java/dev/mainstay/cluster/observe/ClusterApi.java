@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.observe;
 
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IndexedList;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import java.nio.file.Path;

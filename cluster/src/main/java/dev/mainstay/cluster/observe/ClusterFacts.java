@@ -114,7 +114,8 @@ public record ClusterFacts(
         .flatMap(host ->
             kubeNode(spec, node)
                 .filter(kube ->
-                    !kube.machineId().isEmpty() && !kube.machineId().equals(host.machine().machineId()))
+                    !kube.machineId().isEmpty()
+                        && !kube.machineId().equals(host.machine().machineId()))
                 // of one that nobody reports any more it is merely old
                 .filter(ClusterApi.KubeNode::ready)
                 .filter(kube -> !host.bindings().local().contains(kube.internalIp()))
@@ -142,7 +143,8 @@ public record ClusterFacts(
     return spec.masters().stream()
         .filter(master ->
             host(master.name())
-                .filter(host -> host.isProvisioned() && !host.traces().isRetired() && !host.traces().isHeld())
+                .filter(host ->
+                    host.isProvisioned() && !host.traces().isRetired() && !host.traces().isHeld())
                 .isPresent())
         .filter(master ->
             !members.contains(spec.kubernetesName(master).value())
@@ -192,8 +194,8 @@ public record ClusterFacts(
         .thenComparing(master ->
             api.stream()
                 .flatMap(seen -> seen.members().stream())
-                .anyMatch(
-                    member -> member.leader() && member.name().equals(spec.kubernetesName(master).value())));
+                .anyMatch(member ->
+                    member.leader() && member.name().equals(spec.kubernetesName(master).value())));
   }
 
   /** Whether there is a cluster, as far as hosts that answer know. */

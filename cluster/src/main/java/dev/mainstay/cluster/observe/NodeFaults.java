@@ -46,7 +46,8 @@ public final class NodeFaults {
   public static Optional<Problem> etcdCrash(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
     return facts
         .host(node.name())
-        .filter(host -> host.isProvisioned() && !host.traces().isInRestore() && !host.hasLostItsMember())
+        .filter(host ->
+            host.isProvisioned() && !host.traces().isInRestore() && !host.hasLostItsMember())
         .flatMap(host -> host.runtime().etcdCrash())
         .map(crash ->
             crash.problem(

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.observe;
 
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KnownBlocks;
@@ -10,6 +9,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
@@ -86,7 +86,8 @@ public final class Observe {
     Optional<ClusterSpec> recorded = api.get().recorded();
     return missing.stream()
         .filter(node -> recorded.flatMap(before -> before.node(node.name())).isPresent())
-        .map(spec::kubernetesName).map(KubernetesName::value)
+        .map(spec::kubernetesName)
+        .map(KubernetesName::value)
         .toList();
   }
 
@@ -162,7 +163,10 @@ public final class Observe {
     List<NodeSpec> ready = new ArrayList<>();
     for (NodeSpec master : spec.masters()) {
       HostFacts host = facts.get(master.name());
-      if (host != null && host.kubernetes().ready() && findsAQuorum(spec, facts, host) && host.isNode()) {
+      if (host != null
+          && host.kubernetes().ready()
+          && findsAQuorum(spec, facts, host)
+          && host.isNode()) {
         ready.add(master);
       }
     }

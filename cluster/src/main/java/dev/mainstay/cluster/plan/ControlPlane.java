@@ -2,7 +2,6 @@ package dev.mainstay.cluster.plan;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import java.util.HashSet;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -17,6 +16,7 @@ import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -59,7 +59,9 @@ public final class DrainNode {
           remote.tryRun(
               master,
               "plan/drain",
-              List.of(spec.kubernetesName(node).value(), String.valueOf(Math.max(1, slice.toSeconds()))),
+              List.of(
+                  spec.kubernetesName(node).value(),
+                  String.valueOf(Math.max(1, slice.toSeconds()))),
               Stdin.EMPTY,
               ONE_DRAIN.plus(SHORT));
       if (output.isSuccess()) {

@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.plan;
 
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -43,7 +43,8 @@ public final class FindBlockingBudgets {
     List<String> drained =
         plan.steps().stream()
             .flatMap(step -> step.action().drains().stream())
-            .map(spec::kubernetesName).map(KubernetesName::value)
+            .map(spec::kubernetesName)
+            .map(KubernetesName::value)
             .distinct()
             .toList();
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());

@@ -83,7 +83,9 @@ public record HostDrift(
     List<HostFile> differing =
         wanted.stream()
             .filter(file ->
-                !file.isWhatIsThere(host.installed().files().get(file.path()), host.installed().modes().get(file.path())))
+                !file.isWhatIsThere(
+                    host.installed().files().get(file.path()),
+                    host.installed().modes().get(file.path())))
             .toList();
     HostsFile hosts = host.network().hostsFile();
     Optional<HostFile> newHosts =
@@ -107,7 +109,9 @@ public record HostDrift(
         differing,
         newHosts,
         stale,
-        units(host, wanted).filter(unit -> !host.installed().isActive(unit) || !host.installed().isEnabled(unit)).toList(),
+        units(host, wanted)
+            .filter(unit -> !host.installed().isActive(unit) || !host.installed().isEnabled(unit))
+            .toList(),
         roundTrip(host, differing),
         proxyFileIsRight && host.installed().isActive("mainstay-proxy")
             ? proxyElsewhere(spec, node, host, block)
@@ -138,8 +142,9 @@ public record HostDrift(
 
   private static Optional<Duration> roundTrip(HostFacts host, List<HostFile> differing) {
     return differing.stream()
-        .filter(
-            file -> file.path().equals(ProxyConfig.PATH) && host.installed().files().containsKey(file.path()))
+        .filter(file ->
+            file.path().equals(ProxyConfig.PATH)
+                && host.installed().files().containsKey(file.path()))
         .map(file -> ProxyConfig.timeouts(file.content()))
         .filter(wanted -> wanted != ProxyTimeouts.inForce(host.network().roundTrips()))
         .map(ProxyTimeouts::limit)

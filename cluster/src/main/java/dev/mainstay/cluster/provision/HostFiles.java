@@ -81,7 +81,8 @@ public final class HostFiles {
                 facts.machine().machineId())
             .file());
     files.add(ProxyConfig.render(spec, node, mode, ProxyTimeouts.of(facts.network().roundTrips())));
-    files.add(KubeadmConfig.kubeletPatch(spec, facts.settings().resolvConf(), facts.os().cgroup() == 1));
+    files.add(
+        KubeadmConfig.kubeletPatch(spec, facts.settings().resolvConf(), facts.os().cgroup() == 1));
     if (node.isMaster()) {
       files.addAll(KubeadmConfig.patches(spec, node));
       // a master in use gets other ones with the apiserver that reads them, when it is its turn

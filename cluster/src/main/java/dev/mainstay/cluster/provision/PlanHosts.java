@@ -125,7 +125,8 @@ public final class PlanHosts {
     List<Artifact> images =
         lacking.stream().filter(artifact -> artifact.kind() == Kind.IMAGE).toList();
     // containerd's new configuration may name an image that is among them
-    boolean imagesFirst = !images.isEmpty() && host.isNode() && host.installed().isActive("containerd");
+    boolean imagesFirst =
+        !images.isEmpty() && host.isNode() && host.installed().isActive("containerd");
     if (imagesFirst) {
       before = Set.of(importImages(DELIVER, node, images, before));
     }
@@ -203,8 +204,8 @@ public final class PlanHosts {
 
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {
     return lacking.stream()
-        .filter(
-            artifact -> !host.installed().files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
+        .filter(artifact ->
+            !host.installed().files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
         .toList();
   }
 

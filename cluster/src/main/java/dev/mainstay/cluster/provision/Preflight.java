@@ -171,7 +171,8 @@ public final class Preflight {
                             + " free the host, but it would also destroy that cluster.",
                         mainstay("reset"), identity.cluster())));
       }
-      if (!identity.machineId().isEmpty() && !identity.machineId().equals(seen.machine().machineId())) {
+      if (!identity.machineId().isEmpty()
+          && !identity.machineId().equals(seen.machine().machineId())) {
         problems.add(
             Problem.error(
                 ProvisionError.CLONED_HOST,
@@ -199,9 +200,12 @@ public final class Preflight {
               ProvisionError.LEFTOVER_CLUSTER_FILES,
               where,
               "has leftover files from another cluster"
-                  + (seen.kubernetes().clusterEndpoint().isEmpty() ? "" : " (" + seen.kubernetes().clusterEndpoint() + ")")
+                  + (seen.kubernetes().clusterEndpoint().isEmpty()
+                      ? ""
+                      : " (" + seen.kubernetes().clusterEndpoint() + ")")
                   + ": "
-                  + String.join(", ", seen.traces().conflictingWith(node).stream().limit(3).toList()),
+                  + String.join(
+                      ", ", seen.traces().conflictingWith(node).stream().limit(3).toList()),
               "If they are no longer needed, run `kubeadm reset -f` or the other tool's uninstaller"
                   + " on the host. Then delete what remains of these paths."));
     }
@@ -301,7 +305,8 @@ public final class Preflight {
    * cluster begins, and where fewer than two hosts have one.
    */
   private static boolean isLeftOut(ClusterSpec spec, HostFacts seen, ClusterFacts facts) {
-    long others = facts.hosts().values().stream().filter(host -> host.network().nameservers() > 0).count();
+    long others =
+        facts.hosts().values().stream().filter(host -> host.network().nameservers() > 0).count();
     return seen.network().nameservers() == 0
         && !facts.clusterExists()
         && others > 0

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.etcd.EtcdError;
@@ -32,6 +31,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.status.ClusterStatus.Etcd;
 import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
 import dev.mainstay.cluster.status.ClusterStatus.State;
+import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.upgrade.UpgradeError;
 import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.model.ClusterSpec;
@@ -311,7 +311,8 @@ public final class AssessStatus {
       problems.add(
           Problem.error(unreachable.code(), where, unreachable.what(), unreachable.remedy()));
     }
-    boolean proxyActive = host.map(seen -> seen.installed().isActive("mainstay-proxy")).orElse(false);
+    boolean proxyActive =
+        host.map(seen -> seen.installed().isActive("mainstay-proxy")).orElse(false);
     boolean inDrill = host.map(seen -> seen.traces().isInDrill()).orElse(false);
     if (inDrill) {
       problems.add(
@@ -342,7 +343,8 @@ public final class AssessStatus {
                       + " meant to replace the node, run %s.",
                   mainstay("apply --replace " + node.name()))));
     }
-    String hostsBlock = host.map(seen -> hostsBlock(block, seen.network().hostsFile())).orElse("unknown");
+    String hostsBlock =
+        host.map(seen -> hostsBlock(block, seen.network().hostsFile())).orElse("unknown");
     if (hostsBlock.equals("old")
         || (hostsBlock.equals("missing") && kube.isPresent() && !isAnother)) {
       problems.add(

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.status;
 
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;

@@ -177,7 +177,7 @@ public final class PlanUpgrade {
   private boolean isUpgraded(NodeSpec node) {
     return facts
         .kubeNode(spec, node)
-        .flatMap(seen -> KubernetesVersion.parse(seen.kubernetes().kubelet()))
+        .flatMap(seen -> KubernetesVersion.parse(seen.kubelet()))
         .filter(version -> version.compareTo(spec.kubernetes()) >= 0)
         .isPresent();
   }

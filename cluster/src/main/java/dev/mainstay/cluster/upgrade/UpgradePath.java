@@ -103,7 +103,8 @@ public final class UpgradePath {
                 .artifactsFor(spec.node(host.node()).orElseThrow().role())
                 .stream()
                 .anyMatch(artifact ->
-                    artifact.kind() == Kind.IMAGE && !host.installed().artifacts().contains(artifact.sha256())))
+                    artifact.kind() == Kind.IMAGE
+                        && !host.installed().artifacts().contains(artifact.sha256())))
         .filter(host -> host.machine().diskFreeMib() < needed)
         .map(host ->
             Problem.error(

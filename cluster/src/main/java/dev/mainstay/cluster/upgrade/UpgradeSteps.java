@@ -164,7 +164,8 @@ public final class UpgradeSteps {
   }
 
   private List<String> arguments(NodeSpec node, List<Artifact> binaries) {
-    List<String> arguments = new ArrayList<>(List.of(spec.kubernetes().tag(), spec.kubernetesName(node).value()));
+    List<String> arguments =
+        new ArrayList<>(List.of(spec.kubernetes().tag(), spec.kubernetesName(node).value()));
     for (Artifact binary : binaries) {
       arguments.add(binary.sha256());
       arguments.add(binary.destination());
@@ -261,7 +262,9 @@ public final class UpgradeSteps {
         if (node.isMaster()) {
           lock.renew(node);
         }
-        Output output = remote.look(node, "upgrade/rebooted", List.of(spec.kubernetesName(node).value()), SHORT);
+        Output output =
+            remote.look(
+                node, "upgrade/rebooted", List.of(spec.kubernetesName(node).value()), SHORT);
         if (output.isSuccess()) {
           return;
         }

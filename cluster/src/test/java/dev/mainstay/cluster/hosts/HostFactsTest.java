@@ -126,7 +126,9 @@ public final class HostFactsTest {
                     new HostSettings.Mount("/var/lib/etcd", "/var", 9000, true, false))));
     assertThat(facts.changedByHand(Fixture.spec(1, 0))).isEmpty();
     assertThat(facts.kubernetes().peers()).contains(new UnreachedPeers("a1", Set.of("b2")));
-    assertThat(facts.network().listeners()).containsEntry(7443, "haproxy").containsEntry(22, "sshd");
+    assertThat(facts.network().listeners())
+        .containsEntry(7443, "haproxy")
+        .containsEntry(22, "sshd");
     assertThat(facts.network().hostsFile().text()).isEqualTo("127.0.0.1 localhost\n");
     assertThat(facts.identity()).contains(new NodeIdentity(Fixture.ID, "demo", "m1", "master", ""));
     assertThat(facts.stage()).isEqualTo(Stage.PROVISIONED);

@@ -2,10 +2,10 @@ package dev.mainstay.cluster.kubeadm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.model.DnsName;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
+import dev.mainstay.model.DnsName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +130,8 @@ public final class StaticPodTest {
   @Test
   void whatFitsIsLeftAlone() {
     assertThat(apiserver(APISERVER, new Address("10.77.0.11"))).isEmpty();
-    assertThat(StaticPod.etcd(ETCD, new DnsName("m1.demo.internal"), ComponentFlags.NONE)).isEmpty();
+    assertThat(StaticPod.etcd(ETCD, new DnsName("m1.demo.internal"), ComponentFlags.NONE))
+        .isEmpty();
     assertThat(StaticPod.etcdThatFoundsNothing(ETCD)).isEmpty();
   }
 
@@ -217,11 +218,13 @@ public final class StaticPodTest {
                 "")
             .replace("m1.demo.internal:2379", "10.77.0.11:2379");
     assertThat(bare).doesNotContain("host-hosts");
-    String amended = StaticPod.etcd(bare, new DnsName("m1.demo.internal"), ComponentFlags.NONE).orElseThrow();
+    String amended =
+        StaticPod.etcd(bare, new DnsName("m1.demo.internal"), ComponentFlags.NONE).orElseThrow();
     assertThat(amended)
         .contains("mountPath: /etc/hosts", "type: File", "https://m1.demo.internal:2379")
         .contains("--initial-cluster=m1.demo.internal=https://10.77.0.11:2380");
-    assertThat(StaticPod.etcd(amended, new DnsName("m1.demo.internal"), ComponentFlags.NONE)).isEmpty();
+    assertThat(StaticPod.etcd(amended, new DnsName("m1.demo.internal"), ComponentFlags.NONE))
+        .isEmpty();
   }
 
   @Test
@@ -257,7 +260,9 @@ public final class StaticPodTest {
   void whatIsNoManifestIsLeftAlone() {
     for (String torn : new String[] {"", "{", "- a\n", "kind: Pod\n", "null"}) {
       assertThat(apiserver(torn, NEW)).as(torn).isEmpty();
-      assertThat(StaticPod.etcd(torn, new DnsName("m1.demo.internal"), ComponentFlags.NONE)).as(torn).isEmpty();
+      assertThat(StaticPod.etcd(torn, new DnsName("m1.demo.internal"), ComponentFlags.NONE))
+          .as(torn)
+          .isEmpty();
       assertThat(StaticPod.etcdThatFoundsNothing(torn)).as(torn).isEmpty();
     }
   }

@@ -97,7 +97,8 @@ final class ObserveScriptIT extends ScriptSandbox {
         trap 'kill $(jobs -p)' EXIT
         """;
     assertThat(observed(kubelet).kubernetes().foreignNode()).isEmpty();
-    assertThat(observed("touch /etc/kubernetes/kubelet.conf\n" + kubelet).kubernetes().foreignNode())
+    assertThat(
+            observed("touch /etc/kubernetes/kubelet.conf\n" + kubelet).kubernetes().foreignNode())
         .isPresent();
   }
 
