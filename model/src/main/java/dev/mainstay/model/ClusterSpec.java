@@ -126,6 +126,7 @@ public record ClusterSpec(
    * @deprecated use {@link #kubernetesName} or {@link #dnsName}
    */
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // the caller has to choose between two replacements
   public String fullName(NodeSpec node) {
     return node.name().in(domain);
   }

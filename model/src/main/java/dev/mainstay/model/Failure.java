@@ -9,6 +9,7 @@ import java.util.List;
  * <p>The constructors without an {@link ErrorCode} remain for programs that were written against
  * earlier releases.
  */
+@SuppressWarnings("InlineMeSuggester") // model does not depend on Error Prone's annotations
 public sealed class Failure extends RuntimeException implements Reportable {
   private final ErrorCode code;
   private final String host;
