@@ -61,6 +61,7 @@ final class AssembledScriptsTest {
           "other-masters",
           "ownership",
           "pods",
+          "restore-paths",
           "running",
           "runtime",
           "webhooks");
@@ -102,18 +103,20 @@ final class AssembledScriptsTest {
 
   @Test
   void readOnlyScriptsIncludeOnlyReadOnlyFunctions() throws IOException {
-    Set<String> changing = new TreeSet<>();
+    Map<Path, String> changing = new TreeMap<>();
     for (Path prelude : files("prelude-.*")) {
       String topic = prelude.getFileName().toString().replaceAll("^prelude-|\\.sh$", "");
       if (!READ_ONLY_PRELUDES.contains(topic)) {
-        changing.add(Files.readString(prelude));
+        changing.put(prelude, Files.readString(prelude));
       }
     }
     assertThat(FakeHosts.Vocabulary.NAMES)
         .filteredOn(READ_ONLY_SCRIPTS.asMatchPredicate())
         .contains("observe/observe", "etcd/look")
-        .allSatisfy(
-            name -> assertThat(changing).as(name).noneMatch(Scripts.script(name)::contains));
+        .allSatisfy(name ->
+            assertThat(changing.keySet())
+                .as(name)
+                .noneMatch(prelude -> Scripts.script(name).contains(changing.get(prelude))));
   }
 
   @Test

@@ -2,8 +2,8 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.stored.StoredError;
 import dev.mainstay.cluster.stored.RecallDescription;
+import dev.mainstay.cluster.stored.StoredError;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;

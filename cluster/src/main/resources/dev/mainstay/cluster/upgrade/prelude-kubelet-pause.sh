@@ -9,6 +9,7 @@ forget_timer() {
 rest_kubelet() {
   forget_timer
   systemd-run --quiet --unit $back --on-active 5min systemctl start kubelet.service 8>&-
+  # shellcheck disable=SC2154  # a script without input does not set it
   trap 'rm -f "${input:-}"; systemctl start kubelet.service' EXIT
   systemctl stop kubelet.service
 }

@@ -3,7 +3,6 @@ package dev.mainstay.e2e.scale;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.BundleCache;
-import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
@@ -12,6 +11,7 @@ import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
