@@ -417,7 +417,7 @@ final class ClusterE2E {
           text.replace(w1, "w1: " + addresses.get("m3")).replace(m3, "m3: " + addresses.get("w1")));
       Result apply = CLUSTER.mainstay("apply", "--yes");
       assertThat(apply.exit()).as(apply.toString()).isEqualTo(4);
-      assertThat(apply.err()).contains("w1 (" + addresses.get("m3") + ")", "another machine");
+      assertThat(apply.err()).contains("w1 (" + addresses.get("m3") + ")", "[host-key-changed]");
       assertThat(apply.err().split("SHA256:", -1)).as("both fingerprints").hasSizeGreaterThan(2);
     } finally {
       Files.writeString(file, text);

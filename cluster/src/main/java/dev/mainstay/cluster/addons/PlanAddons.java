@@ -8,6 +8,8 @@ import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.stored.ClusterDescription;
+import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -380,7 +382,7 @@ public final class PlanAddons {
       return Optional.of(after);
     }
     Set<String> leaving = new HashSet<>();
-    facts.removals().forEach(removal -> leaving.add(spec.fullName(removal.node())));
+    facts.removals().forEach(removal -> leaving.add(spec.kubernetesName(removal.node()).value()));
     if (around.empties() && dns.candidates().size() == 2) {
       // while one of two nodes is emptied, all of them are on the other
       return Optional.of(around.founded());

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.changes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.etcd.PlanRestore;
 import dev.mainstay.cluster.hosts.HostError;
@@ -16,6 +15,7 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.provision.ProvisionError;
 import dev.mainstay.cluster.remote.Logins;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -91,7 +91,8 @@ final class ChangeGuard {
     if (!host.isNode()) {
       return;
     }
-    host.hostsFile()
+    host.network()
+        .hostsFile()
         .domain()
         .filter(domain -> !domain.equals(spec.domain().value()))
         .ifPresent(domain -> {
@@ -142,20 +143,20 @@ final class ChangeGuard {
   /** An empty machine that shows the host key of a node is a clone, or the node set up anew. */
   private void refuseOtherMachines(ClusterApi api) {
     for (NodeSpec node : spec.nodes()) {
-      Optional<ClusterApi.KubeNode> known = api.node(spec.fullName(node));
+      Optional<ClusterApi.KubeNode> known = api.node(spec.kubernetesName(node));
       Optional<HostFacts> host = facts.host(node.name());
       if (known.isPresent()
           && host.isPresent()
           && host.get().stage() == Stage.EMPTY
           && facts.removals().stream().noneMatch(one -> one.node().name().equals(node.name()))
-          && !known.get().machineId().equals(host.get().machineId())) {
+          && !known.get().machineId().equals(host.get().machine().machineId())) {
         throw new Failure.Unreachable(
             ObservationError.MACHINE_ID_CHANGED,
             "%s (%s): a different machine responds at this address: its machine ID is %s, but the node %s has %s (host key: %s)"
                 .formatted(
                     node.name(),
                     node.address(),
-                    host.get().machineId(),
+                    host.get().machine().machineId(),
                     node.name(),
                     known.get().machineId(),
                     host.get().fingerprint()),
@@ -179,7 +180,8 @@ final class ChangeGuard {
     facts.removals().stream()
         .map(NodeRemoval::node)
         .filter(node ->
-            facts.api().isPresent() && facts.api().get().strangers().contains(spec.fullName(node)))
+            facts.api().isPresent()
+                && facts.api().get().strangers().contains(spec.kubernetesName(node).value()))
         .forEach(node -> estranged.add(node.name()));
     if (!estranged.isEmpty()) {
       boolean newer = estranged.stream().anyMatch(name -> facts.isNewer(spec, name));
@@ -235,9 +237,9 @@ final class ChangeGuard {
   static void refuseInRestore(ClusterFacts facts, Set<NodeName> replaced) {
     String names =
         facts.hosts().values().stream()
-            .filter(host -> host.isProvisioned() && host.isInRestore())
+            .filter(host -> host.isProvisioned() && host.traces().isInRestore())
             // that it serves on the new data was only not noted
-            .filter(host -> host.isHeld() || !host.ready())
+            .filter(host -> host.traces().isHeld() || !host.kubernetes().ready())
             .map(HostFacts::node)
             .filter(node -> !replaced.contains(node))
             .sorted()
@@ -272,7 +274,8 @@ final class ChangeGuard {
         .filter(
             master -> !replaced.contains(master.name()) && NodeFaults.hasCorruptData(facts, master))
         // an upgrade that was interrupted repairs the manifests, or rolls them back
-        .filter(master -> facts.host(master.name()).filter(HostFacts::isInUpgrade).isEmpty())
+        .filter(master ->
+            facts.host(master.name()).filter(host -> host.traces().isInUpgrade()).isEmpty())
         .flatMap(master -> NodeFaults.etcdCrash(spec, facts, master).stream())
         .findFirst()
         .ifPresent(crash -> {

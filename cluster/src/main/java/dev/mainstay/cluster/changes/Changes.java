@@ -4,7 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.NetworkManifests;
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -95,7 +94,7 @@ public final class Changes {
    */
   boolean restartsNodesUnchecked() {
     return isApiDown()
-        && facts.hosts().values().stream().noneMatch(HostFacts::isInUpgrade)
+        && facts.hosts().values().stream().noneMatch(host -> host.traces().isInUpgrade())
         && plan.steps().stream()
             .anyMatch(step ->
                 step.reason() == StepReason.VERSION_DIFFERS

@@ -4,9 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
-import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
-import dev.mainstay.cluster.addons.StoredFormat;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
@@ -27,6 +25,8 @@ import dev.mainstay.cluster.provision.CheckMtu;
 import dev.mainstay.cluster.provision.CheckPorts;
 import dev.mainstay.cluster.provision.PlanMissingImages;
 import dev.mainstay.cluster.provision.Preflight;
+import dev.mainstay.cluster.stored.ClusterDescription;
+import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.upgrade.Reboots;
 import dev.mainstay.cluster.upgrade.UpgradePath;
@@ -224,7 +224,7 @@ public final class PlanChanges {
             .all(wanted.nodes().stream().filter(node -> first.isNode(node)).toList(), lost);
     ClusterFacts seen = first.without(lost);
     seen.hosts().values().stream()
-        .filter(HostFacts::isInDrill)
+        .filter(host -> host.traces().isInDrill())
         .findFirst()
         .ifPresent(host -> {
           throw host.inDrill();

@@ -3,7 +3,6 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.cluster.addons.AddonAction;
 import dev.mainstay.cluster.addons.FindLostEdits;
 import dev.mainstay.cluster.hosts.HostError;
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.nodes.PlanJoins;
@@ -158,7 +157,8 @@ final class ReviewPlan {
     if (subjects.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    List<String> arguments = new ArrayList<>(List.of(spec.fullName(masters.getFirst())));
+    List<String> arguments =
+        new ArrayList<>(List.of(spec.kubernetesName(masters.getFirst()).value()));
     arguments.addAll(subjects);
     Map<String, String> rejections = new TreeMap<>();
     new Queries(hosts)
@@ -168,7 +168,7 @@ final class ReviewPlan {
         .filter(words -> words.length == 2)
         .forEach(words -> rejections.putIfAbsent(words[0], words[1]));
     // The webhook may be down only because an upgrade was interrupted, which has to be finished.
-    boolean resumes = facts.hosts().values().stream().anyMatch(HostFacts::isInUpgrade);
+    boolean resumes = facts.hosts().values().stream().anyMatch(host -> host.traces().isInUpgrade());
     if (!resumes && rejections.keySet().stream().anyMatch(replaced::contains)) {
       throw new Failure.Refused(
           ChangeError.ADMISSION_REJECTS_PODS,

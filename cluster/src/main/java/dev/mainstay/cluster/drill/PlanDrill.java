@@ -97,7 +97,7 @@ final class PlanDrill {
 
   private static void refuseTheUnwell(Look look) {
     for (HostFacts host : look.facts().hosts().values()) {
-      if (host.isInDrill()) {
+      if (host.traces().isInDrill()) {
         throw host.inDrill();
       }
     }
@@ -139,7 +139,7 @@ final class PlanDrill {
     Set<String> known = new HashSet<>();
     known.add(target.address().value());
     known.add(target.name().value());
-    known.add(spec.fullName(target));
+    known.add(spec.dnsName(target).value());
     target.ssh().destination().ifPresent(known::add);
     facts.host(target.name()).ifPresent(host -> known.addAll(host.bindings().local()));
     return spec.nodes().stream()
@@ -151,7 +151,8 @@ final class PlanDrill {
     return api.members().stream()
         .filter(Member::leader)
         .flatMap(member ->
-            spec.masters().stream().filter(master -> spec.fullName(master).equals(member.name())))
+            spec.masters().stream()
+                .filter(master -> spec.kubernetesName(master).value().equals(member.name())))
         .findFirst()
         .orElseThrow(() ->
             new Failure.Refused(
@@ -203,7 +204,8 @@ final class PlanDrill {
     boolean another =
         spec.masters().stream()
             .filter(master -> !master.equals(target))
-            .anyMatch(master -> facts.host(master.name()).map(HostFacts::ready).orElse(false));
+            .anyMatch(master ->
+                facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false));
     return fault.takesApi() && !another
         ? Optional.of("no other API server is ready")
         : Optional.empty();

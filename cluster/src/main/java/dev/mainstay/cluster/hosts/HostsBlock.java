@@ -43,7 +43,7 @@ public record HostsBlock(
     Map<String, String> newest = Map.of();
     int generation = 0;
     for (HostFacts host : hosts) {
-      HostsFile file = host.hostsFile();
+      HostsFile file = host.network().hostsFile();
       if (!silent.isEmpty() && file.generation() > generation) {
         generation = file.generation();
         newest = file.addresses();
@@ -68,10 +68,10 @@ public record HostsBlock(
     lines.add("127.0.0.1 " + spec.domain().endpointName());
     names.put(spec.domain().endpointName(), "127.0.0.1");
     for (NodeSpec node : spec.nodes()) {
-      String fullName = spec.fullName(node);
+      String dnsName = spec.dnsName(node).value();
       String address = kept.getOrDefault(node.name(), node.address().value());
-      lines.add(address + " " + fullName + " " + node.name());
-      names.put(fullName, address);
+      lines.add(address + " " + dnsName + " " + node.name());
+      names.put(dnsName, address);
       names.put(node.name().value(), address);
       addresses.put(node.name().value(), address);
     }

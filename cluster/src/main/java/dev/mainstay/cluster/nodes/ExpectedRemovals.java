@@ -2,7 +2,6 @@ package dev.mainstay.cluster.nodes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
@@ -10,6 +9,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.NodeRemoval.Cause;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
@@ -63,7 +63,7 @@ public final class ExpectedRemovals {
                     Cause.REMOVED,
                     Optional.empty(),
                     Optional.empty(),
-                    api.node(spec.fullName(last)).isPresent(),
+                    api.node(spec.kubernetesName(last)).isPresent(),
                     members));
           } else if (replaced.contains(name)) {
             replacement(spec, facts, api, now.get(), last, notes).ifPresent(removals::add);
@@ -85,11 +85,11 @@ public final class ExpectedRemovals {
       List<Problem> notes) {
     HostFacts host =
         facts.host(now.name()).orElseThrow(() -> new IllegalArgumentException("no host"));
-    Optional<ClusterApi.KubeNode> kube = api.node(spec.fullName(now));
+    Optional<ClusterApi.KubeNode> kube = api.node(spec.kubernetesName(now));
     Set<String> members = membersOf(spec, last, api);
     boolean isItsMachine =
         host.stage().compareTo(Stage.JOINED) >= 0
-            || kube.map(node -> node.machineId().equals(host.machineId())).orElse(false);
+            || kube.map(node -> node.machineId().equals(host.machine().machineId())).orElse(false);
     if (!isItsMachine) {
       return kube.isEmpty() && members.isEmpty()
           ? Optional.empty()
@@ -179,7 +179,7 @@ public final class ExpectedRemovals {
   private static List<HostsFile> blocks(Stream<HostFacts> hosts) {
     Set<List<Object>> seen = new HashSet<>();
     return hosts
-        .map(HostFacts::hostsFile)
+        .map(host -> host.network().hostsFile())
         .filter(file ->
             file.block().text().isEmpty()
                 || seen.add(List.of(file.generation(), file.block(), file.addresses().size())))
@@ -213,7 +213,7 @@ public final class ExpectedRemovals {
 
   /** The ids of the etcd members of a node; one that never started has no name, only an address. */
   private static Set<String> membersOf(ClusterSpec spec, NodeSpec node, ClusterApi api) {
-    String name = spec.fullName(node);
+    String name = spec.kubernetesName(node).value();
     String byAddress = "https://" + node.address().withPort(2380);
     boolean isItsAddress =
         spec.nodes().stream()

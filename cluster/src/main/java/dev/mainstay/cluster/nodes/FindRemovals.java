@@ -155,7 +155,7 @@ public final class FindRemovals {
                         && member.healthy()
                         && !member.learner())
             : removal.mayBeAlive()
-                && api.node(spec.fullName(removal.node()))
+                && api.node(spec.kubernetesName(removal.node()))
                     .map(ClusterApi.KubeNode::ready)
                     .orElse(false);
     if (lives) {
@@ -234,7 +234,7 @@ public final class FindRemovals {
                       && identity.cluster().equals(spec.name().value())
                       && clusterIds(facts).contains(identity.clusterId())
                       && (identity.machineId().isEmpty()
-                          || identity.machineId().equals(host.machineId())))
+                          || identity.machineId().equals(host.machine().machineId())))
               .orElse(false);
       if (isIt) {
         boolean isMaster =
@@ -285,8 +285,8 @@ public final class FindRemovals {
     return host.stage() == Stage.EMPTY
         && facts
             .api()
-            .flatMap(api -> api.node(spec.fullName(expected.node())))
-            .map(node -> node.machineId().equals(host.machineId()))
+            .flatMap(api -> api.node(spec.kubernetesName(expected.node())))
+            .map(node -> node.machineId().equals(host.machine().machineId()))
             .orElse(false);
   }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.nodes;
 
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
@@ -56,8 +55,8 @@ public final class NodeSteps {
   /** What the hosts have in common that kubeadm must know. */
   public static KubeadmConfig.HostTraits traits(ClusterFacts facts) {
     return new KubeadmConfig.HostTraits(
-        facts.hosts().values().stream().anyMatch(host -> host.cgroup() == 1),
-        facts.hosts().values().stream().allMatch(HostFacts::conntrackWritable));
+        facts.hosts().values().stream().anyMatch(host -> host.os().cgroup() == 1),
+        facts.hosts().values().stream().allMatch(host -> host.os().conntrackWritable()));
   }
 
   /** Carries {@code action} out; false where its effect held already. */
@@ -99,7 +98,7 @@ public final class NodeSteps {
         node,
         "switching to the new address",
         "nodes/move-worker",
-        List.of(spec.fullName(node), node.address().value()),
+        List.of(spec.kubernetesName(node).value(), node.address().value()),
         Stdin.EMPTY,
         MOVING);
     return true;

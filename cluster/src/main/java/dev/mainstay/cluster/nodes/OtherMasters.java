@@ -8,6 +8,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.DnsName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -37,11 +38,11 @@ public final class OtherMasters {
   /**
    * Waits until the other masters that can be reached serve.
    *
-   * @return their full names
+   * @return their DNS names
    * @throws Failure.Refused if etcd on {@code node} must restart and would take the quorum with it
    * @throws Failure.Failed if they do not serve in time
    */
-  public List<String> await(NodeSpec node, boolean etcdRestarts) throws InterruptedException {
+  public List<DnsName> await(NodeSpec node, boolean etcdRestarts) throws InterruptedException {
     List<NodeSpec> others =
         spec.masters().stream()
             .filter(master -> !master.equals(node))
@@ -65,7 +66,7 @@ public final class OtherMasters {
         other -> {
           try {
             awaitOne(node, other);
-            return spec.fullName(other);
+            return spec.dnsName(other);
           } catch (InterruptedException interrupted) {
             throw new CancellationException();
           }

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.observe;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IndexedList;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import java.nio.file.Path;
@@ -315,7 +316,7 @@ public record ClusterApi(
     return workloads.stream().anyMatch(workload -> workload.name().equals(name));
   }
 
-  public Optional<KubeNode> node(String fullName) {
-    return Nodes.of(nodes).find(fullName);
+  public Optional<KubeNode> node(KubernetesName name) {
+    return Nodes.of(nodes).find(name.value());
   }
 }

@@ -114,7 +114,8 @@ public record ClusterFacts(
         .flatMap(host ->
             kubeNode(spec, node)
                 .filter(kube ->
-                    !kube.machineId().isEmpty() && !kube.machineId().equals(host.machineId()))
+                    !kube.machineId().isEmpty()
+                        && !kube.machineId().equals(host.machine().machineId()))
                 // of one that nobody reports any more it is merely old
                 .filter(ClusterApi.KubeNode::ready)
                 .filter(kube -> !host.bindings().local().contains(kube.internalIp()))
@@ -126,7 +127,7 @@ public record ClusterFacts(
                             kube.internalIp(),
                             kube.machineId(),
                             node.address(),
-                            host.machineId())));
+                            host.machine().machineId())));
   }
 
   /**
@@ -142,11 +143,12 @@ public record ClusterFacts(
     return spec.masters().stream()
         .filter(master ->
             host(master.name())
-                .filter(host -> host.isProvisioned() && !host.isRetired() && !host.isHeld())
+                .filter(host ->
+                    host.isProvisioned() && !host.traces().isRetired() && !host.traces().isHeld())
                 .isPresent())
         .filter(master ->
-            !members.contains(spec.fullName(master))
-                || api.get().strangers().contains(spec.fullName(master)))
+            !members.contains(spec.kubernetesName(master).value())
+                || api.get().strangers().contains(spec.kubernetesName(master).value()))
         .map(NodeSpec::name)
         .toList();
   }
@@ -155,7 +157,7 @@ public record ClusterFacts(
   public boolean isNewer(ClusterSpec spec, NodeName master) {
     return api.isPresent()
         && spec.node(master)
-            .filter(node -> api.get().newer().contains(spec.fullName(node)))
+            .filter(node -> api.get().newer().contains(spec.kubernetesName(node).value()))
             .isPresent();
   }
 
@@ -165,7 +167,7 @@ public record ClusterFacts(
 
   /** The Node of {@code node}; empty where there is none, or no API answered. */
   public Optional<ClusterApi.KubeNode> kubeNode(ClusterSpec spec, NodeSpec node) {
-    return api.flatMap(seen -> seen.node(spec.fullName(node)));
+    return api.flatMap(seen -> seen.node(spec.kubernetesName(node)));
   }
 
   /** How far {@code node}'s host is; {@link Stage#EMPTY} where it was not observed. */
@@ -180,7 +182,7 @@ public record ClusterFacts(
 
   /** Whether the apiserver of {@code master} was seen ready. */
   public boolean isReady(NodeSpec master) {
-    return host(master.name()).map(HostFacts::ready).orElse(false);
+    return host(master.name()).map(host -> host.kubernetes().ready()).orElse(false);
   }
 
   /**
@@ -192,8 +194,8 @@ public record ClusterFacts(
         .thenComparing(master ->
             api.stream()
                 .flatMap(seen -> seen.members().stream())
-                .anyMatch(
-                    member -> member.leader() && member.name().equals(spec.fullName(master))));
+                .anyMatch(member ->
+                    member.leader() && member.name().equals(spec.kubernetesName(master).value())));
   }
 
   /** Whether there is a cluster, as far as hosts that answer know. */

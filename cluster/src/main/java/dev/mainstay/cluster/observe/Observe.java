@@ -9,6 +9,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
@@ -77,7 +78,7 @@ public final class Observe {
     List<NodeSpec> missing =
         spec.nodes().stream()
             .filter(node -> facts.containsKey(node.name()))
-            .filter(node -> api.flatMap(seen -> seen.node(spec.fullName(node))).isEmpty())
+            .filter(node -> api.flatMap(seen -> seen.node(spec.kubernetesName(node))).isEmpty())
             .toList();
     if (api.isEmpty() || missing.isEmpty()) {
       return List.of();
@@ -85,7 +86,8 @@ public final class Observe {
     Optional<ClusterSpec> recorded = api.get().recorded();
     return missing.stream()
         .filter(node -> recorded.flatMap(before -> before.node(node.name())).isPresent())
-        .map(spec::fullName)
+        .map(spec::kubernetesName)
+        .map(KubernetesName::value)
         .toList();
   }
 
@@ -161,7 +163,10 @@ public final class Observe {
     List<NodeSpec> ready = new ArrayList<>();
     for (NodeSpec master : spec.masters()) {
       HostFacts host = facts.get(master.name());
-      if (host != null && host.ready() && findsAQuorum(spec, facts, host) && host.isNode()) {
+      if (host != null
+          && host.kubernetes().ready()
+          && findsAQuorum(spec, facts, host)
+          && host.isNode()) {
         ready.add(master);
       }
     }
@@ -175,7 +180,7 @@ public final class Observe {
    */
   private static boolean findsAQuorum(
       ClusterSpec spec, Map<NodeName, HostFacts> facts, HostFacts master) {
-    Map<String, String> addresses = master.hostsFile().addresses();
+    Map<String, String> addresses = master.network().hostsFile().addresses();
     List<NodeSpec> peers = ClusterFacts.members(spec, facts);
     long found =
         peers.stream()

@@ -16,6 +16,7 @@ import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -189,12 +190,14 @@ public final class ControlPlane {
     Set<String> addresses = new TreeSet<>(Set.of(node.address().value()));
     facts
         .host(node.name())
-        .map(host -> host.hostsFile().addresses().get(node.name().value()))
+        .map(host -> host.network().hostsFile().addresses().get(node.name().value()))
         .ifPresent(addresses::add);
-    List<String> arguments = new ArrayList<>(List.of(spec.fullName(node)));
+    List<String> arguments = new ArrayList<>(List.of(spec.kubernetesName(node).value()));
     arguments.addAll(addresses);
     if (node.isMaster()) {
-      connectPeers(Set.copyOf(arguments));
+      Set<String> peerHosts = new HashSet<>(addresses);
+      peerHosts.add(spec.dnsName(node).value());
+      connectPeers(Set.copyOf(peerHosts));
     }
     NodeSpec master = readyMaster();
     remote.run(

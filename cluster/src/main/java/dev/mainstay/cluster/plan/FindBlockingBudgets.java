@@ -5,6 +5,7 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -42,7 +43,8 @@ public final class FindBlockingBudgets {
     List<String> drained =
         plan.steps().stream()
             .flatMap(step -> step.action().drains().stream())
-            .map(spec::fullName)
+            .map(spec::kubernetesName)
+            .map(KubernetesName::value)
             .distinct()
             .toList();
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());

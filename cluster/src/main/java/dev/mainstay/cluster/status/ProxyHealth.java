@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.status;
 
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
@@ -54,7 +53,7 @@ final class ProxyHealth {
 
   private static boolean serves(
       NodeSpec master, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
-    return facts.host(master.name()).map(HostFacts::ready).orElse(false)
+    return facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false)
         && healths.getOrDefault(master.name(), HostHealth.NONE).serving();
   }
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.upgrade;
 
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
@@ -34,7 +33,7 @@ public final class FindRemovedApis {
             .filter(master ->
                 facts
                     .host(master.name())
-                    .filter(HostFacts::ready)
+                    .filter(host -> host.kubernetes().ready())
                     .filter(host -> UpgradePath.isBehind(host, spec.kubernetes()))
                     .isPresent())
             .toList();

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
@@ -25,6 +24,7 @@ import dev.mainstay.cluster.observe.NodeRemoval.Cause;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
@@ -485,7 +485,7 @@ final class PlanRemovalsTest {
         api.nodes().stream().map(node -> Fixture.bare(node, node.name().startsWith("m3"))).toList();
     Map<NodeName, HostFacts> hosts = finished(THREE);
     FakeHost retired = FakeHost.of(THREE, "m3").at(Stage.PROVISIONED, THREE, bundle);
-    retired.traces.add(HostFacts.RETIRED);
+    retired.traces.add(HostFacts.Traces.RETIRED);
     retired.files.put(ProxyConfig.PATH, "leads to the others");
     hosts.put(new NodeName("m3"), retired.facts());
     Plan<Action> plan =
@@ -511,7 +511,7 @@ final class PlanRemovalsTest {
   void aMasterWithoutItsMemberIsNotStartedAgain() {
     Map<NodeName, HostFacts> hosts = finished(THREE);
     FakeHost retired = FakeHost.of(THREE, "m3").at(Stage.PROVISIONED, THREE, bundle);
-    retired.traces.add(HostFacts.RETIRED);
+    retired.traces.add(HostFacts.Traces.RETIRED);
     hosts.put(new NodeName("m3"), retired.facts());
     ClusterApi api = Fixture.api(THREE, bundle);
     ClusterApi gone =

@@ -3,7 +3,6 @@ package dev.mainstay.e2e.scale;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.BundleCache;
-import dev.mainstay.cluster.addons.ClusterDescription;
 import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
@@ -12,6 +11,7 @@ import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
@@ -93,7 +93,7 @@ final class ReplayedCluster {
             "hostname",
             _ -> node.name().value());
     HostFacts facts = HostFacts.parse(node.name(), "", recorded, 0, 0);
-    hostsFiles.put(model.name().value(), facts.hostsFile());
+    hostsFiles.put(model.name().value(), facts.network().hostsFile());
     String clusterId = facts.identity().map(NodeIdentity::clusterId).orElseThrow();
     ProxyConfig.Mode mode = node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS;
     String answer =
@@ -101,7 +101,7 @@ final class ReplayedCluster {
             .replace(model.address() + "\n", node.address() + "\n")
             .replace(" " + model.address() + " ", " " + node.address() + " ");
     for (HostFile file : HostFiles.of(large, node, facts, clusterId, Optional.empty(), mode)) {
-      String there = facts.files().getOrDefault(file.path(), "");
+      String there = facts.installed().files().getOrDefault(file.path(), "");
       answer =
           answer.replace(
               "file " + there + " " + file.path() + "\n",
@@ -136,8 +136,8 @@ final class ReplayedCluster {
       items.addRawValue(
           new RawValue(
               byName
-                  .getOrDefault(real.fullName(model), "")
-                  .replace(real.fullName(model), large.fullName(node))
+                  .getOrDefault(real.kubernetesName(model).value(), "")
+                  .replace(real.kubernetesName(model).value(), large.kubernetesName(node).value())
                   .replaceFirst("(?<=\"machineID\":\")[0-9a-f]+", machineId(node))
                   .replace(
                       '"' + model.address().value() + '"', '"' + node.address().value() + '"')));
