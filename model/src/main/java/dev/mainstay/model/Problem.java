@@ -8,6 +8,7 @@ package dev.mainstay.model;
  * @param what what is wrong; for a file, it starts with the path of the key
  * @param remedy what to do; empty if {@code what} already says so
  */
+@SuppressWarnings("InlineMeSuggester") // callers of the deprecated members must choose a code
 public record Problem(Severity severity, ErrorCode code, String where, String what, Message remedy)
     implements Reportable {
   /** Whether the problem stops the work. */

@@ -301,7 +301,7 @@ final class ChangeGuard {
           ObservationError.HOSTS_UNREACHABLE,
           blocking,
           exists
-              ? "Nothing was changed."
+              ? "Fix the problems with these hosts, then run the same command again."
               : "Nothing was changed. All hosts must be reachable to create a cluster.",
           true);
     }
