@@ -1,14 +1,12 @@
 #!/usr/bin/env bash
-# Upgrades three masters and a worker from 1.36.3 to 1.37.2, by `mainstay apply` and by kubeadm alone, in turn on fresh clusters that have
-# the new version's artifacts already. Meanwhile 30 requests a second go to the API through w1's local proxy, with a watch on what they
-# write, and each node has a pod that asks a web server in the cluster ten times a second.
-# Usage: bench/upgrade/run.sh [ROUNDS [ROUNDS_WITH_KUBEADM [WORKERS]]]; prints the table that bench/upgrade/RESULTS.md keeps. Mainstay drains
-# workers only where there are several.
+# Upgrades three masters and two workers from 1.36.3 to 1.37.2, with `mainstay apply` and with kubeadm alone, each on a fresh cluster.
+# RESULTS.md describes the method.
+# Usage: bench/upgrade/run.sh [ROUNDS [ROUNDS_WITH_KUBEADM]]
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 rounds=${1:-3}
 with_kubeadm=${2:-$rounds}
-mapfile -t workers < <(seq -f w%g "${3:-1}")
+workers=(w1 w2) # Mainstay drains a worker only if its pods have somewhere to go
 for tool in jq bc; do which $tool > /dev/null || apt-get install -y -qq $tool > /dev/null; done
 name=upgradebench new=1.37.2
 out=$(mktemp -d)
@@ -63,7 +61,7 @@ row() {
     "$(awk '/^requests/ {print $3 " of " $2}' "$out/probe.out")" "$(awk '/^watch/ {printf "%.1f", $2 / 1000}' "$out/probe.out")" \
     "$(awk '{print $4 - $2 " of " $3 - $1}' <<< "$asked $now")" "$(cut -d' ' -f1 /proc/loadavg)"
 }
-echo "| by | s | API requests failed | watch silent at most, s | requests between pods failed | load |"
+echo "| by | s | API requests failed | longest gap in the watch, s | requests between pods failed | load |"
 echo "|---|---|---|---|---|---|"
 for round in $(seq "$rounds"); do
   make
