@@ -20,11 +20,10 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
- * Makes jars fit for the JDK's cache; dev/learn.sh and ./package run it on copies. The JDK leaves
- * out classes of signed jars, and those in the format of Java 5, which is picocli's.
- *
- * <p>A signed manifest, with a digest of each class, is long to read, too. OpenJDK does not ask for
- * signed security providers.
+ * Prepares copies of jars for the JDK's class cache; dev/learn.sh and ./package run it. The JDK
+ * does not cache classes from signed jars, or classes in the Java 5 format that picocli uses. A
+ * signed manifest is also slow to read, and OpenJDK does not require security providers to be
+ * signed.
  */
 final class PrepareJars {
   /** The first format whose classes say the types of their frames, so that linking is quick. */

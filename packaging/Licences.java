@@ -18,7 +18,7 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes which parts a package has, and under which licences: for people, and as an SBOM. */
+/** Writes the components of a package and their licenses, as text and as an SBOM. */
 final class Licences {
   private static final String JAVA_LICENCE = "GPL-2.0-only WITH Classpath-exception-2.0";
 

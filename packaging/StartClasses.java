@@ -21,11 +21,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Prints what the archive of loaded classes is made of: a list for {@code java -Xshare:dump}.
- *
- * <p>A list that the JDK writes of a run differs from the next one, by what threads happen to do.
- * This one follows from its input alone: all classes of Mainstay's own jars, those of others that
- * start-classes.txt names, and the lambdas of all of them.
+ * Prints the class list for {@code java -Xshare:dump}. A list that the JDK records differs from run
+ * to run, depending on thread timing. This one is reproducible: all classes in Mainstay's jars, the
+ * classes that start-classes.txt names, and all of their lambdas.
  */
 final class StartClasses {
   private static final ClassDesc LAMBDAS =

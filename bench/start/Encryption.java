@@ -4,7 +4,10 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** What the artifacts of a host, 800 MB, cost to encrypt as SSH does: 32 KB a packet, AES-GCM, a JVM that just started. */
+/**
+ * Measures how long a new JVM takes to encrypt 800 MB, the artifacts of one host, as SSH does:
+ * AES-GCM in packets of 32 KB.
+ */
 final class Encryption {
   private static final int PACKET = 32 * 1024;
   private static final long TOTAL = 800_000_000;

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bundles in the cache that a Mainstay with other pins made. */
+/** Cached bundles that a version of Mainstay with other pins created. */
 final class EarlierBundleTest {
   private static final KubernetesVersion VERSION = KubernetesVersion.DEFAULT;
   private static final Pins PINS = Pins.of(VERSION);

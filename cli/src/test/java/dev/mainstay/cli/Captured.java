@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Map;
 
-/** Mutable: a session whose output is kept, whose home is a folder and whose time stands still. */
+/** Mutable: a session with captured output, a temporary home directory and a fixed clock. */
 public final class Captured {
   public static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-11-23T07:00:00Z"), ZoneOffset.UTC);

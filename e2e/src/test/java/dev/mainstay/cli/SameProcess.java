@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Runs commands in the process of the tests, where nothing has to be loaded or compiled anew. */
+/** Runs commands in the test process, which avoids the start-up time of a JVM. */
 public final class SameProcess {
   private SameProcess() {}
 

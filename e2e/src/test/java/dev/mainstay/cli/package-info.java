@@ -1,3 +1,3 @@
-/** The program's own way in, for tests on hosts. */
+/** Gives the tests on hosts direct access to the command line's entry point. */
 @org.jspecify.annotations.NullMarked
 package dev.mainstay.cli;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** Administrators outside the cluster: as whom, from which file, and over which master. */
+/** Access from outside the cluster: user certificates, kubeconfig files and connect. */
 @Order(SharedCluster.ORDER + 1)
 @ExtendWith(SharedCluster.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes what the last classes of a run need while the first ones run, on processors that those
- * leave idle: bundles and packages. Whoever needs a bundle builds it as if there were no such
- * thing, and finds it or waits for it.
+ * Builds the bundles and packages that the last test classes need, using idle CPU time while the
+ * first ones run. A test that needs a bundle still asks for it, and either finds it or waits for
+ * this build.
  */
 final class BackgroundBuilds implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofHours(1);

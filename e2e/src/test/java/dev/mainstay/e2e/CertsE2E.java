@@ -21,8 +21,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Certificates on a real cluster: listed, renewed under load, ended on one master and on all of
- * them, by really short lives and not by a moved clock: Go's programs ask the kernel for the time.
+ * Lists certificates, renews them under load, and recovers from their expiry on one master and on
+ * all. They really expire, because Go programs read the time from the kernel and ignore a faked
+ * clock.
  */
 @Order(SharedCluster.ORDER + 1)
 @ExtendWith(SharedCluster.class)

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** A playground under test, the program against it, and looks at its hosts from outside. */
+/** A playground under test, with methods to run Mainstay against it and to inspect its hosts. */
 final class Cluster {
   final Playground playground;
   final Program program;

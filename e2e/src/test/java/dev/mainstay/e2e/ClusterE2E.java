@@ -25,9 +25,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The main job: from empty hosts to a highly available cluster through a run that is killed in
- * every phase, and every promise looked up on the hosts themselves. The classes that share a
- * cluster go on with this one.
+ * Creates a highly available cluster on empty hosts, killing the run in every phase, and then
+ * checks each guarantee on the hosts. The classes that share a cluster continue with this one.
  */
 @Order(SharedCluster.ORDER)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

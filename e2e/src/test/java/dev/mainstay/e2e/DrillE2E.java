@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** What a drill breaks it measures, and it is healed again whatever becomes of the drill. */
+/** A drill measures the effect of its fault, and the fault is reverted even if the drill fails. */
 @Order(SharedCluster.ORDER + 2)
 @ExtendWith(SharedCluster.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

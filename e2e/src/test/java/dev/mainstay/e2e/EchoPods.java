@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** A web server on every node and a Service of all, by which the pods' network is tried. */
+/** A web server on every node and a Service for all of them, to test the pod network. */
 final class EchoPods implements AutoCloseable {
   private static final String PODS =
       """

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * etcd on a real cluster: backed up under load, restored, restored by a run that is killed in the
- * middle, and recovered after two of three masters are gone for good.
+ * Backs up etcd under load, restores it with a run that is killed, undoes a failed restore, and
+ * recovers after two of three masters are permanently lost.
  */
 @Order(SharedCluster.ORDER + 5)
 @ExtendWith(SharedCluster.class)

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The program as it was first released, built from this repository's history: what it made has to
- * work with every later one.
+ * The first release, built from this repository's history. Every later version must work with the
+ * clusters that it created.
  */
 final class FirstRelease {
   /** The flannel image in its bundles. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A playground on a large disk of which less than the kubelet's 15 % is free. */
+/** A playground on a large disk that has less free space than the 15% that the kubelet requires. */
 @Tag("long")
 final class FullMachineDiskE2E {
   @TempDir private Path work = Path.of("");

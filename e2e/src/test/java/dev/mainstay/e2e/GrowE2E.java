@@ -26,8 +26,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of one master that the first release made, with a network of the user's own: it is
- * upgraded, and grows to three masters. A late class, as its bundles are made while others run.
+ * Upgrades a single-master cluster that the first release created with a custom network plugin, and
+ * grows it to three masters. It runs late, because its bundles are built while other classes run.
  */
 @Order(SharedCluster.ORDER + 9)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What distributions differ in, each on all hosts of a cluster: three masters and a worker come up,
- * a second apply changes nothing, and reset leaves nothing.
+ * Differences between distributions. For each kind of host, it creates a cluster of three masters
+ * and a worker, checks that a second apply changes nothing, and checks that reset leaves nothing.
  */
 @Tag("long")
 final class HostImagesE2E {

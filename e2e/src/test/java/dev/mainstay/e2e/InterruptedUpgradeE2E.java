@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One upgrade that is killed at every kind of step, loses a master's power and meets bad nodes. */
+/**
+ * An upgrade that is killed at every kind of step, and that also meets a power failure and broken
+ * nodes.
+ */
 @Tag("long")
 final class InterruptedUpgradeE2E {
   private static final Cluster CLUSTER = new Cluster("broken", Program.here());

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The bundle's kubectl, run on this machine as administrators do. */
+/** Runs the bundle's kubectl on this machine, as an administrator would. */
 final class Kubectl {
   private static final Path BINARY =
       BundleCache.ofUser(System.getenv())

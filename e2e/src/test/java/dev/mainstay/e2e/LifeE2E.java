@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Masters and workers that leave, fail to join, die, are replaced, reboot: on a cluster whose hosts
- * have moved before.
+ * Removes, replaces and reboots masters and workers, and interrupts joins. The hosts of its cluster
+ * have changed their addresses before.
  */
 @Order(SharedCluster.ORDER + 7)
 @ExtendWith(SharedCluster.class)

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A steady load on the API through a node's local proxy: ten requests a second, a new TLS
- * connection each, authenticated by a client certificate, with no second try.
+ * A steady load on the API through a node's local proxy: ten requests per second, each on a new TLS
+ * connection with a client certificate and without retries.
  */
 final class Load {
   /** What became of the requests. */

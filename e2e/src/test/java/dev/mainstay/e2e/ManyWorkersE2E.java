@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Twenty workers that join in one run, one of which is off. */
+/** Twenty workers join in one run, and one of them is powered off. */
 @Tag("long")
 final class ManyWorkersE2E {
   private static final Cluster CLUSTER = new Cluster("many");

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Hosts get new addresses in every way that happens to people, and what others do to the files that
- * hold the names is found and repaired: with the certificates that the cluster was born with.
+ * Changes the addresses of hosts in different ways and repairs manual changes to their files. The
+ * cluster keeps its original certificates throughout.
  */
 @Order(SharedCluster.ORDER + 6)
 @ExtendWith(SharedCluster.class)

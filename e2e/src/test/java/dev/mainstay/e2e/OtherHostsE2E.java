@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Servers are not all alike: three releases of Debian, one without dpkg as other distributions are,
- * sudo with and without a password, another ssh port, a key in an agent, a jump host, a
- * distribution's HAProxy and containerd; and hosts with something wrong. They have no IPv4 address.
+ * A cluster of IPv6-only hosts that all differ: three Debian releases, no dpkg, sudo with and
+ * without a password, another SSH port, an agent, a jump host, and the distribution's HAProxy and
+ * containerd. It also covers hosts that fail their checks.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster file as people translate it from other installers, with hosts that have names. */
+/** A cluster file as translated from another installer, whose hosts have DNS names. */
 @Tag("long")
 final class OwnNetworkE2E {
   private static final String NAME = "own";

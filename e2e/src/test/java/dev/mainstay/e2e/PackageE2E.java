@@ -20,8 +20,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * What ./package makes of the last commit, used as people use it who have no checkout. The last
- * class, as packages are made while others run.
+ * Uses the packages of the last commit as a user without a checkout would. It runs last, because
+ * the packages are built while other classes run.
  */
 @Order(SharedCluster.ORDER + 10)
 final class PackageE2E {

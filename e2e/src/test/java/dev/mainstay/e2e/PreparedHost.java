@@ -9,9 +9,8 @@ import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
 
 /**
- * A host that has all artifacts and nothing else of Mainstay's, for tests in which their delivery
- * is not the matter: their hosts begin as copies of it. Each run of tests makes its own with the
- * program that it tests.
+ * A host that has all artifacts and nothing else from Mainstay. Tests that are not about delivery
+ * start from copies of it. Each test run creates its own with the program under test.
  */
 final class PreparedHost {
   private static final String NAME = "prepared";

@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Runs the program as people do, as a process of its own that is started as ./mainstay starts it;
- * or in this one, where nothing has to be loaded and compiled anew.
+ * Runs Mainstay either as a separate process, in the same way as ./mainstay, or in this process,
+ * which is faster.
  */
 final class Program {
   private static final Duration LIMIT = Duration.ofMinutes(10);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What local proxies know of masters. */
+/** How local proxies detect failed masters. */
 @Order(SharedCluster.ORDER + 3)
 @ExtendWith(SharedCluster.class)
 final class ProxyE2E {

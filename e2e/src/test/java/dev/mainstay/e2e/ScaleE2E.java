@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A large cluster whose hosts replay what the shared cluster answers. bench/scale measures it. */
+/**
+ * A large cluster whose hosts replay the responses of the shared cluster. bench/scale measures it.
+ */
 @Order(SharedCluster.ORDER + 1)
 @ExtendWith(SharedCluster.class)
 final class ScaleE2E {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Settings of the cluster file that change on a cluster in use. Those of the control plane stay for
- * the classes that follow, and UpgradeE2E takes them back.
+ * Changes settings on a running cluster. The control plane settings stay in effect for later
+ * classes, until UpgradeE2E removes them.
  */
 @Order(SharedCluster.ORDER + 4)
 @ExtendWith(SharedCluster.class)

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * One cluster for classes that follow each other, as clusters of people go through one thing after
- * the other: each finds what the one before it left, where that is healthy and as its file has it,
- * or else a cluster made anew. It begins with three masters and a worker, and goes with the last of
- * them. Its pods have addresses of both IP families.
+ * One cluster that several classes use in sequence, so that it has a history like a real one. A
+ * class gets the cluster that the previous class left if it is healthy and matches its file, and a
+ * new one otherwise. It starts with three masters, one worker and dual-stack pods, and is deleted
+ * after the last class.
  */
 final class SharedCluster implements BeforeAllCallback {
   /** The first of its classes. */

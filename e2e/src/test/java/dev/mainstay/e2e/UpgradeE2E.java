@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** A cluster in use gets the next minor of Kubernetes. */
+/** Upgrades a cluster to the next minor version while it is in use. */
 @Order(SharedCluster.ORDER + 8)
 @ExtendWith(SharedCluster.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each version is a bundle of its own, and most of the time goes into building them. */
+/**
+ * Upgrades across several versions. Each version needs its own bundle, and building those takes
+ * most of the time.
+ */
 @Tag("long")
 final class UpgradePathsE2E {
   private static final String FIRST = "1.34.4";

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A host with a kernel of its own beside those of a playground; see virtual-machine.sh. */
+/** A host with its own kernel that is attached to a playground; see virtual-machine.sh. */
 final class VirtualMachine implements AutoCloseable {
   /** The first time a kernel may have to be built. */
   private static final Duration START = Duration.ofMinutes(30);

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes in virtual machines beside one of the playground: with a kernel of their own, and so with
- * what this machine's does not have.
+ * Nodes in virtual machines, whose kernels have features that the kernel of this machine does not
+ * have.
  */
 @Tag("long")
 final class VirtualMachineE2E {

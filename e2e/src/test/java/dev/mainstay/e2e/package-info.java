@@ -1,4 +1,4 @@
-/** The program against real hosts: black boxes that are run, killed and looked at from outside. */
+/** Black-box tests that run and kill Mainstay against real hosts, and then inspect those hosts. */
 @NullMarked
 package dev.mainstay.e2e;
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An endpoint over three masters of this process, on 127.0.0.11 and on. */
+/** An endpoint in front of three fake masters, on 127.0.0.11 and the following addresses. */
 @Timeout(60)
 final class EndpointIT {
   private static final String NAME = "api.demo.internal";

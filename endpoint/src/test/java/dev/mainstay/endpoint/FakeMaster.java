@@ -18,9 +18,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Mutable: an apiserver as far as an endpoint sees it. What begins with TLS is a look, answered
- * with the status of {@code /readyz}; everything else is a client, whose lines are given back with
- * the master's name before them, and whose end with "bye".
+ * Mutable: a fake API server. It treats a TLS connection as a health check and responds with the
+ * status of {@code /readyz}. On any other connection it echoes each line after the master's name,
+ * and sends "bye" at the end.
  */
 final class FakeMaster implements AutoCloseable {
   private static final int TLS_HANDSHAKE = 0x16;

@@ -19,9 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * What follows from health checks, with no socket opened; the moments of checks are plain numbers.
- */
+/** The state of masters after health checks. It opens no sockets, and times are plain numbers. */
 final class MastersTest {
   private static final NodeSpec M1 = node("m1");
   private static final NodeSpec M2 = node("m2");

@@ -20,7 +20,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A cluster's authority, and what trusts it and is signed by it. */
+/** A cluster CA, with certificates that it signed and contexts that trust it. */
 public final class TestAuthority {
   private static final char[] PASSWORD = {};
 

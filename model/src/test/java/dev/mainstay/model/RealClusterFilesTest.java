@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people write who come from other installers, and files past the limits. */
+/** Files as written by users of other installers, and files that exceed the limits. */
 final class RealClusterFilesTest {
   private static final String HEAD = "name: demo\nkubernetes: 1.36.3\n";
   private static final String BASE = HEAD + "masters: {m1: 192.0.2.11}\n";

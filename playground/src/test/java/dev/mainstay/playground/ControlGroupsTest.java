@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On trees of plain files, which lack what the kernel does with them. */
+/** Uses trees of plain files, which do not have the behavior that the kernel gives to cgroups. */
 class ControlGroupsTest {
   @Test
   void thawsEveryGroupOfTheHostThatIsFrozenAndNoOther(@TempDir Path machine) throws IOException {

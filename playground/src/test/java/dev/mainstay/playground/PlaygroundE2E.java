@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Real hosts on this machine, as root. One playground for all: hosts are cheap, not free. */
+/** Real hosts on this machine; it needs root. All tests share one playground to save time. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlaygroundE2E {
   private static final PlaygroundHome HOME = PlaygroundHome.ofUser(System.getenv());

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A playground by hand, for work on this module: {@code NAME up|down|hosts|exec|...}. */
+/** Controls a playground manually, for work on this module: {@code NAME up|down|hosts|exec|...}. */
 final class PlaygroundMain {
   private PlaygroundMain() {}
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two users with a playground of one name, as root: the other one's bridge and cable are in a
- * network of their own, which is gone afterwards. No hosts.
+ * Two users with playgrounds of the same name; it needs root. The other user's bridge is in a
+ * temporary network namespace, and no hosts are started.
  */
 class PlaygroundOwnerE2E {
   private static final String NAME = "shared";

@@ -13,10 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * An HTTP proxy on this machine that wants a password, and leads to one port of this machine
- * whatever it is asked for.
- */
+/** A local HTTP proxy that requires a password and forwards every request to one local port. */
 public final class FakeProxy implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
   private final List<String> requests = new CopyOnWriteArrayList<>();

@@ -42,8 +42,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
- * All of upstream's release locations in one HTTPS server on this machine, with small files under
- * the same paths, a certificate of its own, and faults on demand.
+ * A local HTTPS server that simulates all upstream release sites. It serves small files under the
+ * real paths, has its own certificate, and can inject faults.
  */
 public final class FakeUpstream implements AutoCloseable {
   static final String TOKEN = "let-me-in";

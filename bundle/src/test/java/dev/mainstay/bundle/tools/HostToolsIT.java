@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The programs for hosts, from Debian's archive. */
+/** The host tools, downloaded from Debian's archive. */
 @Tag("root")
 final class HostToolsIT {
   private static final Map<String, String> ENVIRONMENT = System.getenv();

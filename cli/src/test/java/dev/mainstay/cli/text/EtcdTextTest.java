@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What people script against of etcd, as golden files. */
+/** Golden files for the output of the etcd commands. */
 final class EtcdTextTest {
   private static final BackupRecord RECORD =
       new BackupRecord(

@@ -50,7 +50,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The documents of contract.md, which people script against. */
+/** Golden files for the JSON documents that users script against. */
 public final class JsonTest {
   private static final String FILE =
       """

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is somebody's stays; what is ours comes and goes. */
+/** Merging adds and removes Mainstay's entries, and keeps all others. */
 final class KubeconfigFileTest {
   private static final ClusterSpec SPEC = Fixture.spec(2, 1);
   private static final ProcessMark THIS = ProcessMark.ofThisProcess();

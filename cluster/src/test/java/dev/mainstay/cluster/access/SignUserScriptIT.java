@@ -6,7 +6,7 @@ import dev.mainstay.cluster.fixture.ScriptSandbox;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The script that has the cluster sign a certificate. */
+/** The script that asks the cluster to sign a certificate. */
 final class SignUserScriptIT extends ScriptSandbox {
   /** Signs with a kubectl whose second {@code get} of the request returns {@code answer}. */
   private String signing(String answer) throws IOException {

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 
-/** What certificates.sh says. */
+/** Parsing the output of certificates.sh. */
 public final class HostCertificatesTest {
   /** A certificate made by openssl for a host. */
   public static final String LEAF =

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Which certificates are renewed, in which order and behind which gate. */
+/** Which certificates are renewed, in which order, and after which health checks. */
 final class PlanRenewalTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 1);
   private static final Duration YEAR = Duration.ofDays(300);

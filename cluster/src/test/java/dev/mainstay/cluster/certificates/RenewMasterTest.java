@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What a renewal sends to which host, and what it makes of the answer. */
+/** What a renewal sends to each host, and how it handles the response. */
 final class RenewMasterTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 1);
   private static final List<KubeadmCertificate> API = List.of(KubeadmCertificate.APISERVER);

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A part of a plan. */
+/** Selecting some phases of a plan. */
 final class ChangesTest extends PlannerCase {
   ChangesTest(@TempDir Path folder) {
     super(folder);

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster of three masters and two workers, for tests of what the planner makes of it. */
+/** A cluster of three masters and two workers for tests of the planner. */
 abstract class PlannerCase {
   static final ClusterSpec SPEC = Fixture.spec(3, 2);
 

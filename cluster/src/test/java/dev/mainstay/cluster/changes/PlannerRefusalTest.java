@@ -32,7 +32,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What no plan is made of. */
+/** Changes that the planner refuses. */
 final class PlannerRefusalTest extends PlannerCase {
   PlannerRefusalTest(@TempDir Path folder) {
     super(folder);

@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a renewal stands among all that an apply does. */
+/** The position of a certificate renewal in the plan of an apply. */
 final class PlannerRenewalTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 2);
   private static final Duration SOON = Duration.ofDays(9);

@@ -35,7 +35,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters in use that are not as their file says. */
+/** Plans for running clusters that differ from their cluster file. */
 final class PlannerRepairTest extends PlannerCase {
   PlannerRepairTest(@TempDir Path folder) {
     super(folder);

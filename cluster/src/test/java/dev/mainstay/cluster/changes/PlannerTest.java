@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hosts at every stage on their way to a cluster. */
+/** Plans for hosts at every stage of provisioning. */
 final class PlannerTest extends PlannerCase {
   PlannerTest(@TempDir Path folder) {
     super(folder);

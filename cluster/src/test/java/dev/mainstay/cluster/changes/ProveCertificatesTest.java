@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What may change while a run goes on, and what may not. */
+/** Which certificates and keys may change during a run. */
 final class ProveCertificatesTest {
   private static final ClusterSpec SPEC = Fixture.spec(2, 0);
   private static final String SERVER = "/etc/kubernetes/pki/apiserver.crt";

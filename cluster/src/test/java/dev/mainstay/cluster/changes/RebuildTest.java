@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of which no master is left, and a backup of it. */
+/** Rebuilding a cluster from a backup after all masters are lost. */
 final class RebuildTest extends PlannerCase {
   private final ClusterBackup backup;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One target's turn against hosts that answer as the test says; nobody looks on. */
+/** The fault on one target, against fake hosts and without observers. */
 @Timeout(60)
 final class DrillTurnTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 0);

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 
 /**
- * Mutable: an apiserver with one ConfigMap. Every merge is under way until the ConfigMap was
- * deleted; the first watch says one thing and ends, and after it none begins.
+ * Mutable: an API server with one ConfigMap. Every patch blocks until the ConfigMap is deleted. The
+ * first watch sends one event and closes, and no later watch starts.
  */
 final class FakeApi implements AutoCloseable {
   static final NodeSpec NODE =

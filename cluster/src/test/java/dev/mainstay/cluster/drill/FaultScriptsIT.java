@@ -6,7 +6,7 @@ import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.remote.Scripts;
 import org.junit.jupiter.api.Test;
 
-/** The scripts that inject a fault and heal it. */
+/** The scripts that inject a fault and revert it. */
 final class FaultScriptsIT extends ScriptSandbox {
   @Test
   void startsATimerThatRetriesHealingBeforeItInjectsTheFault() throws Exception {

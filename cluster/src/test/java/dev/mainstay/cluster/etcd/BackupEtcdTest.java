@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of what a master prints: a backup, or nothing that is called one. */
+/** A master's output either becomes a verified backup or is discarded. */
 final class BackupEtcdTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 0);
   private static final Instant NOW = Instant.parse("2026-11-25T05:00:00Z");

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two backups of one name, begun in the same second. */
+/** Two backups that start in the same second and get the same name. */
 final class BackupFolderTest {
   @TempDir Path folder = Path.of("");
 

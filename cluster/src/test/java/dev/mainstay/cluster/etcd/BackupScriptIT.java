@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The script by which a master backs up its own etcd. */
+/** The script with which a master backs up its own etcd member. */
 final class BackupScriptIT extends ScriptSandbox {
   /** A master with the backup script whose etcd does not answer. */
   private String ownBackup(Duration every, int keep) throws IOException {

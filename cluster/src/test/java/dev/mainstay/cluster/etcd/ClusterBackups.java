@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Backups that have the keys of their cluster. */
+/** Backups that include the keys of their cluster. */
 public final class ClusterBackups {
   private ClusterBackups() {}
 

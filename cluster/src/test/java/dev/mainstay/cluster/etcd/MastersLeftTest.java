@@ -11,7 +11,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.ssh.Output;
 import org.junit.jupiter.api.Test;
 
-/** Whether a restore takes masters back, or makes the cluster anew. */
+/** Whether a restore uses the existing masters or rebuilds the cluster. */
 final class MastersLeftTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 1);
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whom a recovery asks before anybody is asked to agree to it. */
+/** The checks that a recovery makes before it asks for confirmation. */
 final class RecoverEtcdTest {
   private final ClusterSpec spec = Fixture.spec(3, 0);
   private final FakeHosts hosts = new FakeHosts();

@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a restore asks of its file, and what it says of it. */
+/** How a restore validates and describes its backup file. */
 final class RestoreEtcdTest {
   private static final byte[] SNAPSHOT = BackupFileTest.snapshot(1000);
   private static final String SHA = HexFormat.of().formatHex(BackupFile.sha256().digest(SNAPSHOT));

@@ -29,8 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Not a test: what it costs to bring a changed address into the hosts block of every node, with
- * hosts in this process. bench/hosts-blocks/run.sh runs it and keeps the table.
+ * A benchmark, not a test: the cost of writing a changed address to /etc/hosts on every node, with
+ * simulated hosts. bench/hosts-blocks/run.sh runs it.
  */
 final class HostsBlocksBench {
   private static final int RUNS = 7;

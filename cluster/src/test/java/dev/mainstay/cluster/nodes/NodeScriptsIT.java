@@ -7,7 +7,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The scripts by which nodes join and change their address. */
+/** The scripts that join nodes and change their addresses. */
 final class NodeScriptsIT extends ScriptSandbox {
   private static final String CONFIGURATION =
       new HostFile("/etc/mainstay/kubeadm/init.yaml", "600", "kind: InitConfiguration\n").line();

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which hosts are given back, and which never. */
+/** Which hosts a reset includes, and which it refuses. */
 final class ResetClusterTest {
   private static final ClusterSpec SPEC = Fixture.spec(1, 1);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import org.junit.jupiter.api.Test;
 
-/** The scripts of steps that several plans have. */
+/** The scripts of steps that several plans share. */
 final class PlanScriptsIT extends ScriptSandbox {
   @Test
   void aMasterIsReadyOnlyWhenItsOwnApiserverIs() throws Exception {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The script by which a host downloads an artifact from a mirror. */
+/** The script with which a host downloads an artifact from a mirror. */
 final class DownloadArtifactIT extends ScriptSandbox {
   private String from(int port) throws IOException {
     return fed(

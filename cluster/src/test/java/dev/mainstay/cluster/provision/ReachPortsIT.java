@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import org.junit.jupiter.api.Test;
 
-/** The scripts that try ports between hosts. */
+/** The scripts that test ports between hosts. */
 final class ReachPortsIT extends ScriptSandbox {
   @Test
   void saysWhichPortsDoNotAnswer() throws Exception {

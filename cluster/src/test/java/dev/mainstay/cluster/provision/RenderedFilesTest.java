@@ -37,7 +37,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.ObjectMapper;
 
-/** What goes to hosts, as golden files. */
+/** Golden files for everything that is written to hosts. */
 final class RenderedFilesTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 1);
   private static final ClusterSpec SET =

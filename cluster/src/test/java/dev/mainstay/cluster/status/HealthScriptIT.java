@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import org.junit.jupiter.api.Test;
 
-/** The script that asks a node what its pods feel. */
+/** The script that checks the health of a node as its pods experience it. */
 final class HealthScriptIT extends ScriptSandbox {
   @Test
   void namesOnePodOfEachRangeOfAddressesAndNoneOfBeforeAReboot() throws Exception {

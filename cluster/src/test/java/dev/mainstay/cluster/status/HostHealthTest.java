@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** What health.sh says, and what a status makes of it. */
+/** Parsing the output of health.sh into the problems of a status. */
 final class HostHealthTest {
   private static final Duration PATIENCE = Duration.ofMillis(500);
   private static final Instant LEAF_ENDS = Instant.parse("2027-11-23T16:40:01Z");

@@ -7,7 +7,7 @@ import dev.mainstay.model.Problem;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** When a status speaks of a master's own backups: the default is one a day. */
+/** When the status warns about the scheduled backups of a master, which are daily by default. */
 final class OwnBackupHealthTest {
   private static Optional<String> said(String line, EtcdBackupSpec spec) {
     return HostHealth.parse(line)

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All hosts but m2 want a reboot; w2 is no node yet, and m3 does not answer. */
+/** All hosts except m2 require a reboot. w2 has not joined yet, and m3 is unreachable. */
 final class RebootsTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 2);
 

@@ -35,8 +35,8 @@ import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.command.AbstractCommandSupport;
 
 /**
- * An SSH server that plays every host of a large cluster, each on a loopback address of its own. It
- * runs until its standard input ends.
+ * An SSH server that simulates every host of a large cluster, each on its own loopback address. It
+ * runs until its standard input is closed.
  */
 public final class ReplayServer {
   private static final CloseableExecutorService THREADS = ThreadUtils.newCachedThreadPool("replay");

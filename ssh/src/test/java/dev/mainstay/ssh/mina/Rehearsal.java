@@ -11,8 +11,8 @@ import java.util.Arrays;
 import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
 
 /**
- * Runs a command line while an sshd of this process plays its host, and ends with its exit code.
- * For dev/learn.sh, which lets the JDK watch a run of the program.
+ * Runs a command while an SSH server in this process simulates its host, and exits with the
+ * command's exit code. dev/learn.sh uses it to create the AOT cache.
  */
 final class Rehearsal {
   private Rehearsal() {}

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.events.Event;
 
 /**
- * Mutable: an sshd in this process, on 127.0.0.1 and a port of its own, whose command lines are run
- * by this machine's bash.
+ * Mutable: an SSH server in this process, on a free port of 127.0.0.1. It runs commands with this
+ * machine's bash.
  */
 final class TestServer implements AutoCloseable {
   /** Every command line that came in. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** On a playground of which nothing but its files is there: m1 was replaced by m1b. */
+/** Uses a playground that exists only as files, in which m1b has replaced m1. */
 final class PlaygroundCommandTest {
   private static final String FILE =
       """
