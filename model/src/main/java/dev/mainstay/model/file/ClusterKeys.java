@@ -53,9 +53,9 @@ final class ClusterKeys {
                           "Additional names and addresses at which clients reach the API server.")
                       .example("certificates: {certSANs: [k8s.example.com, 203.0.113.10]}")
                       .onChange(
-                          "The API server certificate is reissued on one master at a time. A name"
-                              + " that you remove stays in the certificate until you add another"
-                              + " one.")
+                          "The API server certificate is reissued on one master at a time. Removing"
+                              + " a name does not reissue the certificate, so the name stays in it"
+                              + " until you next add a name.")
                       .storedAs(spec -> spec.certificates().certSANs())));
 
   private static final Key<ClusterSpec> UPGRADE =
@@ -66,9 +66,10 @@ final class ClusterKeys {
                           "maxUnavailable",
                           Type.json("number or percentage", "integer", "string")
                               .with("pattern", "^(" + UpgradeSpec.FORM + ")$"),
-                          "How many workers may be unavailable at the same time while they are"
-                              + " changed. A percentage is rounded down, to at least one worker."
-                              + " Masters always change one at a time.")
+                          "How many workers may be unavailable at the same time while Mainstay"
+                              + " upgrades, reboots or reconfigures them. A percentage is rounded"
+                              + " down, to at least one worker. Masters always change one at a"
+                              + " time.")
                       .byDefault(UpgradeSpec.DEFAULT.maxUnavailable())
                       .example("upgrade: {maxUnavailable: 25%}")
                       .onChange("The change takes effect immediately.")
@@ -101,8 +102,9 @@ final class ClusterKeys {
           key(
                   "domain",
                   Type.STRING,
-                  "The DNS domain of the node names, with at least two labels. Node `m1` in the"
-                      + " domain `demo.internal` has the Kubernetes name `m1.demo.internal`.")
+                  "The DNS domain of the node names, which must contain at least one dot. Node `m1`"
+                      + " in the domain `demo.internal` has the Kubernetes name"
+                      + " `m1.demo.internal`.")
               .defaultRule("`NAME.internal`, where NAME is the name of the cluster.")
               .example("domain: k8s.example.com")
               .onChange(IMMUTABLE)

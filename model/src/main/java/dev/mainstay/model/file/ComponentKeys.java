@@ -46,7 +46,7 @@ final class ComponentKeys {
               """
               Flags of kube-apiserver, without the leading dashes.
 
-              A flag that takes a configuration file refers to a file on the control machine. Mainstay copies that file to the masters and mounts it. A file that is already on the masters, in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`), can be specified by its path there. Any file that your configuration files refer to, such as a `kubeConfigFile`, must be in such a directory.
+              If a flag takes a configuration file, specify a path on the machine that runs Mainstay. Mainstay copies that file to the masters and mounts it in the API server pod. You can also specify a file that is already on the masters, if it is in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`). Mainstay does not copy files that your configuration files refer to, such as a `kubeConfigFile`. Put those in one of these directories on every master.
 
               To set up OIDC, use the flags `oidc-issuer-url`, `oidc-client-id`, `oidc-username-claim`, `oidc-groups-claim` and `oidc-ca-file`. The masters must reach the issuer without a proxy.\
               """)
@@ -79,7 +79,7 @@ final class ComponentKeys {
                   Type.matching("HTTP, HTTPS or SOCKS5 URL", "^(https?|socks5h?)://"),
                   "The URL of the proxy. It may contain credentials, as in"
                       + " `http://USER:PASSWORD@proxy.example.com:3128`. On the hosts, only root"
-                      + " can read them.")
+                      + " can read these credentials.")
               .required()
               .storedAs(proxy -> ClusterFileText.withoutCredentials(proxy.url())),
           key(
@@ -95,7 +95,7 @@ final class ComponentKeys {
               """
               Where containerd pulls images from.
 
-              Credentials in these URLs are not stored in any ConfigMap. Add them again after `mainstay init --from-cluster`.\
+              Mainstay does not store credentials from these URLs in the cluster. If you recreate the cluster file with `mainstay init --from-cluster`, add the credentials again.\
               """)
           .onChange("containerd restarts. Pods keep running.")
           .containing(
@@ -108,7 +108,8 @@ final class ComponentKeys {
                               Type.listOf(
                                   "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
                           "The mirrors of each registry. `_default` applies to all other"
-                              + " registries. There is no key for logging in to a mirror.")
+                              + " registries. There are no separate keys for a user name and"
+                              + " password.")
                       .example(
                           "containerd:\n"
                               + "  registryMirrors: {docker.io: [https://mirror.example.com]}")

@@ -50,9 +50,9 @@ final class DeliveryKeys {
               Type.choice(
                   Stream.of(DeliverySpec.Mode.values()).map(DeliverySpec.Mode::word).toList()),
               """
-              How artifacts are delivered to the hosts.
+              How Kubernetes binaries and images (artifacts) are delivered to the hosts.
 
-              With `push`, the control machine sends them to each host. With `relay`, it sends them to one host, which passes them on. With `pull`, hosts download them from `artifactMirror`. With `auto`, Mainstay uses the mirror if it works, and otherwise relays over a slow link and pushes over a fast one.\
+              With `push`, the control machine (the machine that runs Mainstay) sends them to each host. With `relay`, it sends them to one host, which passes them on. With `pull`, hosts download them from `artifactMirror`. With `auto`, Mainstay uses `artifactMirror` if it is set and works. Otherwise, it chooses `relay` if the link to the hosts is slow, and `push` if it is fast.\
               """)
           .byDefault(DeliverySpec.DEFAULT.mode().word())
           .example("delivery: relay")
@@ -86,13 +86,13 @@ final class DeliveryKeys {
       section("upstream", "Which releases the control machine downloads, and from where.")
           .containing(
               List.of(
-                  section("versions", "Releases to use instead of the ones that Mainstay pins.")
+                  section("versions", "Releases to use instead of Mainstay's default releases.")
                       .onChange("The release is installed node by node. Pods keep running.")
                       .containing(VERSIONS),
                   section(
                           "mirrors",
-                          "Servers that the control machine downloads from, by the upstream host"
-                              + " that each one replaces.")
+                          "Servers that the control machine downloads from instead of the upstream"
+                              + " hosts. Each key is the name of the upstream host to replace.")
                       .onChange("The next download uses the new setting.")
                       .containing(MIRRORS)));
 
@@ -103,7 +103,7 @@ final class DeliveryKeys {
             component,
             Type.matching("version", "^v?" + major + "\\.[0-9]+\\.[0-9]+(-(rc|beta)\\.[0-9]+)?$"),
             "A " + major + ".x release of " + component + ".")
-        .defaultRule("The release that Mainstay pins for the Kubernetes version.")
+        .defaultRule("Mainstay's default release for the Kubernetes version.")
         .example("upstream:\n  versions: {%s: %s}".formatted(component, example))
         .storedAs(
             spec -> Optional.ofNullable(spec.delivery().upstream().versions().get(component)));

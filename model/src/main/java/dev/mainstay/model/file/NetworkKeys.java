@@ -26,7 +26,7 @@ final class NetworkKeys {
               """
               The pod and Service networks.
 
-              If the nodes have IPv6 addresses, the cluster uses IPv6. For a dual-stack cluster, specify two networks, with the IP family of the nodes first. Each host then needs an address of the other family on the same interface. If that address changes, run `mainstay apply --reboot NAME` so that the node picks it up. To try either setup, run `mainstay playground up --ip-family ipv6` or `mainstay playground up --ip-family dual-stack`.\
+              If the nodes have IPv6 addresses, the cluster uses IPv6. For a dual-stack cluster, specify one IPv4 and one IPv6 network, and list first the one with the same IP family as the nodes' addresses. Each host then also needs an address of the other family, on the interface that has its node address. If that address changes, run `mainstay apply --reboot NAME` so that the node picks it up. To try either setup, run `mainstay playground up --ip-family ipv6` or `mainstay playground up --ip-family dual-stack`.\
               """)
           .elsewhereCalled("networking", "clusternetwork", "cni")
           .example("network: {pods: [10.244.0.0/16, \"fd00:10:244::/56\"]}")
@@ -38,14 +38,14 @@ final class NetworkKeys {
                           """
                           The address range of pods. Each node gets a /24 of it, or a /64 with IPv6.
 
-                          The widest IPv4 network is a /8, and flannel needs at least a /22. With `plugin: none`, a /24 is accepted. Only one node then gets a `podCIDR`, so your pod network must assign addresses itself.\
+                          With flannel, an IPv4 range can be from /8 (largest) to /22 (smallest). With `plugin: none`, it can be as small as /24. A /24 has room for only one node's `podCIDR`, so your network plugin must then assign pod addresses itself.\
                           """)
                       .byDefault(NetworkSpec.DEFAULT_PODS.toString())
                       .defaultRule(
                           "The IPv6 default is `"
                               + NetworkSpec.DEFAULT_IPV6_PODS
-                              + "`. If `services` is dual-stack, the default is both networks, IPv4"
-                              + " and IPv6.")
+                              + "`. If you list two networks in `services` and omit this key, the"
+                              + " cluster uses both the IPv4 and the IPv6 default.")
                       .elsewhereCalled("podsubnet", "podcidr", "clustercidr")
                       .example("network: {pods: 172.20.0.0/16}")
                       .onChange(ClusterKeys.IMMUTABLE)
@@ -59,8 +59,8 @@ final class NetworkKeys {
                       .defaultRule(
                           "The IPv6 default is `"
                               + NetworkSpec.DEFAULT_IPV6_SERVICES
-                              + "`. If `pods` is dual-stack, the default is both networks, IPv4 and"
-                              + " IPv6.")
+                              + "`. If you list two networks in `pods` and omit this key, the"
+                              + " cluster uses both the IPv4 and the IPv6 default.")
                       .elsewhereCalled("servicesubnet", "servicecidr")
                       .example("network: {services: 172.21.0.0/16}")
                       .onChange(ClusterKeys.IMMUTABLE)
@@ -79,7 +79,7 @@ final class NetworkKeys {
                           """
                           The network plugin (CNI) that Mainstay installs.
 
-                          flannel connects all pods and **ignores NetworkPolicies**. If you need them, choose `none` and another pod network before you create the cluster.
+                          flannel connects all pods and **ignores NetworkPolicies**. If you need NetworkPolicies, set this key to `none` and provide another network plugin. You must decide before you create the cluster.
 
                           With `none` and no `manifests`, Mainstay creates the cluster without a pod network. Until you install one, nodes stay NotReady and `mainstay status` reports a degraded cluster.\
                           """)
@@ -100,8 +100,9 @@ final class NetworkKeys {
                   key(
                           "mtu",
                           Type.integer(576, 65_535),
-                          "The largest IP packet that passes between nodes, in bytes. flannel"
-                              + " subtracts its own headers. With IPv6, the minimum is 1350.")
+                          "The largest IP packet that passes between nodes, in bytes. Pods get a"
+                              + " smaller MTU, to leave room for flannel's headers. With IPv6, the"
+                              + " minimum is 1350.")
                       .defaultRule("The MTU of the nodes' interfaces.")
                       .example("network: {mtu: 1400}")
                       .onChange("flannel restarts. Running pods get the new MTU without a restart.")

@@ -21,8 +21,9 @@ final class NodeKeys {
           + " entries that others added.";
   private static final String JOIN_OR_LEAVE =
       "An added node joins the cluster, a removed node leaves it, and a node with a new address is"
-          + " moved. A node keeps its role. To change the role, remove the node with `mainstay"
-          + " apply --remove NAME`, then add it under the other key.";
+          + " reconfigured for that address. A master cannot become a worker in place, or the"
+          + " reverse. To change the role, remove the node with `mainstay apply --remove NAME`,"
+          + " then add it again with the other role.";
 
   /** A taint is stored in its short form, so these keys are only read. */
   static final List<Key<String>> TAINT =
@@ -43,7 +44,7 @@ final class NodeKeys {
               .required()
               .elsewhereCalled("ip", "host", "hostname", "ipaddress", "privateaddress")
               .example("masters:\n  m1: {address: 192.0.2.11}")
-              .onChange("Mainstay moves the node to the new address.")
+              .onChange("Mainstay reconfigures the node for the new address.")
               .storedAs(member -> member.node().address().value()),
           key("ssh", Type.mapping(SshKeys.LOGIN), "The SSH settings that differ for this node.")
               .defaultRule("The top-level `ssh` settings.")
@@ -56,7 +57,7 @@ final class NodeKeys {
           key(
                   "hostKey",
                   Type.STRING,
-                  "The public SSH host key, which is pinned before the first login.")
+                  "The host's public SSH key. Mainstay trusts this key without asking.")
               .example(
                   "masters:\n"
                       + "  m1:\n"
@@ -71,7 +72,7 @@ final class NodeKeys {
                   """
                   Labels for the Node.
 
-                  Labels, annotations and taints belong to the node name. A machine that replaces the node gets them too, together with those that were set with `kubectl`.\
+                  If you replace the node's machine, the new Node keeps the labels, annotations and taints of the old one, including those that were set with `kubectl`.\
                   """)
               .example("masters:\n  m1: {address: 192.0.2.11, labels: {zone: a}}")
               .onChange(UPDATES_NODE)

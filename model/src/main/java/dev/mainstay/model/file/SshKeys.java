@@ -80,8 +80,8 @@ final class SshKeys {
           key(
                   "address",
                   Type.HOST,
-                  "Where to log in, if that is not the node's `address`. This key is only valid on"
-                      + " a node.")
+                  "The address that Mainstay connects to with SSH, if it differs from the node's"
+                      + " `address`. You can set this key only in a node's own `ssh` settings.")
               .defaultRule("The node's `address`.")
               .elsewhereCalled("ip", "host", "hostname", "ipaddress", "privateaddress")
               .example("masters:\n  m1: {address: 10.0.0.11, ssh: {address: 203.0.113.11}}")
