@@ -213,7 +213,7 @@ final class CertsE2E {
     JsonNode status = CLUSTER.status();
     assertThat(status.path("state").asString("")).isEqualTo("down");
     assertThat(status.path("problems").toString())
-        .contains("[certificate-expired]", "Run `mainstay certs renew");
+        .contains("\"certificate-expired\"", "Run `mainstay certs renew");
     validity("");
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.out())

@@ -81,7 +81,7 @@ public final class BundleCommand {
     }
   }
 
-  @Command(name = "build", description = "Build all binaries and images from pinned Go modules.")
+  @Command(name = "build", description = "Build all binaries and images from source.")
   static final class Build implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     @Mixin BundleChoice choice = new BundleChoice();

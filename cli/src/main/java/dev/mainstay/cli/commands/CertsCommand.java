@@ -118,7 +118,8 @@ public final class CertsCommand {
 
     @Option(
         names = "--all",
-        description = "Renew every certificate that kubeadm issued. Kubelets rotate their own.")
+        description =
+            "Renew every certificate that kubeadm issued. Kubelets rotate their own certificates.")
     boolean all;
 
     private final Session session;

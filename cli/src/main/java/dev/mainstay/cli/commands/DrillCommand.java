@@ -82,7 +82,9 @@ public final class DrillCommand implements Callable<Integer> {
       names = "--for",
       paramLabel = "DURATION",
       defaultValue = "20s",
-      description = "How long to keep a fault that does not end by itself (default: 20s).")
+      description =
+          "How long the fault lasts (default: 20s). It does not apply to etcd-leader and"
+              + " proxy-restart.")
   String lasts = "20s";
 
   private final Session session;

@@ -72,7 +72,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--ssh-jump",
       paramLabel = "[USER@]ADDRESS[:PORT]",
-      description = "The jump host for ADDRESS. It is accessed with the same key.")
+      description = "The jump host for ADDRESS. Mainstay logs in to it with the same key.")
   @Nullable String sshJump;
 
   private final Session session;

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     name = "kubeconfig",
     description =
         "Print a kubeconfig, write it to a file, or merge it into yours. It has the administrator's"
-            + " credentials, or short-lived ones for --user.")
+            + " credentials. With --user, it has short-lived credentials for that user instead.")
 public final class KubeconfigCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

@@ -15,9 +15,8 @@ public final class ApplyOptions {
       names = "--replace",
       paramLabel = "NAME",
       description =
-          "Replace the machine of node NAME with the one at its address in the cluster file, or"
-              + " reinstall a broken node on the same machine. The old machine is removed from the"
-              + " cluster first.")
+          "Reinstall node NAME on the machine at its address in the cluster file, which can be a"
+              + " new machine or the same one. The old node is removed from the cluster first.")
   List<String> replace = List.of();
 
   @Option(
@@ -30,7 +29,8 @@ public final class ApplyOptions {
 
   @Option(
       names = "--reboot-required",
-      description = "As --reboot, for every host whose package updates require a reboot.")
+      description =
+          "Reboot every host whose package updates require it, in the same way as --reboot.")
   boolean rebootRequired;
 
   @Option(
@@ -47,7 +47,8 @@ public final class ApplyOptions {
       paramLabel = "PHASE",
       description =
           "Run only this phase of the plan (masters/join), or all phases of a group (masters). Can"
-              + " be repeated. Refused if a step depends on one that is left out.")
+              + " be repeated. The run is refused if a selected step depends on a step that is not"
+              + " selected.")
   List<String> only = List.of();
 
   /**

@@ -73,7 +73,7 @@ public final class GlobalOptions {
 
   @Option(
       names = "--accept-new-host-keys",
-      description = "Trust and pin the SSH key of an unknown host without asking.")
+      description = "Trust and record the SSH key of an unknown host without asking.")
   boolean acceptNewHostKeys;
 
   @Option(

@@ -41,7 +41,7 @@ public final class UntilStopped implements AutoCloseable {
       if (inTime && code.isPresent()) {
         terminal.out().flush();
         terminal.err().flush();
-        Runtime.getRuntime().halt(code.getAsInt()); // a hook has no other say in it
+        Runtime.getRuntime().halt(code.getAsInt()); // the only way for a hook to set the exit code
       }
     } catch (InterruptedException killed) {
       Thread.currentThread().interrupt();
@@ -49,9 +49,9 @@ public final class UntilStopped implements AutoCloseable {
   }
 
   /**
-   * From now on a stop only wakes who waits for it: files are written, and taken away again.
+   * From now on a signal only ends {@link #await}, and no longer interrupts the command.
    *
-   * @throws InterruptedException if it was asked for already
+   * @throws InterruptedException if a signal has already arrived
    */
   public synchronized void serve() throws InterruptedException {
     if (isAsked()) {
@@ -64,9 +64,9 @@ public final class UntilStopped implements AutoCloseable {
     return asked.getCount() == 0;
   }
 
-  /** Waits to be stopped; false where that took longer. */
+  /** Waits for a signal; false if none arrived in time. */
   public boolean await(Duration most) throws InterruptedException {
-    Duration longest = Duration.ofDays(36_500); // what nanoseconds can say
+    Duration longest = Duration.ofDays(36_500); // fits into a long of nanoseconds
     Duration time = most.compareTo(longest) < 0 ? most : longest;
     return asked.await(time.toNanos(), TimeUnit.NANOSECONDS);
   }

@@ -82,6 +82,7 @@ final class CommandReferenceTest {
 
   /** Keeps Markdown from interpreting options and shell syntax. */
   private static String code(String text) {
-    return text.replaceAll("(?<=^| )--[a-z-]+|(source <\\(|mainstay completion fish).*", "`$0`");
+    return text.replace("%n", "")
+        .replaceAll("(?<=^| )--[a-z-]+|(source <\\(|mainstay completion fish).*", "`$0`");
   }
 }

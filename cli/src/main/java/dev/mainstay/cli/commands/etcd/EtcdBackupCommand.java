@@ -38,7 +38,7 @@ final class EtcdBackupCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = {
         "Write the backup to this directory. The default is beside the cluster file:",
-        ".mainstay/NAME/etcd"
+        ".mainstay/CLUSTER/etcd"
       })
   @Nullable Path folder;
 

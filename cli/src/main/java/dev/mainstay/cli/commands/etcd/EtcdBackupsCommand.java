@@ -32,7 +32,7 @@ final class EtcdBackupsCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = {
         "The directory on this machine. The default is beside the cluster file:",
-        ".mainstay/NAME/etcd"
+        ".mainstay/CLUSTER/etcd"
       })
   @Nullable Path folder;
 

@@ -23,8 +23,8 @@ final class EtcdRecoverCommand implements Callable<Integer> {
       names = "--lost",
       paramLabel = "NAME",
       description =
-          "Give up this master even if it appears to be running, because it or its data is"
-              + " permanently lost. Can be repeated.")
+          "Treat this master as permanently lost, even if it appears to be running. Can be"
+              + " repeated.")
   List<String> lost = List.of();
 
   private final Session session;

@@ -25,7 +25,9 @@ final class EtcdRestoreCommand implements Callable<Integer> {
   @Option(
       names = "--replace",
       paramLabel = "NAME",
-      description = "If no master is left: master NAME has a new machine. Can be repeated.")
+      description =
+          "When rebuilding a cluster that lost all masters, confirm that master NAME is now a new"
+              + " machine. Can be repeated.")
   List<String> replace = List.of();
 
   private final Session session;
