@@ -117,7 +117,10 @@ final class LifeE2E {
     Result costly = CLUSTER.mainstay("apply", "--yes", "--remove", "m3");
     assertThat(costly.exit()).as(dead + ": " + costly).isEqualTo(6);
     assertThat(costly.err())
-        .contains("could not form a quorum: without m3." + DOMAIN + " etcd would have 2 members");
+        .contains(
+            "without risking the etcd quorum: without m3."
+                + DOMAIN
+                + ", etcd would have 2 members");
     Files.writeString(file(), before);
   }
 

@@ -50,7 +50,7 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
   private Map<String, Object> document(
       String clusterId, List<NodeSpec> members, Map<String, String> network) {
     Map<String, Object> document = new LinkedHashMap<>();
-    document.put(StoredFormat.KEY, StoredFormat.CURRENT);
+    // must come first: every release finds the cluster of a snapshot by searching for {"clusterId":
     document.put("clusterId", clusterId);
     document.put("name", spec.name().value());
     document.put("domain", spec.domain().value());
@@ -68,6 +68,7 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
     document.put("nodes", nodes);
     document.put("network", network);
     document.put("file", ClusterFileText.of(spec));
+    document.put(StoredFormat.KEY, StoredFormat.CURRENT);
     return document;
   }
 

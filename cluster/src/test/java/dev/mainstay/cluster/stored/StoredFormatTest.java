@@ -28,7 +28,7 @@ final class StoredFormatTest {
 
   @Test
   void aConfigurationFromAReleaseWithoutVersionsNeedsNoChange() {
-    String released = STORED.replace("\"format\":1,", "");
+    String released = STORED.replace(",\"format\":1", "");
 
     assertThat(released).isNotEqualTo(STORED);
     for (String stored : List.of(STORED, released)) {
@@ -37,10 +37,16 @@ final class StoredFormatTest {
     }
   }
 
+  /** The scripts that verify a snapshot search its raw bytes for this text. */
+  @Test
+  void theDocumentStartsWithTheClusterId() {
+    assertThat(STORED).startsWith("{\"clusterId\":\"id\",\"name\":\"demo\"");
+  }
+
   @Test
   void aNewerFormatIsRefused() {
     assertThatThrownBy(
-            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":1,", "\"format\":2,")))
+            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":1", "\"format\":2")))
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->
