@@ -96,7 +96,7 @@ final class RunProgress implements RunListener<Action> {
         for (Step<Action> step : line.phase.steps()) {
           String said = line.running.get(step.id());
           if (said != null && now - saidAt.getOrDefault(step.id(), now) >= EVERY.toNanos()) {
-            println(step, "still running: " + (said.isEmpty() ? step.what() : said));
+            println(step, "in progress: " + (said.isEmpty() ? step.what() : said));
             saidAt.put(step.id(), now);
           }
         }

@@ -84,7 +84,7 @@ final class RunProgressTest {
     }
     assertThat(captured.err().lines())
         .hasSize(2)
-        .allMatch(line -> line.endsWith(step.id() + "  still running: " + step.what()));
+        .allMatch(line -> line.endsWith(step.id() + "  in progress: " + step.what()));
   }
 
   @Test
