@@ -147,8 +147,7 @@ public final class Main {
               "Run %s for usage.", mainstay((command + " --help").replaceFirst("^mainstay ", "")));
       Failure usage =
           Usage.error(
-              String.valueOf(mistake.getMessage()),
-              Message.join(" ", List.of(suggestion(mistake).orElse(""), help)));
+              what(mistake), Message.join(" ", List.of(suggestion(mistake).orElse(""), help)));
       return explain(session, usage, JSON_ASKED.matcher(String.join(" ", arguments)).find());
     });
     try {
@@ -201,6 +200,21 @@ public final class Main {
       first += BEFORE_VALUES.contains(words.get(first)) ? 2 : 1;
     }
     return first;
+  }
+
+  /** picocli reports an unknown command as "Unmatched argument at index 0". */
+  private static String what(CommandLine.ParameterException mistake) {
+    if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched
+        && !unmatched.getUnmatched().isEmpty()) {
+      String kind =
+          unmatched.isUnknownOption()
+              ? "unknown option"
+              : mistake.getCommandLine().getSubcommands().isEmpty()
+                  ? "unexpected argument"
+                  : "unknown command";
+      return kind + " '" + unmatched.getUnmatched().getFirst() + "'";
+    }
+    return String.valueOf(mistake.getMessage());
   }
 
   /** The subcommand or option that was meant by the first word that is none. */

@@ -67,7 +67,7 @@ final class MainTest {
     Captured captured = run(2, "aply");
     assertThat(captured.out()).isEmpty();
     assertThat(captured.err())
-        .contains("'aply'")
+        .contains("unknown command 'aply'")
         .contains("Did you mean \"apply\"?")
         .contains("Run `mainstay --help` for usage. [usage]");
   }
@@ -75,7 +75,7 @@ final class MainTest {
   @Test
   void anUnknownOptionIsUsage() {
     assertThat(run(2, "plan", "--repalce=m1").err())
-        .contains("'--repalce=m1'")
+        .contains("unknown option '--repalce=m1'")
         .contains("Did you mean \"--replace\"?")
         .contains("`mainstay plan --help`");
     assertThat(run(2, "plan", "--zzzzzzzzzz").err()).doesNotContain("Did you mean");
@@ -472,6 +472,7 @@ final class MainTest {
     assertThat(json(run(0, "bundle", "list", "-o", "json")).isEmpty()).isTrue();
     Captured verified = run(0, "bundle", "verify", "-o", "json");
     assertThat(json(verified).propertyNames()).containsExactly("bundles", "problems");
+    assertThat(verified.err()).contains("There are no bundles in " + home);
   }
 
   @Test

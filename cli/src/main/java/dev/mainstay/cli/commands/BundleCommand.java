@@ -2,6 +2,7 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.bundle.ArtifactMirror;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.cli.options.BundleChoice;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
@@ -159,7 +160,7 @@ public final class BundleCommand {
     @Override
     public Integer call() {
       List<Problem> problems = new ArrayList<>();
-      List<Bundle> bundles = BundleChoice.plainSupply(session).cache().list();
+      List<Bundle> bundles = cached(session);
       bundles.forEach(bundle -> problems.addAll(bundle.verify()));
       if (options.json()) {
         session
@@ -192,9 +193,18 @@ public final class BundleCommand {
 
     @Override
     public Integer call() {
-      print(session, options, BundleChoice.plainSupply(session).cache().list());
+      print(session, options, cached(session));
       return ExitCode.DONE;
     }
+  }
+
+  private static List<Bundle> cached(Session session) {
+    BundleCache cache = BundleChoice.plainSupply(session).cache();
+    List<Bundle> bundles = cache.list();
+    if (bundles.isEmpty()) {
+      session.terminal().tell("There are no bundles in " + cache.directory() + ".");
+    }
+    return bundles;
   }
 
   private static void print(Session session, GlobalOptions options, List<Bundle> bundles) {

@@ -101,7 +101,7 @@ public final class GlobalOptions {
     if (!Files.exists(its)) {
       throw new Failure.InvalidFile(
           PlaygroundError.PLAYGROUND_NOT_FOUND,
-          "there is no playground " + playground,
+          "there is no playground named " + playground,
           Message.of("Run %s to create it.", mainstay("playground up --name " + playground)));
     }
     return its;

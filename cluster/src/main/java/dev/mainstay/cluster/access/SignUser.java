@@ -124,7 +124,7 @@ public final class SignUser {
           AccessError.SIGNER_RESPONSE_INVALID,
           "%s (%s) returned a certificate for a different key or name"
               .formatted(master.name(), master.address()),
-          "Check whether the cluster's signer for client certificates was replaced.");
+          "Check whether a custom signer issues client certificates in this cluster.");
     }
     return new Credentials(
         Optional.of(person),

@@ -221,10 +221,10 @@ final class ChangeGuard {
       if (facts.stage(worker).compareTo(Stage.JOINED) >= 0) {
         throw new Failure.Refused(
             ChangeError.ALL_MASTERS_LOST,
-            worker.name() + " belongs to the cluster, but none of the reachable masters does",
+            worker.name() + " is still in the cluster, but no reachable master has joined it",
             Message.of(
                 "Bring a master back. If all masters are permanently lost, rebuild the cluster from"
-                    + " an encrypted backup with %s. If you have no backup, free the hosts with"
+                    + " an encrypted backup with %s. To start over without a backup, run"
                     + " %s.",
                 mainstay("etcd restore FILE"), mainstay("reset")));
       }

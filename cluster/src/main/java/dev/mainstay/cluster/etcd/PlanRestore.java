@@ -241,13 +241,13 @@ public final class PlanRestore {
               + " data:\n"
               + String.join("\n", lacking),
           Message.of(
-              "Nothing was changed. Bring each unreachable master back, and finish any"
-                  + " unprovisioned one with %s. If a master is permanently lost, delete it from"
-                  + " the cluster file and run %s first. If etcd has no quorum without the lost"
-                  + " masters, run %s and then restore.\n"
-                  + "If a restore was interrupted, %s returns to the old data. Once it has started"
-                  + " a master, it resumes without the unreachable masters as soon as the others"
-                  + " form a quorum.",
+              "Nothing was changed. Bring each unreachable master back, and finish any incomplete"
+                  + " join with %s. If a master is permanently lost, delete it from the cluster"
+                  + " file and run %s first. If etcd has no quorum without the lost masters, run %s"
+                  + " and then restore.\n"
+                  + "If a restore was interrupted, %s returns to the old data. If a master has"
+                  + " already started on the restored data, run the restore again; it then needs"
+                  + " only a quorum of the masters.",
               mainstay("apply"),
               mainstay("apply --remove NAME"),
               mainstay("etcd recover"),

@@ -172,10 +172,10 @@ final class RecoveryGuard {
           EtcdError.NO_SURVIVING_DATA,
           "no reachable master has any etcd data" + unreachable(),
           Message.of(
-              "Bring back a master or its disk. If only the data is lost, run %s with a backup and"
-                  + " its .json record. If all masters are permanently lost, put new machines in"
-                  + " the cluster file and restore an encrypted backup, which includes the"
-                  + " cluster's CA keys.",
+              "Recover a master's disk if you can. If the masters are running but their etcd data"
+                  + " is lost, run %s with a backup and its .json record. If all masters are"
+                  + " permanently lost, put new machines in the cluster file and restore an"
+                  + " encrypted backup, which includes the cluster's CA keys.",
               mainstay("etcd restore FILE")));
     }
   }

@@ -50,7 +50,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
         throw new Failure.Refused(
             NodeError.REBUILD_HOST_NOT_EMPTY,
             master.name()
-                + " is already a master or is unreachable, so the cluster cannot be rebuilt",
+                + " must be reachable and must not be a master yet, or the cluster cannot be"
+                + " rebuilt on it",
             "Nothing was changed. Run the same command again.");
       }
     }

@@ -135,7 +135,7 @@ public final class FindBlockingBudgets {
     return Optional.of(
         new Obstacle(
             node,
-            "the PodDisruptionBudget %s allows no eviction (%d of %d pods are healthy, %d are required)"
+            "the PodDisruptionBudget %s allows no eviction (%d of %d pods are healthy, and it requires %d)"
                 .formatted(names, healthy, expected, required),
             required < expected
                 ? "Repair the unhealthy pods, or relax the PodDisruptionBudget."

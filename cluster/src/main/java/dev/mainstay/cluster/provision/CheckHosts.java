@@ -57,7 +57,7 @@ public final class CheckHosts {
     return new Failure.Unreachable(
         ObservationError.HOSTS_UNREACHABLE,
         Message.join("\n", lines),
-        "Restore access to the unreachable hosts, then run the same command again.",
+        "Fix the problems above, then run the same command again.",
         true);
   }
 }

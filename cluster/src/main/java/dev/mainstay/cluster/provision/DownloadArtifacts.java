@@ -89,7 +89,7 @@ final class DownloadArtifacts {
         "Fix the mirror, or set `delivery: auto` to send missing artifacts from this machine. To"
             + " fill the mirror, run %s.",
         mainstay(
-            "bundle export FOLDER --kubernetes "
+            "bundle export DIR --kubernetes "
                 + bundle.manifest().kubernetes()
                 + " --arch "
                 + artifact.arch()));

@@ -367,7 +367,7 @@ final class PlannerTest extends PlannerCase {
             List<Stage> masters = List.of(first, second, third);
             if (masters.stream().allMatch(stage -> stage.compareTo(Stage.JOINED) < 0)
                 && worker.compareTo(Stage.JOINED) >= 0) {
-              refuses("none of the reachable masters does", Optional.empty(), hosts);
+              refuses("no reachable master has joined it", Optional.empty(), hosts);
             } else {
               checkWalk(found(hosts), masters);
             }

@@ -70,7 +70,7 @@ final class RebuildTest extends PlannerCase {
   void thereAreNeverTwoOfItNorAnotherOne(@TempDir Path other) throws IOException {
     FakeHost[] empty = {host("m1"), host("m2"), host("m3")};
     refuses(
-        "m2 is already a master",
+        "m2 must be reachable and must not be a master yet",
         SPEC,
         backup,
         host("m1"),

@@ -40,7 +40,7 @@ final class FindBlockingBudgetsTest {
                 PlanError.DRAIN_BLOCKED_BY_BUDGET,
                 "w1",
                 "the node cannot be drained: the PodDisruptionBudget shop/web allows no eviction (1"
-                    + " of 1 pods are healthy, 1 are required). Affected pods: shop/web-1",
+                    + " of 1 pods are healthy, and it requires 1). Affected pods: shop/web-1",
                 "Add a replica, or relax the PodDisruptionBudget."));
     assertThat(problems(POD, budget("web", WEB, 0, 2, 2, 3)).getFirst().advice())
         .startsWith("Repair the unhealthy pods");
