@@ -76,7 +76,7 @@ final class RebuildTest extends PlannerCase {
         host("m1"),
         host("m2", Stage.PROVISIONED),
         host("m3"));
-    refuses("m3 is already a master or is unreachable", SPEC, backup, host("m1"), host("m2"));
+    refuses("m3 must be reachable", SPEC, backup, host("m1"), host("m2"));
     refuses(
         "the cluster demo, but the cluster file is for other",
         Fixture.named("other", SPEC),
