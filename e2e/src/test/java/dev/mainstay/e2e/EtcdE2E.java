@@ -125,7 +125,7 @@ final class EtcdE2E {
     Result verified = CLUSTER.mainstay("etcd", "verify", backup.toString());
     assertThat(verified.exit()).as(verified.toString()).isZero();
     assertThat(verified.out())
-        .contains("a test restore on", "match the record", "of this cluster")
+        .contains("a test restore on", "match the record", "belongs to this cluster")
         .doesNotContain("not verified");
   }
 
