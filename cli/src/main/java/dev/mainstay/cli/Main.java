@@ -1,7 +1,5 @@
 package dev.mainstay.cli;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
 import dev.mainstay.cli.commands.ApplyCommand;
 import dev.mainstay.cli.commands.BundleCommand;
 import dev.mainstay.cli.commands.CertsCommand;
@@ -19,7 +17,6 @@ import dev.mainstay.cli.commands.StatusCommand;
 import dev.mainstay.cli.commands.etcd.EtcdCommand;
 import dev.mainstay.cli.commands.playground.PlaygroundCommand;
 import dev.mainstay.cli.options.GlobalOptions;
-import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.CrashLog;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
@@ -32,7 +29,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Reportable;
-import dev.mainstay.model.Spelling;
 import dev.mainstay.model.UserPath;
 import dev.mainstay.operations.json.ErrorJson;
 import java.io.BufferedReader;
@@ -49,10 +45,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -130,7 +126,8 @@ public final class Main {
         given.with(
             new PrintStream(out, true, StandardCharsets.UTF_8),
             SuggestedCommands.of(System.getProperty(PROGRAM), List.of(arguments)));
-    CommandLine line = commands(session, List.of(arguments));
+    List<String> words = withHelpAsOption(List.of(arguments));
+    CommandLine line = commands(session, words);
     line.setOut(new java.io.PrintWriter(session.terminal().out(), true, StandardCharsets.UTF_8));
     line.setErr(new java.io.PrintWriter(session.terminal().err(), true, StandardCharsets.UTF_8));
     line.setExecutionExceptionHandler(
@@ -141,17 +138,11 @@ public final class Main {
         mistake.getCommandLine().usage(err);
         return ExitCode.USAGE;
       }
-      String command = mistake.getCommandLine().getCommandSpec().qualifiedName();
-      Message help =
-          Message.of(
-              "Run %s for usage.", mainstay((command + " --help").replaceFirst("^mainstay ", "")));
-      Failure usage =
-          Usage.error(
-              what(mistake), Message.join(" ", List.of(suggestion(mistake).orElse(""), help)));
+      Failure usage = UsageMistakes.describe(mistake);
       return explain(session, usage, JSON_ASKED.matcher(String.join(" ", arguments)).find());
     });
     try {
-      return line.execute(inOrder(line, List.of(arguments)));
+      return line.execute(inOrder(line, words));
     } catch (Error fatal) {
       // picocli passes only exceptions to its handler
       boolean isJson = JSON_ASKED.matcher(String.join(" ", arguments)).find();
@@ -167,6 +158,15 @@ public final class Main {
   public static void parse(Session session, List<String> words) {
     CommandLine line = commands(session, words);
     line.parseArgs(inOrder(line, words));
+  }
+
+  /** The help command of picocli takes only one word, so it cannot show "help etcd backup". */
+  private static List<String> withHelpAsOption(List<String> words) {
+    boolean isNested =
+        words.size() > 2
+            && words.getFirst().equals("help")
+            && words.stream().noneMatch(word -> word.startsWith("-"));
+    return isNested ? Stream.concat(words.stream().skip(1), Stream.of("--help")).toList() : words;
   }
 
   private static boolean isJson(CommandLine command) {
@@ -200,40 +200,6 @@ public final class Main {
       first += BEFORE_VALUES.contains(words.get(first)) ? 2 : 1;
     }
     return first;
-  }
-
-  /** picocli reports an unknown command as "Unmatched argument at index 0". */
-  private static String what(CommandLine.ParameterException mistake) {
-    if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched
-        && !unmatched.getUnmatched().isEmpty()) {
-      String kind =
-          unmatched.isUnknownOption()
-              ? "unknown option"
-              : mistake.getCommandLine().getSubcommands().isEmpty()
-                  ? "unexpected argument"
-                  : "unknown command";
-      return kind + " '" + unmatched.getUnmatched().getFirst() + "'";
-    }
-    return String.valueOf(mistake.getMessage());
-  }
-
-  /** The subcommand or option that was meant by the first word that is none. */
-  private static Optional<String> suggestion(CommandLine.ParameterException mistake) {
-    CommandLine command = mistake.getCommandLine();
-    return mistake instanceof CommandLine.UnmatchedArgumentException unmatched
-        ? unmatched.getUnmatched().stream()
-            .findFirst()
-            .map(word -> word.replaceFirst("=.*", ""))
-            .flatMap(word ->
-                Spelling.nearest(
-                    word,
-                    word.startsWith("-")
-                        ? command.getCommandSpec().optionsMap().keySet().stream()
-                            .filter(option -> option.startsWith("--"))
-                            .toList()
-                        : command.getSubcommands().keySet()))
-            .map(word -> "Did you mean \"" + word + "\"?")
-        : Optional.empty();
   }
 
   /** The whole program. */
@@ -328,12 +294,7 @@ public final class Main {
             ? failure.exitCode()
             : exception instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
     if (isJson) {
-      terminal.showJson(
-          ErrorJson.of(
-              exitCode,
-              String.valueOf(exception.getMessage()),
-              exception instanceof Failure failure ? failure.advice() : "",
-              code));
+      terminal.showJson(ErrorJson.of(exitCode, exception, code));
     }
     return exitCode;
   }

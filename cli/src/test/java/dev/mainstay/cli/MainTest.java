@@ -82,6 +82,19 @@ final class MainTest {
   }
 
   @Test
+  void habitsFromOtherInstallersGetTheEquivalent() {
+    assertThat(run(2, "upgrade").err())
+        .contains("change `kubernetes` in the cluster file and run `mainstay apply`");
+    assertThat(run(2, "apply", "--dry-run").err()).contains("run `mainstay plan`");
+    assertThat(run(2, "check", "prod.yaml").err()).contains("Pass the cluster file with `-f`.");
+  }
+
+  @Test
+  void helpShowsACommandOfAGroup() {
+    assertThat(run(0, "help", "etcd", "backup").out()).startsWith("Usage: mainstay etcd backup");
+  }
+
+  @Test
   void aPlaygroundThatDoesNotExistIsSaid() {
     assertThat(run(0, "playground", "hosts", "--name", "nobody").err())
         .contains("there is no playground named nobody")
@@ -230,6 +243,8 @@ final class MainTest {
       assertThat(problem.propertyNames())
           .containsExactly("severity", "where", "what", "advice", "code");
     }
+    assertThat(json(run(3, "apply", "-f", file, "-o", "json")).path("error").path("problems"))
+        .isEqualTo(document.path("problems"));
   }
 
   @Test

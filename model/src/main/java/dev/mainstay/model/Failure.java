@@ -73,6 +73,11 @@ public sealed class Failure extends RuntimeException implements Reportable {
     return false;
   }
 
+  /** The problems that this failure reports together; empty if it is a single failure. */
+  public List<Problem> problems() {
+    return List.of();
+  }
+
   /** This failure as an error that is listed among other problems. */
   public Problem asProblem() {
     return Problem.error(code, host, what(), remedy);
@@ -124,8 +129,22 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
   /** The cluster file has errors; exit code 3. */
   public static final class InvalidFile extends Failure {
+    private final List<Problem> problems;
+
     public InvalidFile(ErrorCode code, CharSequence message, CharSequence advice) {
+      this(code, message, advice, List.of());
+    }
+
+    /** A failure whose message lists {@code problems}. */
+    public InvalidFile(
+        ErrorCode code, CharSequence message, CharSequence advice, List<Problem> problems) {
       super(code, "", message, advice, 3, false);
+      this.problems = List.copyOf(problems);
+    }
+
+    @Override
+    public List<Problem> problems() {
+      return problems;
     }
 
     @Deprecated
@@ -189,8 +208,22 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
   /** A host does not meet the requirements of a node; exit code 5. */
   public static final class PreflightFailed extends Failure {
+    private final List<Problem> problems;
+
     public PreflightFailed(ErrorCode code, CharSequence message, CharSequence advice) {
+      this(code, message, advice, List.of());
+    }
+
+    /** A failure whose message lists {@code problems}. */
+    public PreflightFailed(
+        ErrorCode code, CharSequence message, CharSequence advice, List<Problem> problems) {
       super(code, "", message, advice, 5, false);
+      this.problems = List.copyOf(problems);
+    }
+
+    @Override
+    public List<Problem> problems() {
+      return problems;
     }
 
     @Deprecated

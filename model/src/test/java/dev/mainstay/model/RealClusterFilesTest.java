@@ -52,6 +52,22 @@ final class RealClusterFilesTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          apiServer: {extraArgs: {v: 2}} | put the flags directly under the component
+          scheduler: {extraArgs: [{name: v, value: 2}]} | put the flags directly under the component
+          apiServer: {certSANs: [k8s.example.com]} | Move the list to `certificates.certSANs`.
+          apiServer: {feature-gates: {A: true}} | as on the command line
+          controllerManager: {controllers: [a, b]} | as on the command line
+          workers: {w1.example.com: 192.0.2.21} | a node name must not contain dots
+          """)
+  void explainsTheFormsOfOtherInstallers(String line, String expected) throws IOException {
+    assertThat(onlyError(BASE + line)).contains(expected);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "kubelet: {cgroupDriver: systemd, clusterDomain: cluster.local}",
@@ -163,7 +179,7 @@ final class RealClusterFilesTest {
     for (int i = 1; i < 40; i++) {
       laughs.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
     }
-    assertThat(onlyError(laughs.toString())).hasLineCount(1).contains("aliases expanded");
+    assertThat(onlyError(laughs.toString())).hasLineCount(1).contains("aliases are expanded");
 
     Path huge = folder.resolve("huge.yaml");
     try (RandomAccessFile file = new RandomAccessFile(huge.toFile(), "rw")) {

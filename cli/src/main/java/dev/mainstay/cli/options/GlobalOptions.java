@@ -134,7 +134,8 @@ public final class GlobalOptions {
             new Failure.InvalidFile(
                 CliError.INVALID_CLUSTER_FILE,
                 Message.join("\n", decoded.problems().stream().map(Problem::report).toList()),
-                "Correct the cluster file, then run the same command again."));
+                "Correct the cluster file, then run the same command again.",
+                decoded.problems()));
   }
 
   /** Reads the cluster file and resolves the names of its nodes, which may need a login. */

@@ -129,15 +129,7 @@ public final class ApiServerFlags {
     Map<String, String> files = new HashMap<>();
     yaml.entries(value)
         .forEach((key, entry) -> {
-          if (key.startsWith("-")) {
-            yaml.error(
-                ClusterFileError.INVALID_FLAG,
-                entry,
-                "the flag name must not start with a dash",
-                "Remove the leading dashes.");
-            return;
-          }
-          if (managed.handle(key, entry, yaml)) {
+          if (!FlagSyntax.check(yaml, key, entry) || managed.handle(key, entry, yaml)) {
             return;
           }
           if (key.equals("anonymous-auth")

@@ -17,13 +17,10 @@ public final class ControllerFlags {
     Map<String, String> flags = new HashMap<>();
     yaml.entries(value)
         .forEach((flag, entry) -> {
-          if (flag.startsWith("-")) {
-            yaml.error(
-                ClusterFileError.INVALID_FLAG,
-                entry,
-                "the flag name must not start with a dash",
-                "Remove the leading dashes.");
-          } else if (!flag.matches("[a-z0-9][a-z0-9-]*")) {
+          if (!FlagSyntax.check(yaml, flag, entry)) {
+            return;
+          }
+          if (!flag.matches("[a-z0-9][a-z0-9-]*")) {
             yaml.error(
                 ClusterFileError.INVALID_FLAG,
                 entry,

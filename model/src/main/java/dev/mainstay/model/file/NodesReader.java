@@ -66,6 +66,15 @@ final class NodesReader {
       }
       Map<String, Value> members = yaml.entries(group.get());
       members.forEach((name, value) -> {
+        if (NodeName.isValid(name.replace('.', '-')) && name.contains(".")) {
+          yaml.error(
+              ClusterFileError.INVALID_NAME,
+              value,
+              "a node name must not contain dots",
+              "Use a short name, such as m1. The Kubernetes name of the node is that name followed"
+                  + " by `domain`.");
+          return;
+        }
         if (!NodeName.isValid(name)) {
           notALabel(yaml, value, name);
           return;
@@ -126,7 +135,7 @@ final class NodesReader {
         yaml.warning(
             ClusterFileError.EVEN_MASTER_COUNT,
             group.get(),
-            "etcd on %s masters tolerates the loss of %s, which is no more than on %s"
+            "a cluster with %s masters tolerates the loss of %s, the same as a cluster with %s"
                 .formatted(members.size(), (members.size() - 1) / 2, members.size() - 1),
             "Use an odd number of masters.");
       }
