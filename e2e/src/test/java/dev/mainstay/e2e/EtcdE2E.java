@@ -125,7 +125,7 @@ final class EtcdE2E {
     Result verified = CLUSTER.mainstay("etcd", "verify", backup.toString());
     assertThat(verified.exit()).as(verified.toString()).isZero();
     assertThat(verified.out())
-        .contains("a test restore on", "match the record", "belongs to this cluster")
+        .contains("a test restore on", "match the metadata file", "belongs to this cluster")
         .doesNotContain("not verified");
   }
 
@@ -477,7 +477,7 @@ final class EtcdE2E {
     assertThat(members.exit()).as(members.toString()).isEqualTo(12);
     Result unconfirmed = CLUSTER.mainstay("etcd", "recover");
     assertThat(unconfirmed.exit()).as(unconfirmed.toString()).isEqualTo(2);
-    assertThat(unconfirmed.err()).contains("given up permanently: m1, m2", "will be lost");
+    assertThat(unconfirmed.err()).contains("abandoned permanently: m1, m2", "will be lost");
     Result recovered = CLUSTER.mainstay("etcd", "recover", "--yes", "-o", "json");
     assertThat(recovered.exit()).as(recovered.toString()).isZero();
     for (JsonNode phase : recovered.json().path("phases")) {
@@ -502,17 +502,17 @@ final class EtcdE2E {
     CLUSTER.playground.start(new NodeName("m1"));
     CLUSTER.playground.start(new NodeName("m2"));
     // though the API of m1 answers, too: what was recovered has the newer data
-    planIsRefused("m1, m2: this master belongs to a different etcd cluster");
+    planIsRefused("m1, m2: this master is in a different etcd cluster");
     await()
         .atMost(Duration.ofMinutes(2))
         .until(() -> CLUSTER.tryOn("m1", Cluster.etcdctl("endpoint health")).exit() == 0);
-    planIsRefused("m1, m2: this master belongs to a different etcd cluster");
+    planIsRefused("m1, m2: this master is in a different etcd cluster");
     Result status = CLUSTER.mainstay("status");
     assertThat(status.exit()).as(status.toString()).isEqualTo(11);
     assertThat(status.out())
         .contains(
-            "m1  this master belongs to a different etcd cluster", "mainstay apply --replace NAME")
-        .doesNotContain("m3  this master belongs");
+            "m1  this master is in a different etcd cluster", "mainstay apply --replace NAME")
+        .doesNotContain("m3  this master is in a different");
     Result members = CLUSTER.mainstay("etcd", "members");
     assertThat(members.out() + members.err())
         .contains("2 different etcd clusters")
@@ -525,7 +525,7 @@ final class EtcdE2E {
     CLUSTER.playground.stop(new NodeName("m2"));
     // as the survivor sees one that has no quorum
     CLUSTER.playground.start(new NodeName("m2"));
-    planIsRefused("m2: this master belongs to a different etcd cluster");
+    planIsRefused("m2: this master is in a different etcd cluster");
   }
 
   private static void planIsRefused(String why) {

@@ -278,7 +278,7 @@ final class MoveE2E {
     assertThat(status.out())
         .as(status.toString())
         .contains(
-            "etcd sees an outdated /etc/hosts",
+            "the etcd pod still mounts an old copy of /etc/hosts",
             "block in /etc/hosts is outdated",
             "block in /etc/hosts is missing",
             "the local proxy is not running",

@@ -219,7 +219,7 @@ final class SettingsE2E {
     assertThat(CLUSTER.mainstay("status").out())
         .contains(manifest + " was edited manually: added \"--v=2\"");
     Result plan = CLUSTER.mainstay("plan");
-    assertThat(plan.out()).contains("nodes differ from the cluster file");
+    assertThat(plan.out()).contains("nodes have manual changes");
     assertThat(plan.err()).contains(manifest + " was edited manually");
     CLUSTER.on("m3", "mv /root/kept " + manifest);
     CLUSTER.isHealthy(Duration.ofMinutes(1));

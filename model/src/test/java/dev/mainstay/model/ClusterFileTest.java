@@ -216,8 +216,8 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster",
             "certificates: {validity: 20d, caValidity: 10d}",
-            "cluster.yaml:2:26  certificates.validity: certificates would expire later than the"
-                + " CAs"),
+            "cluster.yaml:2:26  certificates.validity: certificates would be valid for longer than"
+                + " the CAs"),
         Arguments.of(
             "kind: Cluster",
             "etcd: {backup: {every: daily}}",
@@ -310,7 +310,7 @@ final class ClusterFileTest {
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
           assertThat(problem.what())
-              .contains("2 masters tolerates the loss of 0, which is no more than on 1");
+              .contains("2 masters tolerates the loss of 0, the same as a cluster with 1");
         });
   }
 

@@ -4,8 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
-import dev.mainstay.cluster.changes.PlanChanges;
-import dev.mainstay.cluster.nodes.KnownLogins;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
@@ -27,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /**
  * Makes the cluster match its cluster file. This can take several plans:
@@ -107,7 +104,7 @@ public final class ApplyOperation implements Operation {
         RunError.REPAIRS_DO_NOT_HOLD,
         "after "
             + MAX_PLANS_PER_VERSION
-            + " plans the cluster still needs repairs, or its API is down again",
+            + " plans the cluster still needs repairs or its API is still down",
         Message.of(
             "Run %s to find the cause and correct it. Then run %s again.",
             mainstay("status"), mainstay("apply")));
@@ -145,26 +142,26 @@ public final class ApplyOperation implements Operation {
   /** Plans without taking the lock. */
   static Changes changes(ManagedCluster cluster, Hosts hosts, ApplyRequest request)
       throws InterruptedException {
-    return new PlanChanges(
-            hosts,
-            cluster.clock(),
-            () -> UUID.randomUUID().toString(),
-            new KnownLogins(cluster.home().logins()).all())
-        .plan(cluster.spec(), cluster.bundles(), request.options())
-        .only(request.only());
+    return applyChanges(cluster, hosts)
+        .plan(cluster.spec(), cluster.bundles(), toChanges(request, false));
   }
 
   /** Takes the lock and plans. */
   static ApplyChanges.Run begin(
       ManagedCluster cluster, Hosts hosts, ApplyRequest request, boolean isReviewed)
       throws InterruptedException {
+    return applyChanges(cluster, hosts)
+        .begin(cluster.spec(), cluster.bundles(), toChanges(request, isReviewed));
+  }
+
+  private static ApplyChanges applyChanges(ManagedCluster cluster, Hosts hosts) {
     return new ApplyChanges(
-            hosts, cluster.home(), Owner.thisProcess(cluster.clock()), cluster.clock())
-        .begin(
-            cluster.spec(),
-            cluster.bundles(),
-            new ApplyChanges.Request(
-                request.options(), request.removable(), isReviewed, request.only()));
+        hosts, cluster.home(), Owner.thisProcess(cluster.clock()), cluster.clock());
+  }
+
+  private static ApplyChanges.Request toChanges(ApplyRequest request, boolean isReviewed) {
+    return new ApplyChanges.Request(
+        request.options(), request.removable(), isReviewed, request.only());
   }
 
   static LockedPlan locked(ApplyChanges.Run run, Proposal proposal, Map<String, String> facts) {
@@ -205,8 +202,7 @@ public final class ApplyOperation implements Operation {
     }
     return Message.from(
         changes.leavesChangesByHand()
-            ? "Nothing to do. Some nodes differ from the cluster file because of manual changes,"
-                + " which apply keeps."
+            ? "Nothing to do. Some nodes have manual changes, which apply does not overwrite."
             : "Nothing to do. The cluster matches the cluster file.");
   }
 
@@ -215,19 +211,22 @@ public final class ApplyOperation implements Operation {
       return Message.of(
           "The selected phases are complete. Run %s to see what is left.", mainstay("plan"));
     }
-    String state =
-        changes.isPartial()
-            ? "Planning the remaining changes."
-            : !changes.spec().kubernetes().equals(cluster.spec().kubernetes())
-                ? "The cluster runs Kubernetes "
-                    + changes.spec().kubernetes()
-                    + ". Planning the next version."
-                : "The cluster matches the cluster file. Its API endpoint on every node is https://"
-                    + changes.spec().endpoint();
+    String state = stateAfter(changes);
     return changes.movesMasters()
         ? Message.of(
             "%s\nMasters have new addresses. Run %s to update your kubeconfig.",
             state, mainstay("kubeconfig --merge"))
         : Message.from(state);
+  }
+
+  private String stateAfter(Changes changes) {
+    if (changes.isPartial()) {
+      return "Planning the remaining changes.";
+    }
+    KubernetesVersion reached = changes.spec().kubernetes();
+    return reached.equals(cluster.spec().kubernetes())
+        ? "The cluster matches the cluster file. Its API endpoint on every node is https://"
+            + changes.spec().endpoint()
+        : "The cluster runs Kubernetes " + reached + ". Planning the next version.";
   }
 }

@@ -9,7 +9,6 @@ import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.operations.run.Owner;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +33,7 @@ public final class DrillOperation {
     target.ifPresent(name -> fault.target(cluster.spec(), name));
     // without the lock, a cluster that is being changed would be reported as unhealthy
     try (Hosts hosts = cluster.connect();
-        ClusterLock _ = lock(hosts)) {
+        ClusterLock _ = cluster.lock(hosts)) {
       return new RunDrill(hosts, cluster.clock()).plan(cluster.spec(), fault, target, duration);
     }
   }
@@ -48,15 +47,10 @@ public final class DrillOperation {
   public DrillReport run(Drill drill, RunDrill.Listener listener, StopSignal stop)
       throws InterruptedException {
     try (Hosts hosts = cluster.connect();
-        ClusterLock lock = lock(hosts)) {
+        ClusterLock lock = cluster.lock(hosts)) {
       StopSignal guarded = new StopSignal(lock::lost);
       stop.forwardTo(guarded);
       return new RunDrill(hosts, cluster.clock()).run(drill, listener, guarded);
     }
-  }
-
-  private ClusterLock lock(Hosts hosts) throws InterruptedException {
-    return ClusterLock.take(
-        cluster.spec(), hosts, Owner.thisProcess(cluster.clock()), cluster.clock());
   }
 }

@@ -52,7 +52,7 @@ public final class RecoverOperation extends SinglePlanOperation {
   private static Message nextSteps(ManagedCluster cluster, RecoverEtcd.Recovery planned) {
     if (planned.startsOnly()) {
       return Message.of(
-          "The surviving master is running. Run %s again to deal with the other masters.",
+          "The surviving master is running. Run %s again to reset the other masters.",
           mainstay("etcd recover"));
     }
     return Message.of(

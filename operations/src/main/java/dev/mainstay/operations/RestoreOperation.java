@@ -48,8 +48,8 @@ import java.util.stream.Collectors;
 public final class RestoreOperation implements Operation {
   private static final String COMMAND = "etcd restore";
   private static final String LATER_WRITES =
-      "Data written since then is kept. To restore the backup again, run the same command once"
-          + " more.";
+      "Data written since that restore is kept. To restore the backup a second time, run the same"
+          + " command after this run.";
 
   private final ManagedCluster cluster;
   private final Path backup;
@@ -171,7 +171,8 @@ public final class RestoreOperation implements Operation {
 
   private PreparedPlan nothingToRestore() {
     Message state =
-        Message.from("The first master has already been rebuilt. The other nodes follow now.");
+        Message.from(
+            "The first master has already been rebuilt. Mainstay now joins the other nodes.");
     return PreparedPlan.of(
         new Proposal(
             cluster.spec(),
@@ -188,7 +189,7 @@ public final class RestoreOperation implements Operation {
 
   private Proposal rebuild(ClusterBackup from, Changes changes) {
     String danger =
-        "Cluster %s has no master left. This rebuilds it on %s from the backup from %s. The old masters must never be started again."
+        "Cluster %s has no master left. This rebuilds it on %s, using the backup taken at %s. The old masters must never be started again."
             .formatted(
                 cluster.spec().name(), cluster.spec().masters().getFirst().name(), from.at());
     return new Proposal(
@@ -200,7 +201,8 @@ public final class RestoreOperation implements Operation {
             Optional.of(danger),
             new Proposal.Wording(
                 Message.from(
-                    "The cluster is running again on one master. The other nodes follow now."),
+                    "The cluster is running again on one master. Mainstay now joins the other"
+                        + " nodes."),
                 command()))
         .using(changes.contents());
   }
@@ -252,11 +254,11 @@ public final class RestoreOperation implements Operation {
         planned.endsOnly() ? planned.id() + " is complete. " + LATER_WRITES : "etcd is restored.",
         planned.without().isEmpty()
             ? Message.of(
-                "Now run %s, because the configuration stored in the cluster is as old as the"
+                "Now run %s to reapply the changes that you made to the cluster file after the"
                     + " backup.",
                 mainstay("apply"))
             : Message.of(
-                "Now run %s to replace the masters that were left out.",
+                "Now run %s to replace the masters that were skipped.",
                 mainstay("apply" + NodeOptions.text("--replace", planned.without()))));
   }
 }

@@ -82,7 +82,7 @@ public final class RunHistory {
     String resume = run.facts().get(PlanRunner.RESUME);
     return new Failure.Refused(
         RunError.RUN_NOT_RESUMABLE,
-        "only an apply can be resumed this way, but the last run was \"" + command(run) + "\"",
+        "this command resumes only an apply, but the last run was \"" + command(run) + "\"",
         Message.of(
             "Nothing was changed. To continue, run %s.",
             resume == null

@@ -164,7 +164,8 @@ public final class BundleBuild {
         throw new BundleException(
             BundleError.RELEASE_NOT_BUILDABLE,
             "Kubernetes " + pins.kubernetes(),
-            "this release needs images whose sources Mainstay has not pinned",
+            "Mainstay cannot build this release from source, because it does not know the source"
+                + " versions of some images",
             Message.of(
                 "Run %s to download the bundle instead.",
                 mainstay("bundle fetch --kubernetes " + pins.kubernetes())));

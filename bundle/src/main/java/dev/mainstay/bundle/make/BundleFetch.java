@@ -180,8 +180,8 @@ public final class BundleFetch {
       }
       List<Contents.Image> assumed = KubeadmImages.assumedFor(making.file(kubeadm.file()), pins);
       parts.note(
-          "kubeadm cannot run on this machine; using the image tags of the nearest pinned release,"
-              + " which this kubeadm also contains");
+          "kubeadm cannot run on this machine to list its images; using the image tags of the"
+              + " nearest known release, which this kubeadm binary confirms");
       return assumed;
     }
 

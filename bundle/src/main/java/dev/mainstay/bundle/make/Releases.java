@@ -179,7 +179,7 @@ final class Releases {
           BundleError.UPSTREAM_LAYOUT_CHANGED,
           release.archive().toString(),
           "the archive does not contain " + String.join(", ", new TreeSet<>(wanted.keySet())),
-          "Upstream packages this release differently. Report this as a bug.");
+          "The layout of this upstream release has changed. Report this as a bug.");
     }
   }
 }

@@ -105,7 +105,7 @@ public final class BundleCommand {
   @Command(
       name = "export",
       description = {
-        "Copy a bundle to a directory from which a web server can serve it to the hosts.",
+        "Export a bundle to a directory, so that a web server can serve it to the hosts.",
         "Select the bundle with --kubernetes and --arch."
       })
   static final class Export implements Callable<Integer> {

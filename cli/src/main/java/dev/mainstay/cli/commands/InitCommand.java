@@ -133,8 +133,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     terminal.show(
         Message.of(
-            "    Next, run %s. It asks about the SSH keys of the other hosts and should find"
-                + " nothing to do.",
+            "    Next, run %s. It asks you to confirm the SSH host keys of the other hosts, and"
+                + " should report no changes.",
             mainstay("plan")));
   }
 

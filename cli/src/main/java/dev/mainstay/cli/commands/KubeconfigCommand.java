@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "kubeconfig",
     description =
-        "Print a kubeconfig, write it to a file, or merge it into yours. It has the administrator's"
-            + " credentials. With --user, it has short-lived credentials for that user instead.")
+        "Print a kubeconfig, write it to a file, or merge it into yours. It contains the"
+            + " administrator's credentials, or short-lived credentials if you pass --user.")
 public final class KubeconfigCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
@@ -34,8 +34,8 @@ public final class KubeconfigCommand implements Callable<Integer> {
       names = "--out",
       paramLabel = "FILE",
       description =
-          "Write to this file with mode 0600. An existing file is overwritten only if Mainstay"
-              + " wrote all of it for this cluster.")
+          "Write to this file with mode 0600. An existing file is overwritten only if it contains"
+              + " nothing but Mainstay's entries for this cluster.")
   @Nullable Path target;
 
   @Mixin UserOptions user = new UserOptions();

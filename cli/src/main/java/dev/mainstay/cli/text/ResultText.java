@@ -44,8 +44,8 @@ public final class ResultText {
         lines.add(
             result.proposal().unreachable().isEmpty()
                 ? result.proposal().wording().success()
-                : "The reachable hosts are done. The unreachable hosts listed above were not"
-                    + " changed.");
+                : "The changes were applied to the reachable hosts. The unreachable hosts listed"
+                    + " above were not changed.");
       }
     }
     return Message.join("\n", lines);
@@ -60,7 +60,7 @@ public final class ResultText {
     for (ProveCertificates.Fingerprint file : proof.violations()) {
       lines.add(
           Message.report(
-              "%s: %s changed during the run although no step should have changed it (SHA-256 before: %s, after: %s)"
+              "%s: %s changed unexpectedly during the run (SHA-256 before: %s, after: %s)"
                   .formatted(
                       file.node(),
                       file.file(),

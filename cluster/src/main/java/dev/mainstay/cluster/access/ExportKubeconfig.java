@@ -78,8 +78,8 @@ public final class ExportKubeconfig {
       throw new Failure.Failed(
           AccessError.CREDENTIALS_INVALID,
           "%s (%s): admin.conf has no %s".formatted(master.name(), master.address(), name),
-          "Check /etc/kubernetes/admin.conf on that master. Mainstay needs the certificates and the"
-              + " key to be embedded in it.");
+          "Check /etc/kubernetes/admin.conf on that master. The certificates and the key must be"
+              + " embedded in that file.");
     }
     return matcher.group(1);
   }

@@ -66,7 +66,7 @@ public final class FindLostEdits {
           Problem.warning(
               AddonError.MANUAL_EDITS_UNCHECKED,
               String.join(", ", new TreeSet<>(addons)),
-              "this plan overwrites any manual edits, but the check for such edits failed: "
+              "could not check for manual edits, which this plan would overwrite: "
                   + failed.getMessage(),
               Message.of("Run %s to check again.", mainstay("plan"))));
     }
@@ -81,8 +81,7 @@ public final class FindLostEdits {
                         .formatted(object, String.join("; ", edits)),
                     object.equals("ConfigMap kube-proxy")
                         ? "To keep them, add them under `kubeProxy` in the cluster file."
-                        : "Make the edits again after the run, because kubeadm regenerates this"
-                            + " object.")));
+                        : "kubeadm regenerates this object, so repeat your edits after the run.")));
     return problems;
   }
 }

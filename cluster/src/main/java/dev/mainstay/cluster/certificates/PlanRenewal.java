@@ -246,7 +246,7 @@ public final class PlanRenewal {
               CertificateError.CA_KEY_MISSING,
               node.name().value(),
               "the kubelet's certificate is due for renewal, but no master has the CA key",
-              "Issue a new certificate where the CA key is kept, with the subject `CN=system:node:%s, O=system:nodes`."
+              "On the machine that has the CA key, issue a new certificate with the subject `CN=system:node:%s, O=system:nodes`."
                   .formatted(spec.kubernetesName(node))));
       if (overdue.isEmpty()) {
         return Optional.empty();
@@ -340,8 +340,8 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : ", without waiting for the other masters, because expired certificates have"
-                        + " already broken the quorum"),
+                    : "; the other masters are not checked first, because etcd has already lost its"
+                        + " quorum to expired certificates"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(
@@ -400,7 +400,7 @@ public final class PlanRenewal {
               where,
               "certificates are due for renewal, but the CA key %s is not on this master (external CA)"
                   .formatted(authority.key()),
-              "Renew %s where that key is kept, and copy it to the host. Mainstay signs only with keys that are on the masters."
+              "Renew %s on the machine that has the CA key, and copy the result to the host. Mainstay signs only with keys that are on the masters."
                   .formatted(name.word())));
       return false;
     }

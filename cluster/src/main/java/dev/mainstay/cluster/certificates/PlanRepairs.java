@@ -91,7 +91,8 @@ final class PlanRepairs {
                 node.name().value(),
                 "%s is damaged, and this master cannot sign with %s"
                     .formatted(name.word(), name.authority().key()),
-                "Issue it where that key is kept, and copy it to the master."));
+                "Issue a new certificate on the machine that has the CA key, and copy it to the"
+                    + " master."));
       }
     }
     String ca = KubeadmCertificate.Authority.CLUSTER.certificate();

@@ -99,7 +99,8 @@ public final class ServingRequests {
     return request.get().names().stream()
         .filter(name -> !belongsTo(node, name))
         .findFirst()
-        .map(name -> "it asks for %s, which does not belong to %s".formatted(name, node.name()))
+        .map(name ->
+            "it requests %s, which is not a name or address of %s".formatted(name, node.name()))
         .orElse("");
   }
 

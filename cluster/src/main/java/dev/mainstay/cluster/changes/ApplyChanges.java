@@ -104,6 +104,15 @@ public final class ApplyChanges {
     }
   }
 
+  /** Plans without taking the lock, for a caller that only shows the plan. */
+  public Changes plan(ClusterSpec spec, PlanChanges.BundleSource bundle, Request request)
+      throws InterruptedException {
+    return new PlanChanges(
+            hosts, clock, () -> UUID.randomUUID().toString(), new KnownLogins(home.logins()).all())
+        .plan(spec, bundle, request.wishes())
+        .only(request.only());
+  }
+
   /**
    * Takes the cluster's lock and plans; nothing is changed yet.
    *
@@ -127,10 +136,7 @@ public final class ApplyChanges {
     ClusterLock lock = ClusterLock.take(spec, hosts, owner, clock);
     try {
       KnownLogins logins = new KnownLogins(home.logins());
-      Changes changes =
-          new PlanChanges(hosts, clock, () -> UUID.randomUUID().toString(), logins.all())
-              .plan(spec, bundle, request.wishes())
-              .only(request.only());
+      Changes changes = plan(spec, bundle, request);
       refuseUnnamed(changes.removed(), request);
       refuseEarlyReboot(spec, changes, request);
       if (request.only().isEmpty()) {

@@ -221,7 +221,9 @@ final class ChangeGuard {
       if (facts.stage(worker).compareTo(Stage.JOINED) >= 0) {
         throw new Failure.Refused(
             ChangeError.ALL_MASTERS_LOST,
-            worker.name() + " is still in the cluster, but no reachable master has joined it",
+            worker.name()
+                + " belongs to an existing cluster, but none of that cluster's masters is"
+                + " reachable",
             Message.of(
                 "Bring a master back. If all masters are permanently lost, rebuild the cluster from"
                     + " an encrypted backup with %s. To start over without a backup, run"

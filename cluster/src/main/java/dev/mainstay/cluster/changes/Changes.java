@@ -3,7 +3,6 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -33,6 +32,7 @@ public final class Changes {
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final Bundle bundle;
+  private final List<String> manifests;
   private final Plan<Action> plan;
   private final List<Problem> problems;
   private final boolean isOfRepairs;
@@ -41,15 +41,17 @@ public final class Changes {
       ClusterSpec spec,
       ClusterFacts facts,
       Bundle bundle,
+      List<String> manifests,
       Plan<Action> plan,
       List<Problem> problems) {
-    this(spec, facts, bundle, plan, problems, false);
+    this(spec, facts, bundle, manifests, plan, problems, false);
   }
 
   private Changes(
       ClusterSpec spec,
       ClusterFacts facts,
       Bundle bundle,
+      List<String> manifests,
       Plan<Action> plan,
       List<Problem> problems,
       boolean isOfRepairs) {
@@ -57,6 +59,7 @@ public final class Changes {
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
+    this.manifests = List.copyOf(manifests);
     this.plan = plan;
     this.problems = List.copyOf(problems);
   }
@@ -66,9 +69,10 @@ public final class Changes {
       ClusterSpec spec,
       ClusterFacts facts,
       Bundle bundle,
+      List<String> manifests,
       Plan<Action> plan,
       List<Problem> problems) {
-    return new Changes(spec, facts, bundle, plan, problems, true);
+    return new Changes(spec, facts, bundle, manifests, plan, problems, true);
   }
 
   /**
@@ -119,7 +123,7 @@ public final class Changes {
    */
   public List<String> contents() {
     List<String> contents = new ArrayList<>(List.of(bundle.digest()));
-    contents.addAll(NetworkManifests.of(spec, bundle));
+    contents.addAll(manifests);
     contents.addAll(new TreeMap<>(spec.settings().apiServerFiles()).values());
     return contents;
   }
@@ -186,12 +190,12 @@ public final class Changes {
                 "--only %s: step %s depends on %s, which would be skipped"
                     .formatted(String.join(", ", phases), step.id(), first),
                 Message.of(
-                    "Nothing was changed. Add the phase of that step with another `--only`, or omit"
-                        + " `--only`. Run %s to see all phases.",
+                    "Nothing was changed. Select the phase of the skipped step with another"
+                        + " `--only`, or omit `--only`. Run %s to see all phases.",
                     mainstay("plan")));
           });
     }
-    return new Changes(spec, facts, bundle, plan.only(part), problems, isOfRepairs);
+    return new Changes(spec, facts, bundle, manifests, plan.only(part), problems, isOfRepairs);
   }
 
   /** What is worth knowing and stops nothing. */
@@ -204,7 +208,7 @@ public final class Changes {
             ChangeError.PLAN_INCOMPLETE,
             spec.name().value(),
             isOfRepairs
-                ? "this plan only repairs the faults that prevent nodes from running"
+                ? "this plan contains only the repairs that the nodes need to start"
                 : "no API server responds, so this plan may be incomplete",
             Message.of("After these steps, %s plans the remaining changes.", mainstay("apply")));
     return Stream.concat(problems.stream(), Stream.of(partial)).toList();

@@ -251,14 +251,13 @@ public final class PlanChanges {
     NodeFaults.all(spec, facts).forEach(fault -> problems.add(fault.asWarning()));
     Map<NodeName, HostCertificates> ofNodes = ofNodes(spec, facts, certificates);
     PlanRenewal.Renewal renewal = PlanRenewal.ofDue(spec, ofNodes, observe.clock().instant());
-    ClusterDescription description =
-        new ClusterDescription(spec, NetworkManifests.of(spec, bundle));
+    List<String> manifests = NetworkManifests.of(spec, bundle);
     Planner planner =
         new Planner(
             spec,
             facts,
             bundle,
-            description,
+            new ClusterDescription(spec, manifests),
             wishes.backup().map(ClusterBackup::clusterId).orElseGet(freshId),
             wishes.drainTimeout());
     List<Problem> warnings = new ArrayList<>(problems);
@@ -270,7 +269,7 @@ public final class PlanChanges {
     repairs.removeIf(phase -> phase.steps().isEmpty());
     // before the check for disk space: a control plane that is down must not wait for an upgrade
     if (!repairs.isEmpty() && rebuild.isEmpty()) {
-      return Changes.ofRepairs(spec, facts, bundle, planner.planOnly(repairs), warnings);
+      return Changes.ofRepairs(spec, facts, bundle, manifests, planner.planOnly(repairs), warnings);
     }
     int further =
         UpgradePath.after(spec.kubernetes(), wanted.kubernetes(), Bundle.versions()).size();
@@ -317,7 +316,7 @@ public final class PlanChanges {
             .rebooting(spec.equals(wanted) ? reboots.nodes() : Set.of())
             .plan();
     warnings.addAll(new ReviewPlan(hosts, spec, facts, plan).warnings());
-    return new Changes(spec, facts, bundle, plan, warnings);
+    return new Changes(spec, facts, bundle, manifests, plan, warnings);
   }
 
   /** Those of hosts that are nodes; one that is made anew has none of the cluster's any more. */
@@ -348,8 +347,8 @@ public final class PlanChanges {
                       ChangeError.REMOVED_HOST_UNREACHABLE,
                       removal.node().name().value(),
                       "the node will be removed without resetting its host: " + why.getMessage(),
-                      "The old machine still holds keys of the cluster. If it ever comes back, wipe"
-                          + " it before it can reach the other nodes.")));
+                      "The old machine still has the cluster's credentials. If it ever comes back,"
+                          + " wipe it before it can reach the other nodes.")));
     }
     return silent;
   }
@@ -358,6 +357,7 @@ public final class PlanChanges {
     return new Failure.PreflightFailed(
         ChangeError.PREFLIGHT_FAILED,
         Message.of("some hosts failed the preflight checks\n%s", ProblemSummary.report(errors)),
-        "Nothing was changed. Fix these problems, then run the same command again.");
+        "Nothing was changed. Fix these problems, then run the same command again.",
+        errors);
   }
 }

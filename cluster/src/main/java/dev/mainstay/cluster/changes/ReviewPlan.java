@@ -186,7 +186,7 @@ final class ReviewPlan {
             Problem.warning(
                 ChangeError.ADMISSION_REJECTS_PODS,
                 rejection.getKey(),
-                "admission control rejects its new pods: " + rejection.getValue(),
+                "admission control would reject the new pods: " + rejection.getValue(),
                 ADMISSION_ADVICE))
         .toList();
   }

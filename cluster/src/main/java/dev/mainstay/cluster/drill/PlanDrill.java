@@ -196,8 +196,8 @@ final class PlanDrill {
       Peers peers = Peers.of(facts);
       if (peers.canLose(rest, Quorum.of(members)) < 0) {
         return Optional.of(
-            "the remaining etcd members could not form a quorum, because these cannot reach each"
-                + " other: "
+            "the remaining etcd members could not form a quorum, because some of them cannot reach"
+                + " each other: "
                 + peers.severed(rest).stream().map(Object::toString).collect(joining("; ")));
       }
     }

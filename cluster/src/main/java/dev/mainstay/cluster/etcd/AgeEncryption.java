@@ -92,8 +92,8 @@ final class AgeEncryption {
       throw new Failure.Failed(
           EtcdError.BACKUP_DECRYPTION_FAILED,
           "the backup cannot be decrypted with this identity: " + wrong.getMessage(),
-          "Pass `--identity FILE` with the `age-keygen` key file of one of the backup's"
-              + " recipients.");
+          "Pass `--identity FILE`, where FILE is the private key file from `age-keygen` that"
+              + " matches the backup's `--recipient`.");
     }
   }
 
@@ -120,7 +120,7 @@ final class AgeEncryption {
         throw new Failure.Usage(
             EtcdError.AGE_IDENTITY_INVALID,
             file + " contains no age identity",
-            "Pass the `age-keygen` key file of one of the backup's recipients. It has a line that starts with %s."
+            "Pass the private key file that `age-keygen` wrote. It has a line that starts with %s."
                 .formatted(IDENTITY));
       }
       return identities;

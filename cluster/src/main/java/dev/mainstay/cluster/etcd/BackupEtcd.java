@@ -139,7 +139,8 @@ public final class BackupEtcd {
     throw new Failure.Failed(
         EtcdError.BACKUP_FAILED,
         Message.of(
-            "no backup was made, because no master provided a snapshot that could be verified\n%s",
+            "no backup was created, because no master provided a snapshot that could be verified\n"
+                + "%s",
             Message.join("\n", failed)),
         Message.of("Run %s to check the members.", mainstay("etcd members")));
   }
@@ -149,7 +150,7 @@ public final class BackupEtcd {
       return Logins.unreachable(
           ObservationError.HOSTS_UNREACHABLE,
           List.copyOf(view.unreachable().values()),
-          "No backup was made because no master is reachable.",
+          "No backup was created because no master is reachable.",
           true);
     }
     return new Failure.Failed(

@@ -61,7 +61,7 @@ record BackupFile(
     if (name.endsWith(".json") || name.endsWith(".pki")) {
       throw new Failure.Usage(
           EtcdError.NOT_A_BACKUP_FILE,
-          path + " accompanies a backup but is not the backup itself",
+          path + " is a metadata or key file, not the backup itself",
           "Pass %s instead.".formatted(name.substring(0, name.lastIndexOf('.'))));
     }
     try {
@@ -71,8 +71,8 @@ record BackupFile(
         throw new Failure.Usage(
             EtcdError.BACKUP_IDENTITY_REQUIRED,
             path + " is encrypted",
-            "Pass `--identity FILE` with the `age-keygen` key file of one of the backup's"
-                + " recipients.");
+            "Pass `--identity FILE`, where FILE is the private key file from `age-keygen` that"
+                + " matches the backup's `--recipient`.");
       }
       return new BackupFile(
           path,
@@ -134,7 +134,7 @@ record BackupFile(
     record.ifPresent(said -> {
       if (!said.sha256().equals(checked.sha256()) || said.size() != checked.size()) {
         throw broken(
-            "its SHA-256 is %s, but its record specifies %s"
+            "its SHA-256 is %s, but its metadata file specifies %s"
                 .formatted(checked.sha256(), said.sha256()));
       }
     });

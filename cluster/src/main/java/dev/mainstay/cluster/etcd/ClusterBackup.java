@@ -55,7 +55,7 @@ public final class ClusterBackup {
           "no master is left, so the restore needs the cluster's CA keys, but "
               + keys
               + " is missing",
-          "Nothing was changed. Copy that file from the place where the backup was made. Only"
+          "Nothing was changed. Copy that file from the backup's original directory. Only"
               + " encrypted backups (`.age`) include the keys.");
     }
     BackupRecord record =
@@ -63,8 +63,9 @@ public final class ClusterBackup {
             .orElseThrow(() ->
                 new Failure.Refused(
                     EtcdError.BACKUP_RECORD_MISSING,
-                    "the backup has no record file, and no master is left to verify it",
-                    "Nothing was changed. Copy the record to %s."
+                    "the backup's metadata file is missing, and no master is left to verify the"
+                        + " backup",
+                    "Nothing was changed. Copy the metadata file to %s."
                         .formatted(BackupFile.recordOf(path))));
     BackupFile.Checked checked = file.verified();
     List<String> files = read(keys, file.identities(), record);
@@ -87,8 +88,8 @@ public final class ClusterBackup {
       throw new Failure.Refused(
           EtcdError.BACKUP_KEYS_INVALID,
           keys + " cannot be read: " + broken.getMessage(),
-          "Without this file, the backup cannot rebuild a cluster that has lost all its masters."
-              + " Check that it is the file that was created with the backup.");
+          "Check that this file was created together with the backup. It is required to rebuild a"
+              + " cluster that has lost all its masters.");
     }
     if (!lines.contains("cluster " + record.clusterId())) {
       throw new Failure.Refused(

@@ -123,7 +123,7 @@ final class EtcdSteps implements StepRunner<Action> {
       case EtcdAction.Start(NodeSpec node, String id, List<String> before) ->
           did(
               node,
-              "starting the control plane on the restored data",
+              "starting the control plane with the restored data",
               "etcd/start",
               Stream.concat(Stream.of(id), before.stream()).toList(),
               STARTING);
@@ -159,8 +159,8 @@ final class EtcdSteps implements StepRunner<Action> {
       return did(node, "saving a snapshot", "plan/keep-snapshot", List.of(id), SENDING);
     } catch (Failure.Failed unverified) {
       warned.accept(
-          "warning: no verified snapshot of the previous data could be taken, so the only copy is"
-              + " the old data directory on each master: "
+          "warning: could not take a verified snapshot before the restore; the old data is kept"
+              + " only as a directory on each master: "
               + unverified.getMessage());
       return false;
     }

@@ -98,8 +98,8 @@ public final class ListMembers {
             Problem.error(
                 EtcdError.UNKNOWN_ETCD_MEMBER,
                 member.name().isEmpty() ? "member " + member.id() : member.name(),
-                "is an etcd member but is not a master in the cluster file, so it was not queried"
-                    + " and does not count as healthy",
+                "is an etcd member but is not a master in the cluster file; Mainstay did not query"
+                    + " it and counts it as unhealthy",
                 Message.of(
                     "If you deleted it from the cluster file, run %s. If an interrupted join left"
                         + " it behind, run %s.",
@@ -191,8 +191,8 @@ public final class ListMembers {
               "the etcd member is not part of a quorum",
               view.healthy().isEmpty()
                   ? Message.of(
-                      "Bring the other masters back. If too many are permanently lost to form a"
-                          + " quorum, run %s.",
+                      "Bring the other masters back. If a majority of the masters is permanently"
+                          + " lost, run %s.",
                       mainstay("etcd recover"))
                   : Message.of(
                       "Run %s to see what is wrong with this master.", mainstay("status"))));
@@ -268,9 +268,9 @@ public final class ListMembers {
               "etcd",
               "the masters are in " + ids.size() + " different etcd clusters (split brain): " + who,
               Message.of(
-                  "The masters with the lower revision missed a recovery or restore and came back"
-                      + " with old data. Power them off immediately, or recreate each of them with"
-                      + " %s while it is running.",
+                  "The masters with the lower revision have old data, because they were down during"
+                      + " a recovery or restore. Power them off immediately, or reinstall each of"
+                      + " them with %s.",
                   mainstay("apply --replace NAME"))));
     }
   }

@@ -101,7 +101,8 @@ public final class MastersLeft {
         "Nothing was changed. Bring a master back. If all masters are permanently lost, Mainstay"
             + " can rebuild the cluster from the backup. "
             + (others.isEmpty()
-                ? "To do that, delete the masters that have no new machine from the cluster file."
+                ? "To do that, edit the cluster file: give each master the address of a new"
+                    + " machine, or delete the master."
                 : "If these machines are the new masters, add `%s` to the command."
                     .formatted(others.strip())));
   }

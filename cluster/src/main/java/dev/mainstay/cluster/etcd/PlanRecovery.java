@@ -175,8 +175,8 @@ final class PlanRecovery {
                         step(
                             REBUILD + "/" + begun.name(),
                             begun.name().value(),
-                            "start etcd on the rebuilt data; run the same command again afterwards"
-                                + " to finish the recovery",
+                            "start etcd with the rebuilt data; run the same command again"
+                                + " afterwards to finish the recovery",
                             Disruption.NONE,
                             Set.of(),
                             new EtcdAction.Rebuild(

@@ -48,9 +48,9 @@ public final class PlanRestore {
   /** What to do where one broke off. */
   public static final Message GO_ON =
       Message.of(
-          "If that command is still running, wait for it. Otherwise run the same command again to"
-              + " resume it. If no master has started on the new data, %s returns to the old data."
-              + " If the other masters continued without this one, run %s.",
+          "If the restore or recovery is still running, wait for it. If it was interrupted, run its"
+              + " command again to resume it, or run %s to roll it back. If it finished on the"
+              + " other masters without this one, run %s.",
           mainstay("etcd undo"), mainstay("apply --replace NAME"));
 
   static final String KEEP = "etcd/keep";
@@ -160,7 +160,8 @@ public final class PlanRestore {
         each(
             starting,
             START,
-            "start the control plane on the restored data and wait until etcd and the API respond",
+            "start the control plane with the restored data and wait until etcd and the API"
+                + " respond",
             Disruption.CONTROL_PLANE,
             ids(swap),
             master ->
@@ -237,7 +238,7 @@ public final class PlanRestore {
     if (!lacking.isEmpty()) {
       throw new Failure.Refused(
           EtcdError.RESTORE_NEEDS_ALL_MEMBERS,
-          "every etcd member must take part in a restore, or it would come back with its old"
+          "a restore needs every etcd member, because a missing member would come back with its old"
               + " data:\n"
               + String.join("\n", lacking),
           Message.of(
@@ -245,9 +246,9 @@ public final class PlanRestore {
                   + " join with %s. If a master is permanently lost, delete it from the cluster"
                   + " file and run %s first. If etcd has no quorum without the lost masters, run %s"
                   + " and then restore.\n"
-                  + "If a restore was interrupted, %s returns to the old data. If a master has"
-                  + " already started on the restored data, run the restore again; it then needs"
-                  + " only a quorum of the masters.",
+                  + "To roll back an interrupted restore, run %s. That is no longer possible once a"
+                  + " master runs with the restored data. In that case, run the restore again; a"
+                  + " majority of the masters is then enough.",
               mainstay("apply"),
               mainstay("apply --remove NAME"),
               mainstay("etcd recover"),
@@ -323,7 +324,7 @@ public final class PlanRestore {
                       : "%s: the restore %s of a different snapshot (SHA-256 %s) has not finished"
                           .formatted(master.name(), one.id(), one.snapshot().orElse("")),
                   Message.of(
-                      "Finish it first with %s, or cancel it with %s.",
+                      "Finish it first with %s, or roll it back with %s.",
                       mainstay(one.isRecovery() ? "etcd recover" : "etcd restore FILE"),
                       mainstay("etcd undo")));
             }
@@ -332,11 +333,10 @@ public final class PlanRestore {
     if (ids.size() > 1) {
       throw new Failure.Refused(
           EtcdError.RESTORE_CONFLICT,
-          "the masters are partway through different restores: " + String.join(", ", ids),
+          "different restores are in progress on the masters: " + String.join(", ", ids),
           Message.of(
-              "Nothing was changed. If no master has started on restored data, %s returns to the"
-                  + " old data. Otherwise check /var/lib/mainstay/etcd-restore/state on each"
-                  + " master.",
+              "Nothing was changed. Run %s to roll them back. If a master already runs with"
+                  + " restored data, check /var/lib/mainstay/etcd-restore/state on each master.",
               mainstay("etcd undo")));
     }
     ids.forEach(id -> refuseHalf(masters, id));
@@ -388,11 +388,12 @@ public final class PlanRestore {
                 .formatted(master.name(), id, names),
             started && othersWentOn
                 ? Message.of(
-                    "Nothing was changed. The other masters have continued without the restore. Run"
-                        + " %s.",
+                    "Nothing was changed. The other masters are running without the restored data."
+                        + " Run %s.",
                     mainstay("apply --replace " + names.replace(", ", " --replace ")))
                 : Message.of(
-                    "Nothing was changed. Run %s to return to the old data, then restore again.",
+                    "Nothing was changed. Run %s to roll back the unfinished restore, then restore"
+                        + " again.",
                     mainstay("etcd undo")));
       }
     }

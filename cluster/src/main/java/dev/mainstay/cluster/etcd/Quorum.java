@@ -46,7 +46,7 @@ public record Quorum(List<Member> voters) {
     List<Member> up = healthy(voters);
     if (up.size() < of(voters.size())) {
       return Optional.of(
-          "etcd has no quorum: %d of %d members are healthy%s, but any change needs %d"
+          "etcd has no quorum: %d of %d members are healthy%s, but at least %d are required"
               .formatted(up.size(), voters.size(), named(up), of(voters.size())));
     }
     List<Member> rest = without(Set.of(leaving.id())).voters();

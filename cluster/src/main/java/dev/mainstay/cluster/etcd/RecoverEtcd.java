@@ -112,10 +112,10 @@ public final class RecoverEtcd {
     if (planned.startsOnly()) {
       return List.of(
           Message.of(
-              "%s has already been rebuilt, but its etcd does not respond. This run only starts it"
-                  + " and changes no other master. Run the same command again afterwards to finish"
-                  + " the recovery. If it never starts, `--lost %s` stops it permanently and"
-                  + " continues with another surviving master, if there is one.",
+              "etcd on %s has already been rebuilt, but it does not respond. This run only starts"
+                  + " it and changes no other master. Afterwards, run the same command again to"
+                  + " finish the recovery. If etcd does not start, pass `--lost %s` to abandon this"
+                  + " master and recover from another one.",
               survivor.name(), survivor.name()));
     }
     String gone = names(planned.givenUp());
@@ -132,11 +132,11 @@ public final class RecoverEtcd {
         .filter(master -> PlanRecovery.isRebuilt(view, master))
         .forEach(master ->
             text.add(
-                "%s was rebuilt by an earlier recovery and will be given up, with everything that was written to it since. It is stopped first. If that fails, power it off permanently and run the same command again. It must never run at the same time as %s."
+                "An earlier recovery rebuilt etcd on %s. This recovery abandons that master, so everything written to it since then will be lost. Mainstay stops it first. If that fails, power it off permanently and run the same command again. It must never run at the same time as %s."
                     .formatted(master.name(), survivor.name())));
     if (!planned.givenUp().isEmpty()) {
       text.add(
-          "Never start %s again with the old disks. Together they would form the old cluster again, and workers would connect to both clusters."
+          "Never start %s again with the old disks. The old disks could form a second etcd cluster, and workers would connect to both clusters."
               .formatted(gone));
     }
     if (!isRebuilt) {
@@ -162,7 +162,7 @@ public final class RecoverEtcd {
     List<String> text = new ArrayList<>();
     NodeSpec survivor = planned.survivor();
     text.add(
-        "etcd has %d members and needs %d for a quorum. The quorum cannot come back without a recovery."
+        "etcd has %d members and needs %d for a quorum. Too few members are left, so only a recovery can restore the quorum."
             .formatted(view.voters(), view.quorum()));
     for (NodeSpec master : view.reachable()) {
       text.add(
@@ -181,8 +181,8 @@ public final class RecoverEtcd {
     }
     text.add(
         planned.givenUp().isEmpty()
-            ? "No master is given up."
-            : "These masters are given up permanently: %s. Writes that they acknowledged but %s had not yet received will be lost. That is usually less than one second of writes, or more if %s was disconnected earlier."
+            ? "No master is abandoned."
+            : "These masters are abandoned permanently: %s. Any writes that had not yet been replicated to %s will be lost. That is usually less than one second of writes, but it can be more if %s was disconnected earlier."
                 .formatted(gone, survivor.name(), survivor.name()));
     if (planned.fromFile()) {
       text.add(

@@ -45,8 +45,7 @@ final class RecoveryGuard {
           throw new Failure.Refused(
               EtcdError.SURVIVOR_DATA_UNKNOWN,
               one.getKey()
-                  + " may have the newest data, but it cannot be inspected even though it responds:"
-                  + " "
+                  + " is running and may have the newest data, but Mainstay cannot inspect it: "
                   + one.getValue().getMessage(),
               Message.of(
                   "Nothing was changed. %s If its data is permanently lost, pass `--lost %s`.",
@@ -66,8 +65,8 @@ final class RecoveryGuard {
         .ifPresent(master -> {
           throw new Failure.Refused(
               EtcdError.RECOVERED_MASTER_RUNNING,
-              master.name() + " has been running etcd since an earlier recovery",
-              "Nothing was changed. Resume that recovery without `--lost %s`. To give up this master and everything written to it since, power it off permanently first."
+              master.name() + " is running the etcd cluster that an earlier recovery rebuilt",
+              "Nothing was changed. Resume that recovery without `--lost %s`. To abandon this master and its data instead, power it off permanently first."
                   .formatted(master.name()));
         });
   }
@@ -127,14 +126,14 @@ final class RecoveryGuard {
     if (!alive.isEmpty()) {
       throw new Failure.Refused(
           EtcdError.QUORUM_RETURNED,
-          "%s came back and %s a quorum without %s, whose recovery has not finished"
+          "%s came back and %s a quorum while the recovery on %s was unfinished"
               .formatted(names(alive), alive.size() == 1 ? "has" : "have", begun.name()),
           started
               ? "Nothing was changed. There are now two clusters. Either power off %s immediately, or wipe %s and lose what was written to it since the recovery."
                   .formatted(names(alive), begun.name())
               : Message.of(
-                  "Nothing was changed. Run %s to put the old data back on %s so that it rejoins"
-                      + " the quorum.",
+                  "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins"
+                      + " the other masters.",
                   mainstay("etcd undo"), begun.name()));
     }
     if (!started && !answering.isEmpty()) {
@@ -143,8 +142,8 @@ final class RecoveryGuard {
           "%s can still reach a ready API server, so etcd has a quorum on masters that this machine cannot reach%s"
               .formatted(names(answering), unreachable()),
           Message.of(
-              "Nothing was changed. Run %s to put the old data back on %s so that it rejoins the"
-                  + " quorum.",
+              "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins the"
+                  + " other masters.",
               mainstay("etcd undo"), begun.name()));
     }
   }
@@ -173,7 +172,7 @@ final class RecoveryGuard {
           "no reachable master has any etcd data" + unreachable(),
           Message.of(
               "Recover a master's disk if you can. If the masters are running but their etcd data"
-                  + " is lost, run %s with a backup and its .json record. If all masters are"
+                  + " is lost, run %s with a backup and its .json metadata file. If all masters are"
                   + " permanently lost, put new machines in the cluster file and restore an"
                   + " encrypted backup, which includes the cluster's CA keys.",
               mainstay("etcd restore FILE")));
@@ -186,10 +185,9 @@ final class RecoveryGuard {
         EtcdError.RESTORE_CONFLICT,
         "%s: the restore %s has not finished".formatted(master.name(), restore.id()),
         Message.of(
-            "Finish it first with %s, or cancel it with %s, passing `--lost NAME` for each master"
-                + " that is permanently lost. If both are refused because another master has"
-                + " started on the restored data and too few are left, pass `--lost %s` to this"
-                + " command.",
+            "Finish the restore with %s, or roll it back with %s. Pass `--lost NAME` for each"
+                + " master that is permanently lost. If too few masters are left for either"
+                + " command, run this recovery again with `--lost %s`.",
             mainstay("etcd restore FILE"), mainstay("etcd undo"), master.name()));
   }
 
@@ -200,7 +198,7 @@ final class RecoveryGuard {
           EtcdError.RESTORE_CONFLICT,
           "several masters have an unfinished recovery: " + names(begun),
           "Nothing was changed. Choose the master to keep, and pass `--lost NAME` for each of the"
-              + " others. They are stopped permanently first.");
+              + " others. Mainstay stops those masters permanently before it continues.");
     }
   }
 

@@ -136,8 +136,9 @@ public final class RestoreEtcd {
           .orElseThrow(() ->
               new Failure.Refused(
                   EtcdError.BACKUP_RECORD_MISSING,
-                  file.path() + " has no record file, and no master is reachable to verify it",
-                  "Nothing was changed. Copy the record to %s, or bring a master back."
+                  file.path()
+                      + " has no metadata file, and no master is reachable to verify the backup",
+                  "Nothing was changed. Copy the metadata file to %s, or bring a master back."
                       .formatted(BackupFile.recordOf(file.path()))));
     } catch (Failure.Failed broken) {
       boolean served = view.facts().values().stream().anyMatch(one -> one.status().isPresent());
@@ -146,7 +147,7 @@ public final class RestoreEtcd {
           String.valueOf(broken.getMessage()),
           served
               ? Message.of("Nothing was changed. %s", broken.remedy())
-              : "Nothing was changed. The backup has no record file, and no running etcd can verify it. Copy the record to %s from the place where the backup was made."
+              : "Nothing was changed. The backup's metadata file is missing, and no running etcd member can verify the backup. Copy that file from the backup's original directory to %s."
                   .formatted(BackupFile.recordOf(file.path())));
     }
   }
@@ -156,7 +157,7 @@ public final class RestoreEtcd {
       throw new Failure.Refused(
           EtcdError.BACKUP_OF_OTHER_CLUSTER,
           clusters.isEmpty()
-              ? path + " has no record file and does not identify its cluster"
+              ? path + " has no metadata file, and the snapshot does not contain a cluster ID"
               : "%s is a snapshot of another cluster (id %s, not %s)"
                   .formatted(path, String.join(", ", clusters), ours),
           "Nothing was changed. The Nodes, certificates and tokens in the snapshot would not match"
@@ -235,7 +236,7 @@ public final class RestoreEtcd {
       told.accept(Message.from("the restore was not undone: " + refused.getMessage()));
       told.accept(
           Message.of(
-              "if no master has started on the restored data, %s returns to the previous data",
+              "%s can roll back the restore, unless a master already runs with the restored data",
               mainstay("etcd undo")));
     }
   }

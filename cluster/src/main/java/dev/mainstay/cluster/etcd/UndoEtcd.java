@@ -80,7 +80,7 @@ public final class UndoEtcd {
                     UNDO + "/" + master.name(),
                     master.name().value(),
                     restore.isRecovery() ? StepReason.QUORUM_LOST : StepReason.RESTORE_ASKED,
-                    "put back the etcd data from before %s and start the control plane"
+                    "roll back %s and start the control plane with the previous etcd data"
                         .formatted(restore.id()),
                     Disruption.CONTROL_PLANE,
                     Set.of(),
@@ -91,7 +91,7 @@ public final class UndoEtcd {
     return new Plan<>(
         steps.isEmpty()
             ? List.of()
-            : List.of(new Phase<>(UNDO, "return the masters to their old data", steps)));
+            : List.of(new Phase<>(UNDO, "roll back the masters to their old data", steps)));
   }
 
   private static void refuseStarted(EtcdView view, Restoring restore, Set<NodeName> lost) {
@@ -107,11 +107,11 @@ public final class UndoEtcd {
                 view.healthy().stream().anyMatch(healthy -> !isIn(view, healthy, restore));
             throw new Failure.Refused(
                 EtcdError.UNDO_TOO_LATE,
-                "%s has already started on the data of %s".formatted(other.name(), restore.id()),
+                "%s already runs with the data of %s".formatted(other.name(), restore.id()),
                 othersWentOn
                     ? Message.of(
-                        "Nothing was changed. The other masters have continued without this one."
-                            + " Run %s.",
+                        "Nothing was changed. The operation finished on the other masters without"
+                            + " this one. Run %s.",
                         mainstay("apply --replace " + other.name()))
                     : Message.of(
                         "Nothing was changed. Finish the interrupted operation with %s.", goOn));
@@ -123,7 +123,7 @@ public final class UndoEtcd {
     if (!recovers && unasked >= view.quorum()) {
       throw new Failure.Refused(
           EtcdError.UNDO_MASTERS_UNREACHABLE,
-          "%d masters are unreachable and may already have started on the data of %s"
+          "%d masters are unreachable and may already run with the data of %s"
               .formatted(unasked, restore.id()),
           Message.of(
               "Nothing was changed. Bring them back, or finish the interrupted operation with %s."

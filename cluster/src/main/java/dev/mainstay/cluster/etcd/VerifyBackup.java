@@ -86,14 +86,14 @@ public final class VerifyBackup {
     if (file.record().isPresent()) {
       BackupRecord record = file.record().get();
       proven.add(
-          "the SHA-256 matches the record of the snapshot, which was compared with %d running"
+          "the SHA-256 matches the metadata file; at backup time, the snapshot was compared with %d running"
                   .formatted(record.members())
               + (record.members() == 1 ? " member" : " members")
               + " on "
               + record.at());
     } else {
       open.add(
-          "the record file %s is missing, so it is unknown whether the snapshot was compared with running members"
+          "the metadata file %s is missing, so Mainstay cannot tell whether the snapshot was verified at backup time"
               .formatted(BackupFile.recordOf(path)));
     }
     Path keys = BackupFile.keysOf(path);
@@ -119,7 +119,7 @@ public final class VerifyBackup {
             .formatted(seen.on().name(), seen.revision(), seen.keys(), seen.hash()));
     file.record().ifPresent(record -> compare(file, record, seen, proven));
     if (seen.clusters().isEmpty()) {
-      open.add("the snapshot does not identify its cluster");
+      open.add("the snapshot does not contain a cluster ID");
     } else if (seen.clusters().contains(view.clusterId())) {
       proven.add("the snapshot belongs to this cluster (ID %s)".formatted(view.clusterId()));
     } else {
@@ -141,7 +141,7 @@ public final class VerifyBackup {
       throw new Failure.Failed(
           EtcdError.BACKUP_DAMAGED,
           ("%s is not a usable backup: a test restore has revision %d, hash %d and %d keys, but its"
-                  + " record specifies revision %d, hash %d and %d keys")
+                  + " metadata file specifies revision %d, hash %d and %d keys")
               .formatted(
                   file.path(),
                   seen.revision(),
@@ -152,7 +152,7 @@ public final class VerifyBackup {
                   record.keys()),
           "Do not rely on this file. Use another backup, or take a new one.");
     }
-    proven.add("the revision, the hash and the number of keys match the record");
+    proven.add("the revision, the hash and the number of keys match the metadata file");
   }
 
   /**

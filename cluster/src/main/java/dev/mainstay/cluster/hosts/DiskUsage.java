@@ -66,8 +66,8 @@ public record DiskUsage(
     String subject = "the file system of " + directory;
     String consequence =
         directory.equals(ETCD)
-            ? "Otherwise etcd exits when it cannot write."
-            : "Otherwise pods fail or are evicted.";
+            ? "etcd exits when the disk is full."
+            : "Pods fail or are evicted when the disk is full.";
     String space = "%d of %d MiB are free".formatted(freeBytes / MIB, bytes / MIB);
     String freeSpace =
         "Free disk space on the host (see `df -h %s`). %s".formatted(directory, consequence);

@@ -65,7 +65,7 @@ public record EtcdCrash(String error) {
             : othersHaveData
                 ? Message.of(
                     "Bring the other masters back, then run %s. If they cannot form a quorum, run"
-                        + " %s, or %s.",
+                        + " %s. Alternatively, %s.",
                     mainstay("apply --replace " + master), mainstay("etcd recover"), restore)
                 : Message.of("No other member has the data, so %s.", restore);
     return Problem.error(

@@ -240,8 +240,8 @@ public record HostFacts(
                     HostError.FILE_EDITED_MANUALLY,
                     node.value(),
                     file.toString(),
-                    "To keep the change, add it to the cluster file. Mainstay applies the flags in"
-                        + " the cluster file, and an upgrade overwrites the edited file."))
+                    "To keep the change, add it to the cluster file. Otherwise, the next upgrade"
+                        + " overwrites the edited manifest."))
             .toList();
   }
 

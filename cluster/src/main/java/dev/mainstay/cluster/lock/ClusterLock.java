@@ -142,8 +142,8 @@ public final class ClusterLock implements Relock, AutoCloseable {
           Optional.of(
               new Failure.Locked(
                   LockError.CLUSTER_LOCK_LOST,
-                  "this run lost the cluster lock because none of the masters that held it"
-                      + " responds",
+                  "this run lost the cluster lock, because it lost its connection to every master"
+                      + " that held the lock",
                   "The network was down or this machine was asleep, and another run may have"
                       + " changed the cluster since. Run the same command again. It inspects the"
                       + " cluster again and keeps the completed work."));

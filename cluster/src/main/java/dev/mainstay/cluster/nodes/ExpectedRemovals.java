@@ -112,7 +112,7 @@ public final class ExpectedRemovals {
           Problem.warning(
               NodeError.REPLACEMENT_SKIPPED,
               now.name().value(),
-              "the node will not be replaced: the machine at %s has already joined, and this run finishes provisioning it"
+              "the node will not be replaced, because the machine at %s has already joined; this run completes its setup"
                   .formatted(now.address()),
               Message.of(
                   "To remove the node instead, delete it from the cluster file and run %s.",

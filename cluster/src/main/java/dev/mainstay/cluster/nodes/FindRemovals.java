@@ -184,8 +184,8 @@ public final class FindRemovals {
                 NodeError.REMOVED_HOST_NOT_INSPECTED,
                 removal.node().name().value(),
                 "is no longer a node, but its machine could not be inspected: " + why.getMessage(),
-                "If the machine was never reset, it still holds keys of the cluster. Wipe it before"
-                    + " it can reach the other nodes."));
+                "If the machine was never reset, it still has the cluster's credentials. Wipe it"
+                    + " before it can reach the other nodes."));
   }
 
   private static void refuseSilent(ClusterFacts facts, NodeName name) {

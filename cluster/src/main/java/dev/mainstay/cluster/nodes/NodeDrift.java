@@ -54,7 +54,7 @@ public record NodeDrift(
   private static final Set<String> OWN = Set.of("kubelet", "controller-manager", "scheduler");
 
   private static final String FOUNDS =
-      "the etcd manifest would start an empty cluster if the data were lost";
+      "the etcd manifest is missing --initial-cluster-state=existing";
 
   /** What differs on {@code host}, which is a node already: joined or finished. */
   public static NodeDrift of(
@@ -146,8 +146,8 @@ public record NodeDrift(
       if (bindings.etcdSeesOtherHosts()) {
         containers.add("etcd");
         differs.add(
-            "etcd sees an outdated /etc/hosts, because the file was replaced instead of edited in"
-                + " place");
+            "the etcd pod still mounts an old copy of /etc/hosts, because another program replaced"
+                + " the file");
       }
       for (StaticPodState.Stale stale : host.staleComponents()) {
         containers.add(stale.component());

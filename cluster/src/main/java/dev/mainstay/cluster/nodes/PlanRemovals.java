@@ -338,11 +338,11 @@ public final class PlanRemovals {
         throw new Failure.Refused(
             NodeError.MASTER_PARTLY_REMOVED,
             master.name()
-                + " cannot return to service, because an interrupted removal has already removed"
-                + " its etcd member",
+                + " cannot return to service, because an interrupted run has already removed its"
+                + " etcd member",
             Message.of(
-                "Nothing was changed. To make it a master again with the data of the others, run"
-                    + " %s. To finish the removal, delete it from the cluster file and run %s.",
+                "Nothing was changed. To rejoin it as a master, run %s. To finish the removal,"
+                    + " delete it from the cluster file and run %s.",
                 mainstay("apply --replace " + master.name()),
                 mainstay("apply --remove " + master.name())));
       }

@@ -50,8 +50,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
         throw new Failure.Refused(
             NodeError.REBUILD_HOST_NOT_EMPTY,
             master.name()
-                + " must be reachable and must not be a master yet, or the cluster cannot be"
-                + " rebuilt on it",
+                + ": the cluster cannot be rebuilt on this host, because it is unreachable or is"
+                + " already a master",
             "Nothing was changed. Run the same command again.");
       }
     }

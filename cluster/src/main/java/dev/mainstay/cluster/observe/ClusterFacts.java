@@ -33,27 +33,26 @@ public record ClusterFacts(
     List<NodeRemoval> removals) {
   /** What is said of those whom {@link #estranged} names. */
   public static final String ESTRANGED =
-      "this master belongs to a different etcd cluster than the responding API server (split"
-          + " brain): it came back with old data after a recovery or restore, or a recovery was"
-          + " interrupted";
+      "this master is in a different etcd cluster than the one that serves the API (split brain);"
+          + " it missed a recovery or restore, or a recovery was interrupted";
 
   public static final Message ESTRANGED_ADVICE =
       Message.of(
           "If %s was interrupted, run it again. Otherwise compare the revisions in %s: the masters"
-              + " with the lower revision have old data. Power them off immediately, or recreate"
-              + " each of them with %s while it is running.",
+              + " with the lower revision have old data. Power them off immediately, or reinstall"
+              + " each of them with %s.",
           mainstay("etcd recover"), mainstay("etcd members"), mainstay("apply --replace NAME"));
 
   /** What is said of those of them that have the newer data. */
   public static final String NEWER =
-      "this master has newer etcd data than the responding API server (split brain): the other"
-          + " masters came back with old data after a recovery or restore";
+      "this master has newer etcd data than the masters that serve the API (split brain); they"
+          + " missed a recovery or restore";
 
   public static final Message NEWER_ADVICE =
       Message.of(
-          "Keep this master. Immediately power off and wipe the masters that have the lower"
-              + " revision in %s, because nodes are using their old data. Then make sure that the"
-              + " API server on this master responds.",
+          "Keep this master. Run %s to find the masters with the lower revision. Power off and wipe"
+              + " those masters immediately, because the nodes are using their old data. Then make"
+              + " sure that the API server on this master responds.",
           mainstay("etcd members"));
 
   /** What to do where {@link #doubled} says something. */

@@ -39,9 +39,9 @@ final class HostHazards {
                         where,
                         "the firewall drops forwarded packets (chain " + at + ")",
                         isFirewalld
-                            ? "Pods could not reach other hosts. Allow them with `%s`."
+                            ? "This blocks traffic from pods to other hosts. Allow it with `%s`."
                                 .formatted(zone)
-                            : "Pods could reach neither other hosts nor the API server. Allow forwarding from and to %s and %s."
+                            : "This blocks traffic from pods to other hosts and to the API server. Allow forwarding from and to %s and %s."
                                 .formatted(pods, spec.network().services())));
             case "drops-incoming", "drops-incoming-ipv6" -> {
               List<Cidr> concerned = concerned(pods, at);
@@ -217,8 +217,8 @@ final class HostHazards {
                         ProvisionError.OTHER_CNI_CONFIGURED,
                         where,
                         "another CNI network is already configured: " + at,
-                        "The first file in that directory in alphabetical order is used. Remove"
-                            + " this file if it sorts before yours."));
+                        "containerd uses the file whose name comes first in that directory. Remove"
+                            + " this file if it sorts before the file of your pod network."));
               }
             }
             case "no-default-route", "no-ipv6-default-route" -> {

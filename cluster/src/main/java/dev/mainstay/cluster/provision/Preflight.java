@@ -133,7 +133,7 @@ public final class Preflight {
                   ProvisionError.REBOOT_BEFORE_JOIN,
                   where,
                   "package updates require a reboot of the host",
-                  "Reboot the host now. Once it is a node, it must be drained before a reboot."));
+                  "Reboot the host before it joins the cluster. A later reboot requires a drain."));
         }
       }
     }
@@ -341,8 +341,8 @@ public final class Preflight {
                     where,
                     "%s does not exist, but the kube-apiserver flag %s refers to it"
                         .formatted(file, flag),
-                    "Put the file on every master, or specify a file on this machine, which"
-                        + " Mainstay then copies to the masters."));
+                    "Put the file on every master. Alternatively, specify a file on this machine,"
+                        + " and Mainstay copies it to the masters."));
           }
         });
   }

@@ -120,8 +120,8 @@ final class Advice {
       case MASTER_STILL_RUNNING ->
           Message.of(
               "Restore access to that master from this machine, or power it off permanently and"
-                  + " pass `--lost NAME`. If an earlier recovery stopped any masters, %s restarts"
-                  + " them with their old data.",
+                  + " pass `--lost NAME`. If an earlier recovery stopped masters that you still"
+                  + " need, run %s to restart them with their old data.",
               mainstay("etcd undo"));
     };
   }

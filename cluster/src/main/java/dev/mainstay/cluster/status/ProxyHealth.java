@@ -43,8 +43,8 @@ final class ProxyHealth {
             StatusError.PROXY_HEALTH_CHECK_BLOCKED,
             node.name().value(),
             own.backends().stream().noneMatch(BackendStatus::up)
-                ? "the local proxy sees no healthy master, so it forwards connections to all"
-                    + " masters, including failed ones"
+                ? "no master passes the health checks of the local proxy, so the proxy tries all"
+                    + " masters"
                 : "the local proxy marks %s as down, although %s"
                     .formatted(masters, unseen.size() == 1 ? "it is healthy" : "they are healthy"),
             "Allow TCP from %s (%s) to port %d on %s, without NAT. The proxy uses that port for health checks."

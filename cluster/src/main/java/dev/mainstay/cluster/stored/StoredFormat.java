@@ -40,8 +40,7 @@ public final class StoredFormat {
               "kube-system/mainstay",
               "a newer version of Mainstay manages this cluster: the stored configuration has format %d, but this version reads only format %d"
                   .formatted(format, CURRENT),
-              "Upgrade Mainstay on this machine. This version will not apply changes to the"
-                  + " cluster."));
+              "Upgrade Mainstay on this machine. This version cannot change the cluster."));
     }
     if (!stored.isBlank() && ClusterApi.recordedIn(stored).isEmpty()) {
       return Optional.of(

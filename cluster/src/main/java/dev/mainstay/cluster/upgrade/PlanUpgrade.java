@@ -418,7 +418,7 @@ public final class PlanUpgrade {
             MASTERS + "/prepare/" + master.name(),
             master.name().value(),
             StepReason.VERSION_DIFFERS,
-            "check that Kubernetes %s accepts the master's settings; nothing is stopped"
+            "check that Kubernetes %s accepts the master's settings, without stopping anything"
                 .formatted(spec.kubernetes()),
             Disruption.NONE,
             after,

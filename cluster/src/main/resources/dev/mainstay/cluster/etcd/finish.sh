@@ -5,7 +5,7 @@ read_stage
 [ "$restore" = "$1" ] || die "restore $1 is not prepared on this host"
 case $stage in
   started | done) ;;
-  *) die "this master has not started on the restored data" ;;
+  *) die "this master does not run with the restored data yet" ;;
 esac
 remove_hold
 keep_aside "$1"

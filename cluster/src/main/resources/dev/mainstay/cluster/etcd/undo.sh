@@ -5,7 +5,7 @@ one_at_a_time
 read_stage
 [ "$restore" = "$1" ] || exit 0
 case $stage in
-  started | done) die "this master has already started on the restored data" ;;
+  started | done) die "this master already runs with the restored data" ;;
   swapped | stopped)
     aside=/var/lib/etcd/mainstay-aside-$1
     if [ -d "$aside/member" ]; then

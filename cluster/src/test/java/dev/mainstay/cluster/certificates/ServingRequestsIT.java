@@ -81,7 +81,7 @@ final class ServingRequestsIT {
             "URI:spiffe://x")) {
       assertThat(objections(request(USER, OWN + "," + name)).getFirst())
           .as(name)
-          .endsWith("does not belong to w1");
+          .endsWith("is not a name or address of w1");
     }
   }
 

@@ -62,7 +62,8 @@ abstract class PlannerCase {
   }
 
   Changes changes(Plan<Action> plan) {
-    return new Changes(SPEC, Fixture.facts(List.of(), Optional.empty()), bundle, plan, List.of());
+    return new Changes(
+        SPEC, Fixture.facts(List.of(), Optional.empty()), bundle, List.of(), plan, List.of());
   }
 
   static boolean has(Plan<Action> plan, String id) {

@@ -59,12 +59,12 @@ final class PlannerRefusalTest extends PlannerCase {
     assertThatThrownBy(() -> plan(SPEC, Optional.of(recovered), allFinished()))
         .as("as the survivor sees it")
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageStartingWith("m2, m3: this master belongs to a different etcd cluster");
+        .hasMessageStartingWith("m2, m3: this master is in a different etcd cluster");
     assertThatThrownBy(() -> plan(SPEC, Optional.of(old), allFinished()))
         .as("as those see it who were away")
         .isInstanceOf(Failure.Refused.class)
         .hasMessageStartingWith("m1: this master has newer etcd data")
-        .hasMessageContaining("the other masters came back with old data");
+        .hasMessageContaining("they missed a recovery or restore");
     assertThat(plan(SPEC, Optional.of(api), allFinished()).isEmpty()).isTrue();
     ClusterFacts facts =
         Fixture.facts(

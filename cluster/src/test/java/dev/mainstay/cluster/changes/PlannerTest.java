@@ -367,7 +367,7 @@ final class PlannerTest extends PlannerCase {
             List<Stage> masters = List.of(first, second, third);
             if (masters.stream().allMatch(stage -> stage.compareTo(Stage.JOINED) < 0)
                 && worker.compareTo(Stage.JOINED) >= 0) {
-              refuses("no reachable master has joined it", Optional.empty(), hosts);
+              refuses("none of that cluster's masters is reachable", Optional.empty(), hosts);
             } else {
               checkWalk(found(hosts), masters);
             }

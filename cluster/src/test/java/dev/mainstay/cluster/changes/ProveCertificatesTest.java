@@ -107,6 +107,7 @@ final class ProveCertificatesTest {
             SPEC,
             Fixture.facts(facts, Optional.empty()),
             bundle,
+            List.of(),
             new Plan<>(List.of(new Phase<>("certificates/renew", "renew", steps))),
             List.of());
     return new ProveCertificates(hosts).prove(changes).orElseThrow();

@@ -70,13 +70,14 @@ final class RebuildTest extends PlannerCase {
   void thereAreNeverTwoOfItNorAnotherOne(@TempDir Path other) throws IOException {
     FakeHost[] empty = {host("m1"), host("m2"), host("m3")};
     refuses(
-        "m2 must be reachable and must not be a master yet",
+        "m2: the cluster cannot be rebuilt on this host, because it is unreachable or is already a"
+            + " master",
         SPEC,
         backup,
         host("m1"),
         host("m2", Stage.PROVISIONED),
         host("m3"));
-    refuses("m3 must be reachable", SPEC, backup, host("m1"), host("m2"));
+    refuses("m3: the cluster cannot be rebuilt on this host", SPEC, backup, host("m1"), host("m2"));
     refuses(
         "the cluster demo, but the cluster file is for other",
         Fixture.named("other", SPEC),

@@ -119,7 +119,8 @@ final class ReviewPlanTest extends PlannerCase {
 
   @Test
   void aPlanMadeWithoutTheApiIsPartialUnlessTheClusterIsNew() {
-    Changes blind = new Changes(SPEC, facts(Optional.empty()), bundle, found(hosts), List.of());
+    Changes blind =
+        new Changes(SPEC, facts(Optional.empty()), bundle, List.of(), found(hosts), List.of());
     assertThat(blind.isPartial()).isTrue();
     assertThat(blind.warnings().toString()).contains("may be incomplete");
     assertThat(changes(found(hosts)).isPartial()).isFalse();

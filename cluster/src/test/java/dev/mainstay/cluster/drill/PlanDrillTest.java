@@ -154,7 +154,7 @@ final class PlanDrillTest {
             PlanDrill.ensureAffordable(
                 THREE, severed, api, Fault.MASTER_DOWN, Fixture.node(THREE, "m1")))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("these cannot reach each other: m2 and m3");
+        .hasMessageContaining("some of them cannot reach each other: m2 and m3");
     PlanDrill.ensureAffordable(THREE, severed, api, Fault.MASTER_DOWN, Fixture.node(THREE, "m2"));
   }
 

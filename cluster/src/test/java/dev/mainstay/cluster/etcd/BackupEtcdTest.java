@@ -135,7 +135,7 @@ final class BackupEtcdTest {
         new Output(0, header(bytes, NOW) + bytes.substring(0, bytes.length() - 1), ""));
     assertThatThrownBy(() -> backup(NOW, OptionalInt.empty()))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("no backup was made")
+        .hasMessageContaining("no backup was created")
         .hasMessageContaining("is incomplete or corrupt");
     assertThat(files()).isEmpty();
   }

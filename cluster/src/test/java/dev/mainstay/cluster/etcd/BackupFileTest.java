@@ -85,7 +85,7 @@ final class BackupFileTest {
     byte[] bytes = snapshot(1000);
     assertThatThrownBy(() -> file(bytes, Optional.of(record(snapshot(999)))).check())
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("but its record specifies");
+        .hasMessageContaining("but its metadata file specifies");
   }
 
   @Test

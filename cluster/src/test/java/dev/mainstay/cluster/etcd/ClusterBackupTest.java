@@ -34,7 +34,7 @@ final class ClusterBackupTest {
     Files.delete(BackupFile.recordOf(file));
     assertThatThrownBy(() -> ClusterBackup.open(file, identity))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("has no record");
+        .hasMessageContaining("metadata file is missing");
     Files.delete(BackupFile.keysOf(file));
     assertThatThrownBy(() -> ClusterBackup.open(file, identity))
         .isInstanceOf(Failure.Refused.class)

@@ -190,10 +190,12 @@ final class PlanRecoveryTest {
   @Test
   void refusesToContinueOnceOtherMastersHaveAQuorumAgain() {
     refused(new FakeEtcd(3).silent("m3", 1234).recovering("m3", "recover-old", Step.STOPPED))
-        .hasMessageContaining("m1, m2 came back and have a quorum without m3");
+        .hasMessageContaining(
+            "m1, m2 came back and have a quorum while the recovery on m3 was unfinished");
     // two clusters are told from one by etcd's own id
     refused(new FakeEtcd(3).inAnotherCluster("m3").recovering("m3", "recover-old", Step.STARTED))
-        .hasMessageContaining("m1, m2 came back and have a quorum without m3");
+        .hasMessageContaining(
+            "m1, m2 came back and have a quorum while the recovery on m3 was unfinished");
   }
 
   @Test
@@ -216,7 +218,7 @@ final class PlanRecoveryTest {
     assertThat(String.join("\n", RecoverEtcd.explain(etcd.view(), plan(etcd))))
         .contains(
             "only the remaining steps will run", "The Node objects of m1, m2, m3 will be deleted")
-        .doesNotContain("will be lost", "quorum cannot come back");
+        .doesNotContain("will be lost", "only a recovery can restore the quorum");
   }
 
   @Test
@@ -260,7 +262,7 @@ final class PlanRecoveryTest {
     assertThat(planned.plan().steps().get(1).after()).containsExactly("etcd/set-aside/m3");
     assertThat(String.join("\n", RecoverEtcd.explain(etcd.view(), planned)))
         .contains(
-            "m3 was rebuilt by an earlier recovery and will be given up",
+            "An earlier recovery rebuilt etcd on m3. This recovery abandons that master",
             "power it off permanently",
             "It must never run at the same time as m2");
     // and of two that were begun the other one goes on
@@ -279,7 +281,7 @@ final class PlanRecoveryTest {
                 .inAnotherCluster("m3")
                 .recovering("m3", "recover-old", Step.STARTED),
             "m3")
-        .hasMessageContaining("m3 has been running etcd since an earlier recovery");
+        .hasMessageContaining("m3 is running the etcd cluster that an earlier recovery rebuilt");
   }
 
   @Test
@@ -296,7 +298,8 @@ final class PlanRecoveryTest {
     refused(etcd)
         .isInstanceOfSatisfying(
             Failure.Refused.class,
-            refused -> assertThat(refused.advice()).endsWith("pass `--lost m2` to this command."));
+            refused ->
+                assertThat(refused.advice()).endsWith("run this recovery again with `--lost m2`."));
     PlanRecovery.Planned planned = plan(etcd, "m2");
     assertThat(planned.survivor()).isEqualTo(etcd.node("m1"));
     assertThat(planned.others()).containsExactly(etcd.node("m2"));
@@ -339,7 +342,9 @@ final class PlanRecoveryTest {
   @Test
   void refusesWhileAMasterAnswersButCannotBeObserved() {
     FakeEtcd etcd = new FakeEtcd(3).dead("m1").locked("m2").alone("m3", 1234);
-    refused(etcd).hasMessageContaining("m2 may have the newest data, but it cannot be inspected");
+    refused(etcd)
+        .hasMessageContaining(
+            "m2 is running and may have the newest data, but Mainstay cannot inspect it");
     assertThat(plan(etcd, "m2").survivor()).isEqualTo(etcd.node("m3"));
   }
 

@@ -46,7 +46,8 @@ final class QuorumTest {
   @Test
   void aChangeNeedsAQuorumBeforeIt() {
     assertThat(refusal("+--", 3))
-        .isEqualTo("etcd has no quorum: 1 of 3 members are healthy (m1), but any change needs 2");
+        .isEqualTo(
+            "etcd has no quorum: 1 of 3 members are healthy (m1), but at least 2 are required");
     assertThat(refusal("---", 1)).startsWith("etcd has no quorum: 0 of 3 members are healthy,");
   }
 

@@ -78,7 +78,11 @@ final class RestoreEtcdTest {
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->
-                assertThat(refused.advice()).contains("Copy the record to " + file + ".json"));
+                assertThat(refused.advice())
+                    .contains(
+                        "Copy that file from the backup's original directory to "
+                            + file
+                            + ".json"));
     Files.writeString(BackupFile.recordOf(file), BackupFileTest.record(SNAPSHOT).text());
     assertThat(plan(file).goesOn()).isFalse();
   }
@@ -103,7 +107,7 @@ final class RestoreEtcdTest {
     restore.run(plan(file), List.of(), new StopSignal(), line -> told.add(line.toString()));
     assertThat(hosts.scripts()).contains("m1 etcd/prepare").doesNotContain("m1 etcd/stop");
     assertThat(told.getFirst())
-        .startsWith("warning: no verified snapshot of the previous data could be taken")
+        .startsWith("warning: could not take a verified snapshot before the restore")
         .contains("the etcd members have different data at revision 21");
   }
 

@@ -91,7 +91,7 @@ final class RestoreScriptsIT extends ScriptSandbox {
         sandbox(
             STOPPED_ETCD + "echo 'r1 abc started' > /var/lib/mainstay/etcd-restore/state\n" + undo);
     assertThat(started.out()).startsWith("exit 1\n");
-    assertThat(started.err()).contains("has already started on the restored data");
+    assertThat(started.err()).contains("already runs with the restored data");
   }
 
   /** A master that was started on the data of restore r1; its old data is set aside. */

@@ -60,7 +60,7 @@ final class UndoEtcdTest {
             new FakeEtcd(3)
                 .at("m1", "restore-x", SHA, Step.STARTED)
                 .at("m2", "restore-x", SHA, Step.SWAPPED))
-        .hasMessageContaining("m1 has already started on the data of restore-x");
+        .hasMessageContaining("m1 already runs with the data of restore-x");
     refused(new FakeEtcd(3).dead("m1").dead("m2").at("m3", "restore-x", SHA, Step.SWAPPED))
         .hasMessageContaining("2 masters are unreachable");
   }

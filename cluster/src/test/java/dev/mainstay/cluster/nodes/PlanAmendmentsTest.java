@@ -300,7 +300,7 @@ final class PlanAmendmentsTest {
         .put("etcd", StaticPodTest.ETCD.replace("    - --initial-cluster-state=existing\n", ""));
     Step<Action> amend = step(alive(BEFORE), "masters/amend/m1");
     assertThat(amend.reason()).isEqualTo(StepReason.STATIC_POD_DIFFERS);
-    assertThat(amend.what()).contains("would start an empty cluster if the data were lost");
+    assertThat(amend.what()).contains("is missing --initial-cluster-state=existing");
     NodeAction.AmendMaster amendment = (NodeAction.AmendMaster) amend.action();
     assertThat(amendment.containers()).containsExactly("etcd", "kube-apiserver");
     assertThat(amendment.manifests())

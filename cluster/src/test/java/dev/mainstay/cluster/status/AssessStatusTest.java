@@ -258,7 +258,7 @@ final class AssessStatusTest {
         .filteredOn(problem -> problem.where().equals("m1"))
         .singleElement()
         .satisfies(problem -> {
-          assertThat(problem.what()).startsWith("this master belongs to a different etcd cluster");
+          assertThat(problem.what()).startsWith("this master is in a different etcd cluster");
           assertThat(problem.advice()).contains("mainstay etcd members", "--replace NAME");
         });
   }

@@ -253,7 +253,7 @@ final class HostHealthTest {
             // a busy machine must not make it late
             .show(Fixture.spec(1, 1), Duration.ofSeconds(30));
     assertThat(status.problems())
-        .filteredOn(problem -> problem.what().contains("sees no healthy master"))
+        .filteredOn(problem -> problem.what().contains("no master passes the health checks"))
         .extracting(Problem::where)
         .containsExactly("w1");
   }

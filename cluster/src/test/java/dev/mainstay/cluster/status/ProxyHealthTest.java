@@ -71,8 +71,8 @@ final class ProxyHealthTest {
             Problem.warning(
                 StatusError.PROXY_HEALTH_CHECK_BLOCKED,
                 "w1",
-                "the local proxy sees no healthy master, so it forwards connections to all masters,"
-                    + " including failed ones",
+                "no master passes the health checks of the local proxy, so the proxy tries all"
+                    + " masters",
                 "Allow TCP from w1 (10.77.0.21) to port 7444 on m1, m2, m3, without NAT. The proxy"
                     + " uses that port for health checks."));
   }
@@ -127,7 +127,7 @@ final class ProxyHealthTest {
     assertThat(problems())
         .singleElement()
         .satisfies(problem -> {
-          assertThat(problem.what()).contains("sees no healthy master");
+          assertThat(problem.what()).contains("no master passes the health checks");
           assertThat(problem.advice()).contains("port 7444 on m3, without");
         });
   }

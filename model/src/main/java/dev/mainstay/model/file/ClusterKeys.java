@@ -53,9 +53,9 @@ final class ClusterKeys {
                           "Additional names and addresses at which clients reach the API server.")
                       .example("certificates: {certSANs: [k8s.example.com, 203.0.113.10]}")
                       .onChange(
-                          "The API server certificate is reissued on one master at a time. Removing"
-                              + " a name does not reissue the certificate, so the name stays in it"
-                              + " until you next add a name.")
+                          "The API server certificate is reissued on one master at a time. A"
+                              + " removed name stays in the certificate until you add another"
+                              + " name.")
                       .storedAs(spec -> spec.certificates().certSANs())));
 
   private static final Key<ClusterSpec> UPGRADE =

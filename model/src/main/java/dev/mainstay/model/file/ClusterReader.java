@@ -333,7 +333,7 @@ public final class ClusterReader {
               yaml.error(
                   ClusterFileError.VALIDITY_EXCEEDS_CA,
                   value,
-                  "certificates would expire later than the CAs that sign them",
+                  "certificates would be valid for longer than the CAs that sign them",
                   "Set caValidity to a longer duration than validity."));
     }
     List<String> names = new ArrayList<>();

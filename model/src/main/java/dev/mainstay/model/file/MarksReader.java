@@ -105,7 +105,7 @@ final class MarksReader {
           ClusterFileError.INVALID_LABEL_OR_TAINT,
           value,
           effect.isEmpty()
-              ? "the taint has no effect"
+              ? "the taint does not specify an effect"
               : "\"" + effect + "\" is not a valid taint effect",
           "Write the taint as KEY=VALUE:EFFECT, where EFFECT is one of "
               + String.join(", ", NodeKeys.EFFECTS)

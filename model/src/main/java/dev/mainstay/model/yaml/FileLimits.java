@@ -104,7 +104,7 @@ public final class FileLimits implements Parser {
         values <= MAX_VALUES,
         "the file has more than "
             + MAX_VALUES
-            + " values with its aliases expanded, which is the limit",
+            + " values after its YAML aliases are expanded, which is the limit",
         event);
     Open parent = open.peek();
     if (parent != null && parent.children++ % 2 == 0 && parent.holdsNodes) {

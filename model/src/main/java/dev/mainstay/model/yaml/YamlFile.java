@@ -186,7 +186,7 @@ public final class YamlFile {
           ClusterFileError.WRONG_VALUE_TYPE,
           value,
           "must be a mapping (key: value), not " + kind,
-          kind.equals(NOTHING) ? "Add entries below the key, or remove the key." : "");
+          kind.equals(NOTHING) ? "Add indented entries below the key, or remove the key." : "");
       return Map.of();
     }
     Map<String, Value> entries = new LinkedHashMap<>();

@@ -65,7 +65,7 @@ final class MarksReaderTest {
                 + " name");
     assertThat(problems("taints: [gpu=yes, 'gpu:Never', {key: a, effect: no}]"))
         .containsExactly(
-            "masters.m1.taints[0]: the taint has no effect",
+            "masters.m1.taints[0]: the taint does not specify an effect",
             "masters.m1.taints[1]: \"Never\" is not a valid taint effect",
             "masters.m1.taints[2]: \"no\" is not a valid taint effect");
   }

@@ -24,9 +24,7 @@ public record LockedPlan(PreparedPlan prepared, StopSignal stop, Runnable unlock
   /** Takes the lock, and releases it again if {@code planning} fails. */
   public static LockedPlan take(ManagedCluster cluster, Hosts hosts, Planning planning)
       throws InterruptedException {
-    ClusterLock lock =
-        ClusterLock.take(
-            cluster.spec(), hosts, Owner.thisProcess(cluster.clock()), cluster.clock());
+    ClusterLock lock = cluster.lock(hosts);
     try {
       return new LockedPlan(planning.prepare(), new StopSignal(lock::lost), lock::close);
     } catch (RuntimeException | InterruptedException failed) {

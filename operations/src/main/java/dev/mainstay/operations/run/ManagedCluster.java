@@ -1,6 +1,7 @@
 package dev.mainstay.operations.run;
 
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.engine.Runs;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterHome;
@@ -33,6 +34,11 @@ public record ManagedCluster(
 
   public Runs runs() {
     return new Runs(home().runs());
+  }
+
+  /** Takes the cluster lock for this process. The caller closes it. */
+  public ClusterLock lock(Hosts hosts) throws InterruptedException {
+    return ClusterLock.take(spec, hosts, Owner.thisProcess(clock), clock);
   }
 
   /** Connections to the hosts, which the caller closes. */

@@ -32,8 +32,8 @@ final class LoginFailure {
         SshError.SSH_AGENT_TIMEOUT,
         login.node.label(),
         "the SSH agent did not respond within " + waited.toSeconds() + " s",
-        "If the agent asks you to confirm or to touch a security key, do so in time. Otherwise, set"
-            + " ssh.key to a key file, or unset SSH_AUTH_SOCK to bypass the agent.",
+        "Check whether the agent is waiting for a confirmation or for you to touch a security key."
+            + " Otherwise, set ssh.key to a key file, or unset SSH_AUTH_SOCK to bypass the agent.",
         true);
   }
 

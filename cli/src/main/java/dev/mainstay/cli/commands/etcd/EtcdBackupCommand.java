@@ -116,9 +116,9 @@ final class EtcdBackupCommand implements Callable<Integer> {
       terminal
           .err()
           .println(
-              "This backup is not encrypted, so it does not include the CA keys, and restoring it"
-                  + " requires a surviving master. A backup made with --recipient can rebuild a"
-                  + " cluster that has lost all masters.");
+              "This backup is not encrypted, so it does not include the CA keys. It can be restored"
+                  + " only while a master survives. To create a backup that survives the loss of"
+                  + " all masters, pass --recipient.");
     }
     made.removed().forEach(old -> terminal.err().println("Deleted " + old));
     return ExitCode.DONE;

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "undo",
     description =
-        "Return the masters to their previous data after an interrupted restore or recovery. This"
-            + " is possible until a master has started on the new data.")
+        "Roll back an interrupted restore or recovery. This is possible only while no master runs"
+            + " with the new data.")
 final class EtcdUndoCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

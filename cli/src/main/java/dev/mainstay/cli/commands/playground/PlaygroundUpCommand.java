@@ -240,7 +240,7 @@ final class PlaygroundUpCommand implements Callable<Integer> {
                       "exec",
                       " %s -- kubectl create deployment hello --image %s"
                           .formatted(master, image.get())))
-              + "   # the hosts reach no registry, but they have this image");
+              + "   # the hosts have no internet access, but this image is preloaded");
     }
     if (spec.masters().size() > 2) {
       lines.add(
