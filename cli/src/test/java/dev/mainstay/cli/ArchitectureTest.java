@@ -1,5 +1,7 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.operations.run.ManagedCluster;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -243,6 +245,14 @@ final class ArchitectureTest {
             LockedPlan.class,
             PreparedPlan.class)
         .check(CLASSES);
+    noClasses()
+        .that()
+        .resideInAPackage("dev.mainstay.cli..")
+        .should()
+        .callMethod(ManagedCluster.class, "lock", Hosts.class)
+        .orShould()
+        .callMethod(ManagedCluster.class, "connect")
+        .check(CLASSES);
     Set<Class<?>> runners =
         Set.of(
             Apply.class,
@@ -285,7 +295,7 @@ final class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|AssessStatus"
+            "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
                 + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Restore|Recovery))")
         .should()
         .dependOnClassesThat()

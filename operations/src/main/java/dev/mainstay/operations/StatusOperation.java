@@ -1,5 +1,9 @@
 package dev.mainstay.operations;
 
+import dev.mainstay.cluster.certificates.CertificateList;
+import dev.mainstay.cluster.etcd.EtcdMembers;
+import dev.mainstay.cluster.certificates.ListCertificates;
+import dev.mainstay.cluster.etcd.ListMembers;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.access.LogIn;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -61,6 +65,20 @@ public final class StatusOperation {
           Thread.sleep(PAUSE);
         }
       }
+    }
+  }
+
+  /** The etcd members, which can be listed even without a quorum. */
+  public EtcdMembers members() throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return new ListMembers(hosts).list(cluster.spec());
+    }
+  }
+
+  /** The certificates of all nodes, which can be listed even if the API is down. */
+  public CertificateList certificates() throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return new ListCertificates(hosts, cluster.clock()).list(cluster.spec());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.cli.commands;
 
+import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
@@ -70,15 +71,11 @@ public final class CertsCommand {
     @Override
     public Integer call() throws Exception {
       ManagedCluster cluster = options.cluster(session);
-      ClusterSpec spec = cluster.spec();
-      CertificateList list;
-      try (Hosts hosts = cluster.connect()) {
-        list = new ListCertificates(hosts, session.clock()).list(spec);
-      }
+      CertificateList list = new StatusOperation(cluster).certificates();
       Path file = metrics;
       Terminal terminal = session.terminal();
       if (file != null) {
-        String text = CertificateText.metrics(spec, list);
+        String text = CertificateText.metrics(cluster.spec(), list);
         if (file.toString().equals("-")) {
           terminal.out().print(text);
         } else {

@@ -1,5 +1,6 @@
 package dev.mainstay.cli.commands.etcd;
 
+import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -77,7 +78,7 @@ final class EtcdBackupCommand implements Callable<Integer> {
       throw Usage.error("--keep " + number + " would delete every backup", "Pass 1 or more.");
     }
     ManagedCluster cluster = options.cluster(session);
-    ClusterSpec spec = cluster.spec();
+    
     Path to = folder;
     BackupEtcd.Request request =
         new BackupEtcd.Request(
@@ -86,10 +87,7 @@ final class EtcdBackupCommand implements Callable<Integer> {
             recipients,
             number == null ? OptionalInt.empty() : OptionalInt.of(number));
     long start = System.nanoTime();
-    BackupEtcd.Made made;
-    try (Hosts hosts = cluster.connect()) {
-      made = new BackupEtcd(hosts, session.clock()).backup(spec, request);
-    }
+    BackupEtcd.Made made = new BackupOperation(cluster).create(request);
     double seconds = Math.round((System.nanoTime() - start) / 1e6) / 1e3;
     Terminal terminal = session.terminal();
     made.failed().forEach(terminal::tell);

@@ -1,5 +1,6 @@
 package dev.mainstay.cli.commands.etcd;
 
+import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
@@ -49,12 +50,9 @@ final class EtcdBackupsCommand implements Callable<Integer> {
       throw Usage.error("--in: " + in + " is not a directory", "Check the path.");
     }
     ManagedCluster cluster = options.cluster(session);
-    ClusterSpec spec = cluster.spec();
+    
     Path here = in == null ? cluster.home().etcdBackups() : in;
-    ListBackups.Listed listed;
-    try (Hosts hosts = cluster.connect()) {
-      listed = new ListBackups(hosts).list(spec, here);
-    }
+    ListBackups.Listed listed = new BackupOperation(cluster).list(here);
     Terminal terminal = session.terminal();
     terminal.show(options.json() ? Json.text(EtcdJson.of(listed)) : EtcdText.table(listed, here));
     return terminal.exitCodeWithout(listed.unreachable());

@@ -1,5 +1,6 @@
 package dev.mainstay.cli.commands.etcd;
 
+import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
@@ -31,12 +32,7 @@ final class EtcdMembersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    ManagedCluster cluster = options.cluster(session);
-    ClusterSpec spec = cluster.spec();
-    EtcdMembers members;
-    try (Hosts hosts = cluster.connect()) {
-      members = new ListMembers(hosts).list(spec);
-    }
+    EtcdMembers members = new StatusOperation(options.cluster(session)).members();
     Terminal terminal = session.terminal();
     terminal.show(options.json() ? Json.text(EtcdJson.of(members)) : EtcdText.table(members));
     terminal.report(members.unreachable());

@@ -1,5 +1,6 @@
 package dev.mainstay.cli.commands.etcd;
 
+import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.cli.options.BackupChoice;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -31,12 +32,7 @@ final class EtcdVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    ManagedCluster cluster = options.cluster(session);
-    ClusterSpec spec = cluster.spec();
-    VerifyBackup.Proof proof;
-    try (Hosts hosts = cluster.connect()) {
-      proof = new VerifyBackup(hosts).verify(spec, backup.file, backup.identity());
-    }
+    VerifyBackup.Proof proof = new BackupOperation(options.cluster(session)).verify(backup.file, backup.identity());
     Terminal terminal = session.terminal();
     if (options.json()) {
       terminal.showJson(EtcdJson.of(proof));

@@ -1,0 +1,116 @@
+package dev.mainstay.cluster.status;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+import dev.mainstay.cluster.certificates.CertificateHealth;
+import dev.mainstay.cluster.certificates.HostCertificates;
+import dev.mainstay.cluster.etcd.EtcdError;
+import dev.mainstay.cluster.etcd.EtcdMembers;
+import dev.mainstay.cluster.etcd.Peers;
+import dev.mainstay.cluster.etcd.PlanRestore;
+import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostsBlock;
+import dev.mainstay.cluster.hosts.HostsFile;
+import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.StaticPodState;
+import dev.mainstay.cluster.nodes.ExpectedRemovals;
+import dev.mainstay.cluster.nodes.NodeDrift;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.ClusterHealth;
+import dev.mainstay.cluster.observe.MissingNetwork;
+import dev.mainstay.cluster.observe.NodeFaults;
+import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.provision.HostDrift;
+import dev.mainstay.cluster.provision.HostFiles;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.status.ClusterStatus.Etcd;
+import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
+import dev.mainstay.cluster.status.ClusterStatus.State;
+import dev.mainstay.cluster.stored.StoredFormat;
+import dev.mainstay.cluster.upgrade.UpgradeError;
+import dev.mainstay.cluster.upgrade.UpgradePath;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Explains why no API server of a cluster responds. A pure function. */
+final class ApiOutage {
+  private ApiOutage() {}
+
+  static Problem explain(ClusterSpec spec, ClusterFacts facts) {
+    String cluster = spec.name().value();
+    if (facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned)) {
+      List<NodeSpec> members = facts.members(spec);
+      int masters = members.size();
+      long there = members.stream().filter(master -> facts.host(master.name()).isPresent()).count();
+      if (there == 0) {
+        return Problem.error(
+            StatusError.ALL_MASTERS_UNREACHABLE,
+            cluster,
+            masters == 0
+                ? "none of the machines in the cluster file is a master of this cluster"
+                : "none of the %d masters is reachable".formatted(masters),
+            Message.of(
+                "Bring the masters back. If all of them are permanently lost, rebuild the cluster"
+                    + " from an encrypted backup with %s.",
+                mainstay("etcd restore FILE --identity KEY")));
+      }
+      if (there < Quorum.of(masters)) {
+        return Problem.error(
+            StatusError.TOO_FEW_MASTERS_REACHABLE,
+            cluster,
+            "no API server responds: only %s of %s masters can be reached, and etcd needs %s for a quorum"
+                .formatted(there, masters, Quorum.of(masters)),
+            Message.of(
+                "Bring the masters back. If they are permanently lost, check %s, then run %s.",
+                mainstay("etcd members"), mainstay("etcd recover")));
+      }
+      if (facts.hosts().values().stream()
+          .anyMatch(host -> host.settings().hazards().containsKey("etcd-corrupt"))) {
+        return Problem.error(
+            StatusError.ETCD_CORRUPTION_ALARM,
+            "etcd",
+            "the members have inconsistent data (CORRUPT alarm), so etcd rejects all requests",
+            "To find the corrupt member, run `etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt"
+                + " --cert /etc/kubernetes/pki/etcd/server.crt --key"
+                + " /etc/kubernetes/pki/etcd/server.key --endpoints https://127.0.0.1:2379 alarm"
+                + " list` on a master. Then follow"
+                + " https://etcd.io/docs/v3.6/op-guide/data_corruption/ to repair it.");
+      }
+      return Problem.error(
+          StatusError.API_UNAVAILABLE,
+          cluster,
+          "no API server responds",
+          "Check `crictl ps -a` and `journalctl -u kubelet` on a master.");
+    }
+    if (facts.unreachable().isEmpty()) {
+      return Problem.error(
+          StatusError.CLUSTER_NOT_CREATED,
+          cluster,
+          "the cluster does not exist yet",
+          Message.of("Run %s to create it.", mainstay("apply")));
+    }
+    return Problem.error(
+        StatusError.CLUSTER_STATE_UNKNOWN,
+        cluster,
+        "%d of %d hosts are unreachable, so Mainstay cannot tell whether the cluster exists"
+            .formatted(facts.unreachable().size(), spec.nodes().size()),
+        "Check that this machine can reach the network of the hosts.");
+  }
+
+}

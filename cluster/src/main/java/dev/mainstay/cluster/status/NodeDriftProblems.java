@@ -1,0 +1,129 @@
+package dev.mainstay.cluster.status;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+import dev.mainstay.cluster.certificates.CertificateHealth;
+import dev.mainstay.cluster.certificates.HostCertificates;
+import dev.mainstay.cluster.etcd.EtcdError;
+import dev.mainstay.cluster.etcd.EtcdMembers;
+import dev.mainstay.cluster.etcd.Peers;
+import dev.mainstay.cluster.etcd.PlanRestore;
+import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostsBlock;
+import dev.mainstay.cluster.hosts.HostsFile;
+import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.StaticPodState;
+import dev.mainstay.cluster.nodes.ExpectedRemovals;
+import dev.mainstay.cluster.nodes.NodeDrift;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.ClusterHealth;
+import dev.mainstay.cluster.observe.MissingNetwork;
+import dev.mainstay.cluster.observe.NodeFaults;
+import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.provision.HostDrift;
+import dev.mainstay.cluster.provision.HostFiles;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.status.ClusterStatus.Etcd;
+import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
+import dev.mainstay.cluster.status.ClusterStatus.State;
+import dev.mainstay.cluster.stored.StoredFormat;
+import dev.mainstay.cluster.upgrade.UpgradeError;
+import dev.mainstay.cluster.upgrade.UpgradePath;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reports how a provisioned node differs from the cluster file. A pure function. */
+final class NodeDriftProblems {
+  static final Message REPAIR = Message.of("Run %s to repair it.", mainstay("apply"));
+  private static final Set<String> PODS_NEED = Set.of("containerd", "kubelet");
+
+  private NodeDriftProblems() {}
+
+  /** The differences, except those that {@link AssessNode} reports: /etc/hosts and a stopped proxy. */
+  static List<Problem> of(
+      ClusterSpec spec, NodeSpec node, HostFacts host, HostsBlock block, ClusterFacts facts) {
+    List<HostFile> wanted =
+        HostFiles.of(
+            spec,
+            node,
+            host,
+            host.identity().map(NodeIdentity::clusterId).orElse(""),
+            Optional.empty(),
+            node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS);
+    HostDrift drift = HostDrift.of(spec, node, host, wanted, block, 0);
+    String where = node.name().value();
+    List<String> differs = new ArrayList<>();
+    drift.files().stream()
+        // a round trip of this moment, which a busy host makes long; plan looks at that
+        .filter(file -> drift.suits(file).isEmpty())
+        .forEach(file ->
+            differs.add(
+                file.path()
+                    + (file.isAbsent()
+                        ? " should not exist"
+                        : " is missing, outdated or modified")));
+    if (drift.authorityLost()) {
+      differs.add(ProxyConfig.AUTHORITY + " is missing or modified");
+    }
+    List<Problem> problems = new ArrayList<>();
+    drift
+        .kernel()
+        .forEach(parameter ->
+            problems.add(
+                Problem.error(
+                    StatusError.KERNEL_PARAMETER_CHANGED,
+                    where,
+                    parameter + ", so pods on this node cannot reach other pods",
+                    REPAIR)));
+    for (String unit : drift.unitsDown()) {
+      if (PODS_NEED.contains(unit) && !host.installed().isActive(unit)) {
+        // its Node is called Ready for a while yet
+        problems.add(
+            Problem.error(StatusError.UNIT_NOT_RUNNING, where, unit + " is not running", REPAIR));
+      } else if (!unit.equals("mainstay-proxy") || host.installed().isActive(unit)) {
+        differs.add(
+            (unit.contains(".") ? unit : unit + ".service")
+                + " is not running or is not enabled at boot");
+      }
+    }
+    drift
+        .proxyElsewhere()
+        .filter(_ -> drift.hosts().isEmpty())
+        .ifPresent(to -> differs.add("the running local proxy forwards to " + to));
+    NodeDrift nodeDrift = NodeDrift.of(spec, node, host, facts.api());
+    nodeDrift
+        .move()
+        // that it moved is what the report of another machine under its name looks like
+        .filter(_ -> facts.doubled(spec, node).isEmpty())
+        .ifPresent(move -> differs.add(move.toString()));
+    differs.addAll(nodeDrift.phrases());
+    for (StaticPodState.Stale stale : host.staleComponents()) {
+      differs.remove(stale.difference());
+      problems.add(
+          Problem.error(StatusError.STATIC_POD_OUTDATED, where, stale.difference(), REPAIR));
+    }
+    if (drift.hasNewDropIns()) {
+      differs.add("containerd has not loaded the latest changes in " + HostDrift.DROP_INS);
+    }
+    differs.forEach(what ->
+        problems.add(Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, REPAIR)));
+    return problems;
+  }
+
+}

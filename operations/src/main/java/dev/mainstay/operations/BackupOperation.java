@@ -1,0 +1,37 @@
+package dev.mainstay.operations;
+
+import dev.mainstay.cluster.etcd.BackupEtcd;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.cluster.etcd.ListBackups;
+import dev.mainstay.operations.run.ManagedCluster;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.mainstay.cluster.etcd.VerifyBackup;
+/** Creates, lists and verifies etcd backups. None of this changes the cluster, so it takes no lock. */
+public final class BackupOperation {
+  private final ManagedCluster cluster;
+
+  public BackupOperation(ManagedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public BackupEtcd.Made create(BackupEtcd.Request request) throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return new BackupEtcd(hosts, cluster.clock()).backup(cluster.spec(), request);
+    }
+  }
+
+  /** The backups in the local {@code directory} and the scheduled ones on the masters. */
+  public ListBackups.Listed list(Path directory) throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return new ListBackups(hosts).list(cluster.spec(), directory);
+    }
+  }
+
+  /** Verifies {@code backup}. An encrypted backup needs the age {@code identity} file. */
+  public VerifyBackup.Proof verify(Path backup, Optional<Path> identity) throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return new VerifyBackup(hosts).verify(cluster.spec(), backup, identity);
+    }
+  }
+}
