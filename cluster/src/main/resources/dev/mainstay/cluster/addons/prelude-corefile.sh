@@ -1,8 +1,8 @@
 # Reads and replaces the CoreDNS configuration.
 # Needs: addons/dns clients
 read_corefile() { kube_dns get configmap coredns -o 'jsonpath={.data.Corefile}'; }
-# Gives CoreDNS the Corefile of standard input, and starts its pods anew: those that ended already would wait minutes for their next
-# try, and the others know the nameservers that their hosts had when they began.
+# Replaces the Corefile with standard input and recreates the CoreDNS pods. Pods that have crashed would otherwise wait minutes for their
+# next restart. Running pods would keep the nameservers that their hosts had when they started.
 use_corefile() {
   local folder=/run/mainstay/dns
   mkdir -p $folder

@@ -23,7 +23,7 @@ incomplete_files() {
       }
     }' "${present[@]}"
 }
-# The files that this node needs, one a line.
+# Prints the files that this node needs, one per line.
 required_files() {
   local pki=/etc/kubernetes/pki kubelet=/var/lib/kubelet/pki
   printf '%s\n' $pki/ca.crt /etc/kubernetes/kubelet.conf

@@ -11,14 +11,14 @@ api_get() {
     timeout "${api_timeout:-5}" openssl s_client -quiet -verify_return_error -verify_ip 127.0.0.1 -connect 127.0.0.1:6443 \
       -CAfile /etc/kubernetes/pki/ca.crt -cert "$client" -key "$client" 2> /dev/null
 }
-# The body of an answer; nothing where there is no such object.
+# Prints the body of the HTTP response on standard input. Prints nothing if the object does not exist.
 response_body() {
   local status header
   read -r _ status _
   while read -r header && [ "$header" != $'\r' ]; do :; done
   case $status in 200) cat ;; 404) ;; *) return 1 ;; esac
 }
-# kubectl takes six times the processor's time, and stands in where there is no openssl.
+# kubectl needs six times as much CPU time as openssl, so it is only the fallback for hosts without openssl.
 if command -v openssl > /dev/null && [ -s "$client" ]; then
   api_fetch() { api_get "$1" > "$2.whole" && response_body < "$2.whole" > "$2"; }
 else

@@ -1,6 +1,6 @@
 # The part of observe.sh that NodeRuntime reads.
 # Needs: manifests running
-# "other-manifest PATH CONTENT", both in base64, for each file that the kubelet reads as a static pod besides kubeadm's own four.
+# Prints "other-manifest PATH CONTENT", both in base64, for each file that the kubelet reads as a static pod, except kubeadm's own four.
 other_manifests() {
   local file
   for file in /etc/kubernetes/manifests/*; do
@@ -8,8 +8,8 @@ other_manifests() {
     [ ! -f "$file" ] || echo "other-manifest $(printf %s "$file" | base64 -w0) $(head -c 100000 "$file" | base64 -w0)"
   done
 }
-# "running COMPONENT MANIFEST_AGE_SECONDS IMAGE COMMAND_LINE" for each running component of the control plane; the last in base64.
-# It finds them as static_process does, but with few processes, because status runs it within a time limit.
+# Prints "running COMPONENT MANIFEST_AGE_SECONDS IMAGE COMMAND_LINE" for each running control plane component. COMMAND_LINE is in base64.
+# This finds the components as static_process does, but starts fewer processes, because status runs it within a time limit.
 running_components() {
   local processes changed manifest component pid name cgroup image
   [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
@@ -26,13 +26,14 @@ running_components() {
     done <<< "$processes"
   done
 } 2> /dev/null
-# "missing-image IMAGE" for each image that the control plane, or the rollback of an interrupted upgrade, needs. $1: containerd's images.
+# Prints "missing-image IMAGE" for each image that containerd does not have and that the control plane, or the rollback of an interrupted
+# upgrade, needs. $1: containerd's images.
 missing_images() {
   [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
   manifest_images /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml /var/lib/mainstay/upgrade/old/{etcd,kube-*}.yaml |
     grep -vxF "$1" | sed 's/^/missing-image /'
 }
-# "link-mtu BYTES" of the interface that carries flannel's tunnel.
+# Prints "link-mtu BYTES" for the interface that carries flannel's tunnel.
 link_mtu() {
   local file
   for file in /sys/class/net/flannel{.1,-v6.1}/lower_*/mtu; do

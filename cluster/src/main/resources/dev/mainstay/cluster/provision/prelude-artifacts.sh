@@ -1,15 +1,15 @@
-# What scripts share that take and install artifacts.
+# Functions for the scripts that receive and install artifacts.
 # Needs: digest files ownership transfer
 store=/var/lib/mainstay/artifacts
-# what came over a slow line, for other hosts, and the port where they get it
+# Artifacts that arrived over a slow link are kept in this directory. Other hosts fetch them from this port.
 shared=/var/lib/mainstay/shared
 shared_port=7446
-# Takes the artifact with the sha256 $1, the name $2 and $3 bytes from standard input into the store: a line FORM BYTES and so many
-# bytes, as they are ("plain") or compressed ("gzip"); what came compressed stays beside it, in $store/$1.gz.part.
+# Reads an artifact from standard input into the store. $1: its SHA-256, $2: its name, $3: its size in bytes. The input is a line "FORM
+# BYTES" followed by that many bytes. FORM is "plain" or "gzip". A compressed input is also kept, as $store/$1.gz.part.
 take_artifact() {
   local form bytes file=$store/$1
   read -r -t "${stall_seconds:-300}" form bytes || not_whole "$2" "$3"
-  # into the file first and the digest from there: half the work of a pipe through both
+  # Writing the file first and then computing its digest takes half the work of a pipe through both.
   "${receive:-take_bytes}" "$bytes" "$file.part" || not_whole "$2" "$3"
   if [ "$form" = gzip ]; then
     mv "$file.part" "$file.gz.part"
@@ -17,14 +17,14 @@ take_artifact() {
   fi
   keep_verified "$1" "$2"
 }
-# Makes $store/$1.part the artifact with the sha256 $1 and the name $2, if that is its digest.
+# Renames $store/$1.part to its final name if its SHA-256 is $1, and fails otherwise. $2: the name of the artifact.
 keep_verified() {
   local got file=$store/$1
   got=$(digest < "$file.part")
   [ "$got" = "$1" ] || { rm -f "$store"/*.part; die "$2 arrived with SHA-256 $got instead of $1" 65; }
   mv "$file.part" "$file"
 }
-# Ends because $1, of $2 bytes, is not here whole.
+# Fails because the artifact $1, whose size is $2 bytes, did not arrive completely.
 not_whole() {
   local free
   rm -f "$store"/*.part
@@ -34,27 +34,27 @@ not_whole() {
   fail transfer-incomplete "$1 did not arrive completely" 75
 }
 is_sharing() { [ -e $shared/word ] && systemctl is-active -q mainstay-share.service; }
-# a node whose list of them was lost has nobody else's programs in their places
+# If a node has lost its list of installed artifacts, the binaries at their destinations are still Mainstay's, not the host owner's.
 list_lost=
 [ -e /var/lib/mainstay/installed ] || [ ! -e /etc/mainstay/node.json ] || list_lost=yes
-# Fails unless the binaries that follow, SHA256 DESTINATION again and again, wait in the store or are installed.
+# Fails unless each binary is staged in the store or already installed. The arguments are pairs of SHA256 DESTINATION.
 need_binaries() {
   while [ $# -ge 2 ]; do
     [ -f "$store/$1" ] || grep -qs "^$1 .* $2\$" /var/lib/mainstay/installed || fail artifact-not-on-host "${2##*/} is missing on this host"
     shift 2
   done
 }
-# Puts the binary with the sha256 $1, which waits in the store, to $2 in one instant, and remembers it: by that list the next look
-# knows what is here, and reset.sh what goes.
+# Atomically installs the staged binary with the SHA-256 $1 as $2, and adds it to the list of installed artifacts. That list tells the next
+# inspection what is installed, and reset.sh what to remove.
 install_binary() {
   mkdir -p "$(dirname "$2")"
-  # what its owner had there comes back with reset
+  # Back up a file that the host's owner installed there, so that a reset can restore it.
   if [ -z "$list_lost" ] && [ -f "$2" ] && [ ! -e "$kept$2" ] && ! grep -qs " $2\$" /var/lib/mainstay/installed; then
     mkdir -p "$(dirname "$kept$2")"
     cp -pL "$2" "$kept$2.mainstay-new"
     replace_file "$kept$2"
   fi
-  # from now on it is ours, also where this breaks off
+  # Record the file as Mainstay's first, in case the installation is interrupted.
   grep -qs " $2\$" /var/lib/mainstay/installed || echo "- 0 0 $2" >> /var/lib/mainstay/installed
   chmod 755 "$store/$1"
   if [ "$(stat -c %d "$store")" = "$(stat -c %d "$(dirname "$2")")" ]; then
@@ -67,11 +67,11 @@ install_binary() {
   use_contexts "$2"
   remember_installed "$1" "$2"
 }
-# Unpacks the archive with the sha256 $1, which waits in the store, beside $2, and lets that lead there in one instant. $3, a command,
-# makes use of it before it is noted as installed.
+# Unpacks the staged archive with the SHA-256 $1 next to $2, and atomically points the symbolic link $2 to it. The command $3 puts the new
+# content to use before the archive is recorded as installed.
 install_archive() {
   local new=$2-${1:0:16}
-  # what is in use stays until the other is whole
+  # Keep the directory that is in use until the new one is complete.
   [ ! "$new" -ef "$2" ] || new=$new-again
   rm -rf "$new"
   mkdir -p "$new"
@@ -85,16 +85,17 @@ install_archive() {
   remember_installed "$1" "$2/bin/."
   rm -f "$store/$1"
 }
-# Where SELinux is on, systemd starts no program that has the label of the folder it came from.
+# Restores the SELinux labels of $1. With SELinux, systemd does not start a binary that still has the label of the directory it came from.
 use_contexts() { [ ! -e /sys/fs/selinux/enforce ] || restorecon -R "$1"; }
-# Notes that $2 is now as the artifact with the sha256 $1 has it.
+# Records that $2 now matches the artifact with the SHA-256 $1.
 remember_installed() {
   touch /var/lib/mainstay/installed
   grep -v " $2\$" /var/lib/mainstay/installed > /var/lib/mainstay/installed.new || true
   echo "$1 $(stat -c '%s %Y' "$2") $2" >> /var/lib/mainstay/installed.new
   mv -f /var/lib/mainstay/installed.new /var/lib/mainstay/installed
 }
-# A service goes on with the program that it began with; pods go on when it is restarted.
+# Restarts containerd and the kubelet if their binaries were replaced, because a service keeps running the binary that it started with. Pods
+# keep running during the restart.
 restart_replaced() {
   local unit pid
   for unit in containerd kubelet; do

@@ -6,27 +6,28 @@ stale=/var/lib/mainstay/stale-addresses
 close_stale() {
   [ -s $stale ] || return 0
   local filter before left own
-  # not what this host has by now: where two hosts swapped, our own connection is one of them
+  # Skip addresses that this host has now. If two hosts swapped addresses, the SSH connection of this script uses one of them.
   filter=$(sort -u $stale | grep -vxF "$(local_addresses)") || return 0
   filter="( $(printf '%s\n' "$filter" | sed 's/.*:.*/[&]/; s/.*/src & or dst &/' | paste -sd ' ' | sed 's/ src/ or src/g') )"
   before=$(connections "$filter")
   [ -n "$before" ] || return 0
   ss -tK "$filter" > /dev/null 2>&1 || true
   left=$(connections "$filter" | grep -xF "$before") || return 0
-  # a kernel that cannot close them (no CONFIG_INET_DIAG_DESTROY): their owners begin anew
+  # This kernel cannot close connections (no CONFIG_INET_DIAG_DESTROY), so restart the processes that own them.
   systemctl try-restart mainstay-proxy.service
   echo "this kernel cannot close connections: the local proxy was restarted instead"
-  # etcd only where its own address is gone and it is cut off anyhow: elsewhere it may be what the quorum stands on
+  # Restart etcd only if the host no longer has etcd's own address, so that the member is disconnected anyway. Otherwise the quorum may
+  # depend on this member.
   own=$(printf '%s\n' "$left" | sed 's/^\[::ffff:\([0-9.]*\)\].*/\1/; t; s/^\[\([^]]*\)\].*/\1/; t; s/:.*//' | sort -u | grep -xF -f $stale) || return 0
   if [ -n "$own" ] && [ -f /etc/kubernetes/manifests/etcd.yaml ]; then
     static_containers etcd | xargs -r crictl stop -t 2 > /dev/null
     echo "etcd was restarted too, because the host no longer has its address"
   fi
 }
-# A kubelet that was told its address, by kubeadm or by the host's owner, is told the new one.
+# Sets the kubelet's --node-ip flag to the new address $1, if kubeadm or the host's owner has set that flag.
 use_node_ip() {
   local flags
-  # behind address translation it knows an address of its own
+  # Behind NAT, the host does not have the node's address, and the kubelet keeps its local one.
   is_local "$1" || return 0
   for flags in /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet; do
     grep -qsE -- '--node-ip=[0-9a-fA-F.:]+' $flags || continue

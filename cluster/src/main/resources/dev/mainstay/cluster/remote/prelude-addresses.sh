@@ -1,10 +1,10 @@
 # Reads the host's addresses and connections.
-# The connections that $1, a filter of ss, lets through, one LOCAL PEER a line; what merely waits for its time is none.
+# Prints "LOCAL PEER" for each connection that matches the ss filter $1. Connections in TIME-WAIT are ignored.
 connections() { ss -Htn state connected exclude time-wait "$1" | awk '{print $(NF - 1), $NF}'; }
 # Whether address $1 is one of this host's own.
 is_local() { local_addresses | grep -qxF "$1"; }
 local_addresses() { ip -o address show | awk '{print $4}' | cut -d/ -f1; }
-# Whether the API has address $2 of node $1. $3: the kubectl to use.
+# Whether the API lists $2 as an address of node $1. $3: the kubectl to use.
 has_node_address() {
   local all
   all=$("$3" --request-timeout 3s get node "$1" -o 'jsonpath={.status.addresses[?(@.type=="InternalIP")].address}' 2> /dev/null) || return 1

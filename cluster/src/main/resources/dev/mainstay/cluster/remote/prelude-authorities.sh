@@ -1,4 +1,5 @@
-# Prints what makes a host a master of this cluster: the keys of its authorities, MODE PATH BASE64 a line. All of it is secret.
+# Prints the CA and service account files that a host needs to become a master of this cluster, one "MODE PATH BASE64" line for each. The
+# whole output is secret.
 emit() {
   [ -s "$2" ] || die "$2 is missing on this master, so it cannot provide the keys for another master; the cluster may use an external CA" 6
   printf '%s %s %s\n' "$1" "$2" "$(base64 -w0 < "$2")"

@@ -1,7 +1,12 @@
 # Reads the node's certificates from its disk and its ports.
 # Needs: node
-# Prints this host's certificates, one a line: "certificate FILE BASE64" (DER), "kubeconfig FILE BASE64" (PEM), "served
-# PORT BASE64" (only if $1 is served), "key FILE" for the private keys of authorities that are here, "outdated COMPONENT", and "end".
+# Prints this host's certificates as lines of these forms:
+#   certificate FILE BASE64   a certificate file, as DER
+#   kubeconfig FILE BASE64    the client certificate of a kubeconfig, as PEM
+#   served PORT BASE64        the certificate that a port presents; only if $1 is "served"
+#   key FILE                  a private CA key that this host has
+#   outdated COMPONENT        see is_outdated
+#   end
 certificates_here() {
   local port key component extent=${1:-disk}
   shopt -s nullglob
@@ -23,7 +28,7 @@ certificates_here() {
   if [ "$extent" = disk ]; then
     :
   elif command -v openssl > /dev/null; then
-    # each line is written at once, so that they do not mix
+    # Each line is written in one piece, so the parallel checks do not mix their output.
     for port in 6443 2379 2380 10250; do
       (body=$(served_on $port) && [ -n "$body" ] && echo "served $port $body") &
     done
@@ -33,13 +38,13 @@ certificates_here() {
   fi
   echo end
 }
-# The certificate (DER in base64) that port $1 of this host presents; nothing where there is none.
+# Prints the certificate (DER in base64) that port $1 of this host presents. Prints nothing if there is none.
 served_on() {
   timeout 3 openssl s_client -connect "127.0.0.1:$1" -servername kubernetes < /dev/null 2> /dev/null | first_certificate
 }
-# The first certificate (DER in base64) in what comes in.
+# Prints the first certificate (DER in base64) on standard input.
 first_certificate() { awk '/^-----END CERTIFICATE-----/ {exit} inside {printf "%s", $0} /^-----BEGIN CERTIFICATE-----/ {inside = 1}'; }
-# Whether component $1 runs since before its kubeconfig got the certificate that it has now.
+# Whether component $1 started before its kubeconfig received the current certificate.
 is_outdated() {
   local process clock started
   clock=$(stat -c %Y "/etc/kubernetes/${1#kube-}.conf" 2> /dev/null) || return 1
@@ -47,6 +52,6 @@ is_outdated() {
   [ -n "$process" ] || return 1
   started=$(sed 's/.*) //' "/proc/$process/stat" 2> /dev/null | cut -d' ' -f20) || return 1
   started=$(($(sed -n 's/^btime //p' /proc/stat) + started / $(getconf CLK_TCK)))
-  # both are whole seconds
+  # Both times are whole seconds, so allow for one second of rounding.
   [ "$clock" -gt $((started + 1)) ]
 }

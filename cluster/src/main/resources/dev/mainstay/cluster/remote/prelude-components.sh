@@ -1,7 +1,7 @@
-# What scripts share that give static pods new manifests: whether they take them, and whether they serve with them.
+# Functions for the scripts that change static pod manifests. They check that a component accepts its new manifest and is healthy with it.
 # Needs: health images
-# What the component of manifest $1 says where it refuses the flags in it, as those of a feature gate that is gone. A manifest that
-# cannot be read is no reason to say anything.
+# Prints the error of the component in manifest $1 if it rejects its flags, for example because a feature gate was removed. Prints nothing
+# if the manifest cannot be read.
 refused_flags() {
   local words
   mapfile -t words < <(kubectl patch --local -f "$1" --type merge -p '{}' \
@@ -9,8 +9,9 @@ refused_flags() {
   [ ${#words[@]} -gt 2 ] || return 0
   refusal_of "${words[@]}" --version
 }
-# From now on component $1, which got its manifest when file $2 was written, has what it needs: where it still ends twice it will never
-# serve. Until then it ends now and then.
+# watch_component starts counting the restarts of component $1, whose manifest was replaced when file $2 was written. Call it once the
+# component's dependencies are available, because occasional exits are normal until then. If the component exits twice more after that, it
+# will never become healthy, and component_ends succeeds.
 watched=''
 watch_component() {
   watched=$1 watched_since=$2 watched_logs=''
@@ -18,16 +19,18 @@ watch_component() {
   starts_before=$((starts > 0 ? starts : 1))
 }
 component_ends() { [ -n "$watched" ] && count_starts && [ "$starts" -ge $((starts_before + 2)) ]; }
-# Each start has a log of its own, of which kubelet keeps two. Their numbers say nothing: they go on where the same manifest ran before.
+# Counts starts by their log files. Each start has its own log, and the kubelet keeps two of them. The numbers in the file names cannot be
+# used, because they continue from an earlier run of the same manifest.
 count_starts() {
   watched_logs=$({ echo "$watched_logs"; find /var/log/pods/kube-system_"$watched"-* -name '*.log' -newer "$watched_since" 2> /dev/null; } | sort -u)
   starts=$(grep -c . <<< "$watched_logs") || true
 }
-# In a loop etcdctl would take the processor from the one that it waits for. A full etcd serves: a larger quota may be what it gets.
+# Whether etcd is healthy. Polling with etcdctl would take CPU time away from the etcd that it waits for. A full database counts as healthy,
+# because the change may be the one that raises its quota.
 etcd_serves() { case $(etcd_says '/health?exclude=NOSPACE') in *'"health":"true"'*) ;; *) return 1 ;; esac; }
 flag_of() { sed -n "s/^ *- ['\"]\{0,1\}--$2=\([^'\"]*\).*/\1/p" "/etc/kubernetes/manifests/$1.yaml" | tail -n 1; }
-# Whether $1, kube-controller-manager or kube-scheduler, is healthy. The API serves without it, so nothing else would stop a run before
-# all masters lack it.
+# Whether $1, kube-controller-manager or kube-scheduler, is healthy. The API works without them, so no other check would stop a run before
+# it has broken the component on every master.
 controller_serves() {
   local host port
   host=$(flag_of "$1" bind-address) port=$(flag_of "$1" secure-port)

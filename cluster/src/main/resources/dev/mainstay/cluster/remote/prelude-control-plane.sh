@@ -1,7 +1,7 @@
-# What scripts share that end parts of the control plane in order.
+# Functions for the scripts that stop control plane components gracefully.
 # Needs: clients kubeconfig node
-# How long this master's apiserver takes to end: it turns others away for its shutdown delay and serves meanwhile, then closes. What it waits
-# for after that are watches whose clients were told to go.
+# Prints how many seconds this master's API server needs to shut down. During its shutdown delay it reports that it is not ready, but keeps
+# serving requests. Then it closes its port. After that it only waits for watches whose clients were already told to disconnect.
 drain_seconds() {
   local delay
   delay=$(sed -n 's/^ *- --shutdown-delay-duration=//p' /etc/kubernetes/manifests/kube-apiserver.yaml 2> /dev/null)
@@ -11,8 +11,8 @@ drain_seconds() {
     *) echo $((${delay%s} + 2)) ;;
   esac
 }
-# Ends static pod $1, which kubelet starts anew. If it led and has not given that up itself, its lease goes: nobody would
-# lead for 15 s more, and nodes that join wait for the one who signs their certificates.
+# Stops static pod $1, which the kubelet then restarts. If the component was the leader and did not release its lease, this function
+# releases it. Otherwise there would be no leader for another 15 s, and joining nodes wait for the leader to sign their certificates.
 end_component() {
   local holder containers
   containers=$(static_containers "$1") || die "the container runtime does not respond"
@@ -20,13 +20,13 @@ end_component() {
   holder=$(kubectl_here --request-timeout 5s -n kube-system get lease "$1" -o 'jsonpath={.spec.holderIdentity}' 2> /dev/null) || true
   crictl stop -t 2 $containers > /dev/null
   case $holder in "$(cat /proc/sys/kernel/hostname)"_*)
-    # not of another, nor of the process that came after it
+    # The "test" operation protects a lease that another master or the restarted process has acquired since.
     kubectl_here --request-timeout 5s -n kube-system patch lease "$1" --type json \
       -p "[{\"op\":\"test\",\"path\":\"/spec/holderIdentity\",\"value\":\"$holder\"},{\"op\":\"remove\",\"path\":\"/spec/holderIdentity\"}]" > /dev/null 2>&1 || true ;;
   esac
 }
-# Makes kubelet, the controller-manager and the scheduler of this master ask its own apiserver; those that run with another address are
-# started anew. Adds their names to $changed.
+# Points this master's kubelet, controller manager and scheduler to its own API server. Those that used another address are restarted, and
+# their names are added to $changed.
 use_own_apiserver() {
   local component file
   for component in kubelet controller-manager scheduler; do
@@ -37,8 +37,8 @@ use_own_apiserver() {
     changed="${changed:-} $component"
   done
 }
-# Deletes Nodes by their full names ($@), whatever their status says: right after a restore a dead one still looks Ready. And
-# what was on them: the cluster would notice after a minute at best, and another machine that takes the name would start it.
+# Deletes the Nodes with the full names $@, regardless of their status, because a lost node still appears Ready right after a restore. Also
+# deletes their pods. The cluster would take at least a minute to do that, and a new machine with the same name would start them.
 delete_nodes() {
   local node
   kubectl_here --request-timeout 20s delete node --ignore-not-found --wait=false "$@"
@@ -46,7 +46,7 @@ delete_nodes() {
     kubectl_here --request-timeout 20s delete pods -A --field-selector "spec.nodeName=$node" --grace-period 0 --force --wait=false > /dev/null 2>&1 || true
   done
 }
-# Gives the leadership of etcd to another member, if this host's has it: an election would let every write wait for a second.
+# Transfers the etcd leadership to another member if this host's member is the leader. An election would block all writes for a second.
 yield_leadership() {
   local mine heir
   mine=$(etcdctl_here endpoint status --command-timeout 3s -w fields 2> /dev/null | awk '/^"MemberID"/ {id = $3} /^"Leader"/ {leader = $3} END {if (id != "" && (id "") == (leader "")) print id}')
@@ -56,7 +56,7 @@ yield_leadership() {
     [ -z "$heir" ] || etcdctl_here move-leader "$(printf '%x' "$heir")" > /dev/null || echo "the leadership could not be transferred, so etcd will elect a new leader"
   fi
 }
-# Stops kubelet and ends the static pods: the apiserver turns others away first, and serves meanwhile.
+# Stops the kubelet and the static pods. The API server first reports that it is not ready, and keeps serving during its shutdown delay.
 end_control_plane() {
   local component
   systemctl stop kubelet.service
@@ -65,13 +65,13 @@ end_control_plane() {
   done
   static_containers kube-apiserver | xargs -r crictl stop -t "$(drain_seconds)" > /dev/null &
   wait
-  # etcd drops writes while it hands over. By now this master sends none, and the one that restarted before it has settled
+  # etcd drops writes during a leadership transfer. By now this master sends none, and the master that restarted before it is stable again.
   yield_leadership || true
   remove_sandboxes component=kube-apiserver &
   static_containers etcd | xargs -r crictl stop -t 5 > /dev/null
   wait
   remove_sandboxes tier=control-plane
 }
-# Removes the static pods with label $1 from the container runtime: kubelet may take what an earlier pod of the same manifest left for
-# alive, and wait for half a minute.
+# Removes the static pods with label $1 from the container runtime. Otherwise the kubelet may mistake the leftovers of an earlier pod with
+# the same manifest for a running pod, and wait for half a minute.
 remove_sandboxes() { timeout 60 crictl pods -q --label io.kubernetes.pod.namespace=kube-system --label "$1" | xargs -r timeout 60 crictl rmp -f > /dev/null 2>&1 || true; }

@@ -1,11 +1,12 @@
 # Replaces files atomically.
-# Puts $1.mainstay-new, or file $2, into the place of file $1: a power cut leaves one of both whole.
+# Replaces file $1 with file $2, or by default with $1.mainstay-new. After a power failure, $1 is either the complete old file or the
+# complete new one.
 replace_file() {
   local new=${2:-$1.mainstay-new}
   sync "$new"
   mv -f "$new" "$1"
 }
-# Writes $2 into /etc/mainstay/$1 whole.
+# Atomically writes $2 to /etc/mainstay/$1.
 remember() {
   echo "$2" > "/etc/mainstay/$1.mainstay-new"
   replace_file "/etc/mainstay/$1"

@@ -1,5 +1,5 @@
 # Identifies the node's certificates and keys without printing them.
-# One line "fingerprint SHA256 FILE" for every certificate and key of the node; of a kubeconfig only what it embeds counts.
+# Prints "fingerprint SHA256 FILE" for every certificate and key of the node. For a kubeconfig, only the embedded credentials are hashed.
 fingerprints() {
   local file files=() parts=() part sum
   for file in /etc/kubernetes/*.conf; do

@@ -1,16 +1,17 @@
 # Checks this master's API server and etcd member.
-# What this master's proxy says of its own apiserver: 200 ready, 404 draining, 503 dead; nothing where it watches none.
+# Prints the status that this master's proxy reports for its own API server: 200 (ready), 404 (draining) or 503 (down). Prints nothing if
+# the proxy does not monitor an API server.
 relay() {
   { exec 7<> /dev/tcp/127.0.0.1/7444; } 2> /dev/null || return 0
-  # whole, or the second line waits 40 ms for the other side to acknowledge the first
+  # Send the request in one write. Otherwise the second line waits 40 ms for the peer to acknowledge the first.
   printf %s $'GET / HTTP/1.0\r\n\r\n' >&7
   local version="" status=""
   read -r -t 2 version status _ <&7 || true
   exec 7>&-
   echo "$status"
 }
-# Whether this master's apiserver is ready. Its proxy knows, and a question of our own would cost half a second; but 404 may mean
-# no more than that it answers late, or tells strangers nothing.
+# Whether this master's API server is ready. The proxy already knows, and a request with kubectl would take half a second. A 404 is checked
+# with kubectl anyway, because it may only mean that the API server responds slowly or rejects anonymous requests.
 api_serves() {
   case $(relay) in
     200) ;;
@@ -18,9 +19,10 @@ api_serves() {
     *) return 1 ;;
   esac
 }
-# One line "cut-off ID ID...": the id of this host's etcd member and those of the members that it does not reach, dead ones among
-# them; nothing where it reaches all. etcd asks each of them by itself, and says every five seconds in its log whom it does not
-# reach, from half a minute after it began. Its connections say nothing: TCP holds one in a black hole for a quarter of an hour.
+# Prints "cut-off ID ID...": the ID of this host's etcd member, then the IDs of the members that it cannot reach, including those that are
+# down. Prints nothing if it reaches all of them. etcd probes each peer itself. Starting half a minute after its start, it logs the
+# unreachable ones every five seconds. Its connections prove nothing, because TCP keeps a connection open for 15 minutes while all packets
+# are dropped.
 cut_off_members() {
   local log lost
   log=$(ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log 2> /dev/null | head -n 1)
@@ -31,7 +33,7 @@ cut_off_members() {
   [ -n "$lost" ] || return 0
   etcd_says /metrics | awk -F'"' -v lost="$lost" '/^etcd_server_id[{]/ {print "cut-off " $2 " " lost; exit}'
 }
-# What this host's etcd answers to a GET of $1 on its port for metrics, which costs next to nothing; nothing where it is silent.
+# Prints the response of this host's etcd to a GET of $1 on its metrics port, which is very cheap. Prints nothing if etcd does not respond.
 etcd_says() {
   { exec 7<> /dev/tcp/127.0.0.1/2381; } 2> /dev/null || return 0
   (trap '' PIPE; printf %s "GET $1 HTTP/1.0"$'\r\n\r\n' >&7; timeout 2 cat <&7) 2> /dev/null || true

@@ -1,17 +1,17 @@
 # Restarts the pods that use the host's network.
 # Needs: webhooks
-# Lists the pods of DaemonSets on node $1 that share the host's network and are not about to go, "NAMESPACE NAME" a line.
-# $2: the kubectl to use. One pod by its name would not do: of one that is gone a kubelet is told "forbidden".
+# Prints "NAMESPACE NAME" for each DaemonSet pod on node $1 that uses the host's network and is not terminating. $2: the kubectl to use.
+# Getting a single pod by name would not work, because a kubelet receives "forbidden" for a pod that no longer exists.
 host_network_pods() {
   "$2" --request-timeout 5s get pods -A --field-selector "spec.nodeName=$1" -o go-template='{{range .items}}{{if and .spec.hostNetwork (not .metadata.deletionTimestamp)}}{{$pod := .}}{{range .metadata.ownerReferences}}{{if eq .kind "DaemonSet"}}{{$pod.metadata.namespace}} {{$pod.metadata.name}}{{"\n"}}{{end}}{{end}}{{end}}{{end}}'
 }
-# Makes those pods (the network plugin's, kube-proxy) begin anew with the address that this host, node $1, has now: they are
-# deleted, or, where no new ones would be let in, their containers restarted. The API may come and go meanwhile: apiservers restart,
-# too.
+# Restarts those pods (the network plugin and kube-proxy), so that they use the current address of this host, which is node $1. The pods are
+# deleted. If a webhook would block their replacements, their containers are restarted instead. The API may be unavailable at times, because
+# the API servers restart too.
 restart_host_network_pods() {
   local all="" left namespace pod webhook tries=0 said=/run/mainstay/said
   while :; do
-    # an apiserver that just began says "not found" of a pod that is there: what counts is what the next list says
+    # An API server that has just started may report an existing pod as "not found". Only the next list shows whether a pod was deleted.
     if left=$(host_network_pods "$1" "$2" 2> $said); then
       if [ -z "$all" ]; then
         all=$left

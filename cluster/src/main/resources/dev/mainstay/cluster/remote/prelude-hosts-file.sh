@@ -1,6 +1,6 @@
 # Writes /etc/hosts.
-# Writes file $1 over /etc/hosts: in place, because containers have it mounted by inode, and with no moment at which it is
-# empty, because then whoever looks a name up, the cluster's endpoint too, is told that there is none.
+# Overwrites /etc/hosts with file $1. The file is written in place, because containers mount it by inode. It is never empty in between,
+# because name lookups would then fail, including those of the cluster's endpoint.
 write_hosts() {
   dd if="$1" of=/etc/hosts bs=4M conv=notrunc status=none
   truncate -s "$(stat -c %s "$1")" /etc/hosts

@@ -1,9 +1,9 @@
-# What the program $2 of image $1 says where it refuses the arguments that follow, which have to make it end at once. An image that cannot
-# be looked into is no reason to say anything.
+# Runs the binary $2 of image $1 with the remaining arguments, and prints its error if it rejects them. The arguments must make the binary
+# exit immediately. Prints nothing if the image cannot be mounted.
 refusal_of() {
   local image=$1 program=$2 said code=0 root=/run/mainstay/image-$2
   shift 2
-  # one that an earlier try left
+  # Remove a mount that an earlier attempt left.
   ctr -n k8s.io images unmount --rm "$root" > /dev/null 2>&1 || true
   mkdir -p "$root"
   if ctr -n k8s.io images mount "$image" "$root" > /dev/null 2>&1; then
@@ -11,9 +11,9 @@ refusal_of() {
     ctr -n k8s.io images unmount --rm "$root" > /dev/null 2>&1 || true
   fi
   rmdir "$root" 2> /dev/null || true
-  # any other end is not its word on them
+  # Only exit status 1 means that the binary rejected the arguments.
   [ $code = 1 ] || return 0
-  # nor is a host that has run out of inotify instances or watches
+  # The binary also exits with 1 if the host has run out of inotify instances or watches, which says nothing about the arguments.
   case $said in *'too many open files'* | *'no space left'*) return 0 ;; esac
   said=${said//'\"'/'"'}
   echo "$program: $(sed -nE 's/.*"command failed" err="(.*)"$/\1/p; s/^Error: //p' <<< "$said" | grep -m 1 . || tail -n 1 <<< "$said")"

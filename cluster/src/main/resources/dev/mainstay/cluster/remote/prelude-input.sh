@@ -1,5 +1,5 @@
 # Receives standard input completely before a script uses it.
-# Takes standard input whole into the file $input, and refuses one that the connection cut short: $1 is its sha256.
+# Saves all of standard input in the file $input. Fails if the connection truncated it. $1: its expected SHA-256.
 take_input() {
   mkdir -p /run/mainstay
   input=$(mktemp /run/mainstay/input.XXXXXX)

@@ -1,6 +1,6 @@
 # Records the files that the kubelet reads, so that manual edits can be detected.
 # Needs: files kubelet-files
-# $1, where it is given: the one file that Mainstay changed; what somebody did to the others still shows.
+# $1, if given, is the only file that Mainstay changed. Manual edits of the other files then remain detectable.
 remember_what_kubelet_reads() {
   local reads
   reads=$(kubelet_reads)

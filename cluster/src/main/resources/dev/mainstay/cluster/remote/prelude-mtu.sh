@@ -44,7 +44,7 @@ find_tunnel() {
   [ -e /sys/class/net/$tunnel ] || tunnel=flannel-v6.1 family=6 overhead=70
   [ -e /sys/class/net/$tunnel ] && read -r tunnel_mtu < /sys/class/net/$tunnel/mtu
 }
-# The tunnel addresses of $1 other nodes at most, chosen at random. Each is the first address of that node's pod network.
+# Prints the tunnel addresses of at most $1 other nodes, chosen at random. Each is the first address of that node's pod network.
 tunnel_peers() { ip -$family route show dev $tunnel 2> /dev/null | sed -n 's|/.* via .*||p' | shuf -n "$1"; }
 # Prints "path-limit ADDRESS PASSES EXPECTED" for each of the tunnel addresses $@ that full-size packets do not reach. The sizes include
 # the tunnel's headers.

@@ -1,8 +1,8 @@
 # Checks from this host whether other masters are still running.
 # Needs: etcd-state
-# Ends with 6 where a host of $@ (NAME ADDRESS, and so on) is alive as this one sees it: its etcd, also one without a leader, or
-# any port of a master accepts a connection. At the address given and at those that /etc/hosts has; all are asked at once, so that
-# the silent ones cost two seconds in all.
+# Fails with status 6 if this host finds that one of the given masters is still running. The arguments are pairs of NAME ADDRESS. A master
+# counts as running if its etcd responds, even without a leader, or if any of a master's ports accepts a connection. The given address and
+# those in /etc/hosts are probed. All probes run in parallel, so unreachable masters take two seconds in total.
 others_or_die() {
   local name address port alive
   alive=$(

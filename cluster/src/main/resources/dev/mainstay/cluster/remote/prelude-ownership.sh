@@ -1,8 +1,9 @@
-# Tells Mainstay's files from those that the host had before.
-# The files by which containerd asks mirrors that Mainstay wrote, also for registries that the cluster's file no longer names.
+# Distinguishes Mainstay's files from those that the host had before.
+# registry_mirrors lists the containerd mirror files that Mainstay wrote, including those for registries that are no longer in the cluster
+# file.
 mark='# Written by Mainstay; changes are undone by the next apply.'
 registry_mirrors() { grep -lsxF "$mark" /etc/containerd/certs.d/*/hosts.toml || true; }
-# What others had written into files that are ours now, each below here by its path.
+# The directory with the original content of files that Mainstay replaced. Each file is stored under its full path.
 kept=/etc/mainstay/kept
-# What others had in the folders of CNI before Mainstay, a path a line; it is not there where they had nothing.
+# The file that lists what the CNI directories contained before Mainstay, one path per line. It does not exist if they were empty.
 cni_before=/etc/mainstay/cni-before

@@ -1,7 +1,7 @@
-# Whether the API tells of the pods that run here now.
-# kubectl with the rights of this node.
+# Checks whether the pod status in the API matches what runs on this node now.
+# Runs kubectl with the credentials of this node.
 as_node() { kubectl --kubeconfig /etc/kubernetes/kubelet.conf --request-timeout 5s "$@"; }
-# Whether a container that the API has as running on this node, called $1, does not run, or one is just being created.
+# Whether a container on this node is still being created, or is not running although the API reports it as running. $1: the node's name.
 pods_are_outdated() {
   local states running state id waits
   states=$(as_node get pods -A --field-selector "spec.nodeName=$1" \

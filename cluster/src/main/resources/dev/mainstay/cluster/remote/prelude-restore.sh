@@ -1,6 +1,6 @@
 # Restores this host's etcd member in stages, so that a later run can resume.
 # Needs: clients etcd-state files node restore-paths snapshot
-# need_room for $2 bytes in folder $1 and $4 bytes in folder $3, which may well lie on one disk.
+# Calls need_room for $2 bytes in directory $1 and $4 bytes in directory $3. The two directories may be on the same file system.
 need_room_for_both() {
   if [ "$(stat -c %d "$1")" = "$(stat -c %d "$3")" ]; then
     need_room "$3" $(($2 + $4))
@@ -9,19 +9,19 @@ need_room_for_both() {
     need_room "$3" "$4"
   fi
 }
-# Sets $restore and $stage to the id and stage of the last restore here; empty where there was none.
+# Sets $restore and $stage to the ID and stage of the last restore on this host. Both are empty if there was none.
 read_stage() {
   restore='' stage=''
   [ ! -s $restores/state ] || read -r restore sha256_of_restore stage < $restores/state
 }
-# Remembers that restore $1 of the snapshot whose sha256 is $2 has come to $3; on disk before anything else happens.
+# Records that restore $1 has reached stage $3. $2: the SHA-256 of the snapshot. The record is on disk before the function returns.
 remember_stage() {
   printf '%s %s %s\n' "$1" "$2" "$3" > $restores/state.new
   replace_file $restores/state $restores/state.new
   sync $restores
 }
-# From now on kubelet starts only where $restores/hold is not there: also after a power cut no old member may begin
-# beside new ones.
+# Prevents the kubelet from starting while $restores/hold exists. An old member must never start alongside restored ones, even after a power
+# failure.
 install_hold() {
   [ ! -f $hold ] || return 0
   mkdir -p "${hold%/*}"
@@ -34,13 +34,13 @@ remove_hold() {
   rm -f $hold
   systemctl daemon-reload
 }
-# Holds kubelet, and stops the control plane.
+# Prevents the kubelet from starting, and stops the control plane.
 hold_control_plane() {
   touch $restores/hold
   sync $restores
   stop_control_plane
 }
-# Stops kubelet first, which would start again what ends, then the control plane; returns when etcd is gone.
+# Stops the control plane, and returns when etcd has exited. The kubelet is stopped first, because it would restart the containers.
 stop_control_plane() {
   local component deadline=$((SECONDS + 60))
   systemctl stop kubelet.service
@@ -54,9 +54,9 @@ stop_control_plane() {
     sleep 0.1
   done
 }
-# Waits for the members on the masters $@, by full names, ten seconds each at the most. Before it serves etcd compares its data with that
-# of each other member, and waits seven seconds for one that has begun and does not serve yet: members that begin together all wait for
-# each other.
+# Waits for the etcd members on the masters with the full names $@, at most ten seconds for each. Before etcd serves requests, it compares
+# its data with that of every other member. It waits seven seconds for a member that has started but does not serve yet, so members that
+# start together would all wait for each other.
 await_members() {
   local other deadline pki=/etc/kubernetes/pki/etcd
   for other in "$@"; do
@@ -66,14 +66,14 @@ await_members() {
     done
   done
 }
-# Puts the data of this host's member aside and what lies in $fresh into its place. $1: the restore's id. Renames only,
-# and each kind of half is whole again by the same call.
+# Moves the data of this host's member away and replaces it with the data in $fresh. $1: the restore's ID. The function only renames
+# directories. If it is interrupted at any point, calling it again completes the swap.
 swap_data() {
   local aside=/var/lib/etcd/mainstay-aside-$1 number=1
   ! etcd_runs || die "etcd is still running; no data was moved"
   if [ -d $fresh/member ]; then
     if [ -e /var/lib/etcd/member ]; then
-      # something was put aside already: a member that began in between and never served
+      # If data was already moved away, the current data belongs to a member that started in between and never served requests.
       while [ -e "$aside/member" ]; do number=$((number + 1)) aside=/var/lib/etcd/mainstay-aside-$1-$number; done
       mkdir -p -m 700 "$aside"
       mv -T /var/lib/etcd/member "$aside/member"
@@ -83,39 +83,40 @@ swap_data() {
   rm -rf $fresh
   sync -f /var/lib/etcd
 }
-# Whether a rename can bring folder $1 into folder $2. A link to one of its files has the same limits; mv copies where it
-# cannot rename.
+# Whether directory $1 can be moved into directory $2 by a rename. The test creates a hard link to one of its files, which has the same
+# restrictions. mv cannot be the test, because it copies if it cannot rename.
 can_rename() {
   local file
   file=$(find "$1" -type f -print -quit)
   rm -f "$2/.linked"
   [ -n "$file" ] && ln -T "$file" "$2/.linked" 2> /dev/null && rm -f "$2/.linked"
 }
-# Copies folder $1 to $2: whole under its name, or not at all. Not where it would fill the disk.
+# Copies directory $1 to $2, which appears either complete or not at all. Fails if the copy would fill the disk.
 copy_whole() {
   (need_room "${2%/*}" "$(du -sb "$1" | cut -f1)") && cp -a "$1" "$2.part" && sync -f "$2.part" && mv -T "$2.part" "$2" && return 0
   rm -rf "$2.part"
   return 1
 }
-# Whether every file below folder $1 lies below folder $2 as well, byte for byte.
+# Whether directory $2 contains an identical copy of every file under directory $1.
 lies_in() {
   local other
   other=$(cd "$1" && find . -type f ! -exec cmp -s {} "$2/{}" \; -print -quit) && [ -z "$other" ]
 }
-# Moves what was put aside to where a later kubeadm reset does not come. $1: the restore's id. At each moment it is whole
-# in one of both places. What there is no room for stays where it is: that is said, and fails nothing.
+# Moves the old data to the backup directory, where a later "kubeadm reset" does not delete it. $1: the restore's ID. At any time, one of
+# the two locations has a complete copy. If there is not enough space, the data stays where it is, and the function reports that without
+# failing.
 keep_aside() {
   local aside target number
   for aside in /var/lib/etcd/mainstay-aside-"$1"*; do
     if [ -d "$aside/member" ]; then
       target=/var/lib/mainstay/backup/etcd-${aside##*mainstay-aside-} number=1
-      # what is there may be the copy of a run that was killed then; or it was put aside before this
+      # The target may hold a copy of this data from a run that was killed. If it holds other, older data, choose a new name.
       while [ -e "$target/member" ] && ! lies_in "$aside/member" "$target/member"; do
         number=$((number + 1)) target=/var/lib/mainstay/backup/etcd-${aside##*mainstay-aside-}-$number
       done
       mkdir -p -m 700 /var/lib/mainstay/backup "$target"
       if [ ! -e "$target/member" ]; then
-        # of a run that was killed while it copied
+        # Remove the partial copy of a run that was killed.
         rm -rf "$target/member.part"
         if can_rename "$aside/member" "$target"; then
           mv -T "$aside/member" "$target/member"
@@ -131,7 +132,7 @@ keep_aside() {
     rmdir "$aside" 2> /dev/null || true
   done
 }
-# Starts kubelet again and waits until this master's etcd and API answer; prints what took how long.
+# Starts the kubelet again and waits until this master's etcd and API server respond. Prints how long each took.
 start_control_plane() {
   local begin=${EPOCHREALTIME/./} deadline=$((SECONDS + ${1:-180}))
   rm -f $restores/hold

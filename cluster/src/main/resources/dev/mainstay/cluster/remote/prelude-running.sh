@@ -1,5 +1,5 @@
-# What the static pods of the control plane really run. It can differ from their manifests: the kubelet reads every file in the manifest
-# directory, and runs only one of several files that define the same pod.
+# Finds out what the control plane's static pods actually run. That can differ from their manifests: the kubelet reads every file in the
+# manifest directory, and runs only one of several files that define the same pod.
 # Needs: node
 # Sets $image to the image that process $1 was started from, as its pod names it; to nothing if containerd has no record of it.
 find_image_of_process() {

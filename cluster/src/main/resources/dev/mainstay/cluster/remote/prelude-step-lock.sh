@@ -1,6 +1,6 @@
 # The lock that serializes the steps on a host.
-# Steps on one host wait for each other, also for one that lost its control machine and runs on.
-# $1: for how many seconds, ten minutes if it is not there.
+# Waits until no other step runs on this host. That includes a step that lost its connection to the control machine and is still running.
+# $1: the timeout in seconds; ten minutes by default.
 one_at_a_time() {
   mkdir -p /run/mainstay
   exec 8>/run/mainstay/step.lock

@@ -1,6 +1,7 @@
 # Receives large files from standard input.
-# Takes the next $1 bytes of standard input into file $2. Fails where fewer come, or less than 4 MiB in five minutes (64 MiB
-# where that much came in seconds before): a control machine that sleeps must not keep this host from others, who wait for ten.
+# Writes the next $1 bytes of standard input to file $2. Fails if the input ends early, or if a chunk takes more than five minutes. A chunk
+# is 4 MiB, and grows up to 64 MiB while chunks arrive within seconds. The timeout keeps a suspended control machine from blocking other
+# runs, which wait ten minutes for this host.
 take_bytes() {
   local taken=0 piece=4194304 next began
   : > "$2"

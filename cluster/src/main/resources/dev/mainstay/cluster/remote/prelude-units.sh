@@ -1,5 +1,5 @@
 # Stops systemd units.
-# Stops units, of which some may not be there: systemd 262 then stops none of several.
+# Stops the units one by one, because some may not exist. In that case systemd 262 stops none of the units in a single command.
 stop_units() {
   local unit
   for unit; do systemctl stop "$unit" 2> /dev/null || true; done

@@ -1,6 +1,6 @@
 # Detects admission webhooks that block new pods.
-# Names an admission webhook that lets no new pod into namespace $3 on node $1, as nobody answers it. $2 as above. It is asked by a
-# dry run, for the one kind of pod that a kubelet may create.
+# Prints the name of an admission webhook that does not respond and therefore blocks new pods in namespace $3 on node $1. $2: the kubectl to
+# use. The test is a dry run with a mirror pod, which is the only kind of pod that a kubelet may create.
 silent_webhook() {
   local uid
   uid=$("$2" --request-timeout 5s get node "$1" -o 'jsonpath={.metadata.uid}' 2> /dev/null) || return 0

@@ -1,16 +1,16 @@
 # Deletes a node's data and its pod network.
 # Needs: node ownership
-# Takes away what a cluster left in CNI's folders $@, whatever network it had, and not what was there before it.
+# Removes what a cluster left in the CNI directories $@, whichever network plugin it used. Files that were there before the cluster stay.
 forget_cni() {
   local before
   [ -e $cni_before ] || [ -e /etc/mainstay/node.json ] || return 0
-  # nor where an older Mainstay did not look
+  # The list is also missing if an older Mainstay did not record it. Nothing is kept in that case.
   before=$(cat $cni_before 2> /dev/null || true)
   find "$@" -mindepth 1 -maxdepth 1 2> /dev/null | { grep -vxF "$before" || true; } | xargs -r -d '\n' rm -rf
 }
-# Empties /var/lib/etcd of what is kubeadm's and ours (another etcd of the host may have its data beside, or on a worker be there
-# alone), and /var/lib/kubelet; both may be mount points themselves. What pods have mounted below kubelet's is theirs: it is
-# unmounted first, or nothing is deleted.
+# Empties /var/lib/kubelet, and deletes kubeadm's and Mainstay's data in /var/lib/etcd. Both directories may be mount points. Another etcd
+# on the host may keep its data in /var/lib/etcd too, and on a worker any data there belongs to such an etcd. Volumes that are mounted under
+# /var/lib/kubelet belong to pods. They are unmounted first, and nothing is deleted if that fails.
 empty_state() {
   local volumes volume tries=0
   systemctl stop kubelet.service 2> /dev/null || true
@@ -19,27 +19,27 @@ empty_state() {
     [ $tries -lt 40 ] || fail volume-still-mounted "the volume $(tail -n 1 <<< "$volumes") cannot be unmounted; nothing was deleted"
     [ $tries = 0 ] || sleep 0.25
     tries=$((tries + 1))
-    # the kernel writes spaces as \040
+    # The kernel writes spaces as \040.
     while read -r volume; do umount "$(printf '%b' "$volume")" 2> /dev/null || true; done <<< "$volumes"
   done
   [ ! -d /var/lib/kubelet ] || find /var/lib/kubelet -xdev -mindepth 1 -delete 2> /dev/null || true
   [ "$(identity role)" != worker ] || return 0
   rm -rf --one-file-system /var/lib/etcd/member /var/lib/etcd/mainstay-* || die "the etcd data in /var/lib/etcd cannot be deleted"
 }
-# Deletes folder $1 with all in it; one that is a mount point stays, empty.
+# Deletes directory $1 and its content. A mount point is only emptied.
 delete_folder() {
   rm -rf --one-file-system "$1" 2> /dev/null || [ -z "$(ls -A "$1")" ] || die "$1 cannot be deleted"
 }
-# Takes away the links and packet filter rules of pods and services.
+# Removes the network interfaces and packet filter rules of pods and Services.
 forget_pod_network() {
   for link in flannel.1 flannel-v6.1 cni0; do
     ip link del $link 2>/dev/null || true
   done
-  # of kube-proxy's nftables mode
+  # kube-proxy creates these tables in nftables mode.
   for family in ip ip6; do
     nft delete table $family kube-proxy 2> /dev/null || true
   done
-  # the host's own may know other tables
+  # Run both the host's iptables and Mainstay's, because they may see different tables.
   for tool in iptables ip6tables $tools/bin/iptables $tools/bin/ip6tables; do
     command -v $tool-save > /dev/null || continue
     $tool-save 2>/dev/null | grep -v -E 'KUBE|FLANNEL|CNI-' | $tool-restore 2>/dev/null || true

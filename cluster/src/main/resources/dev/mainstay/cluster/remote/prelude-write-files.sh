@@ -1,6 +1,6 @@
 # Writes the files that a script received as its input.
 # Needs: input
-# Writes the files that are in $input, MODE PATH BASE64 a line.
+# Writes the files in $input, which has one "MODE PATH BASE64" line for each.
 write_files() {
   local mode path data
   while read -r mode path data; do

@@ -1,25 +1,26 @@
-# What the upgrades of masters and workers share.
+# Functions for the upgrades of both masters and workers.
 # Needs: provision/artifacts write-files
 work=/var/lib/mainstay/upgrade log=/var/lib/mainstay/log/upgrade.log
-# Takes kubeadm's configuration from $input.
+# Writes kubeadm's configuration files from $input.
 take_files() {
   rm -rf $work/files
   mkdir -p -m 700 $work $work/settings $work/files
   mkdir -p /var/lib/mainstay/log
   write_files
 }
-# From now on, wherever the upgrade to $version ends, the next plan goes on with this node.
+# Records the upgrade to $version. If it is interrupted at any later point, the next plan resumes with this node.
 begin_upgrade() {
   take_files
   echo "$version" > $work/version
 }
-# Keeps the binary $1 that this host has as $2, whatever takes its place.
+# Saves the host's current binary $1 as $2, so that it remains available after it is replaced.
 keep_binary() {
-  # a link, as 60 MB take a while
+  # Prefer a hard link, because copying 60 MB is slow.
   ln -f "/usr/local/bin/$1" "$2.new" 2> /dev/null || cp -p "/usr/local/bin/$1" "$2.new"
   mv -f "$2.new" "$2"
 }
-# Installs kubeadm ($1: kubeadm), or the other new binaries ($1: others), of those that follow.
+# Installs either kubeadm ($1 is "kubeadm") or the other new binaries ($1 is "others"). The remaining arguments are pairs of SHA256
+# DESTINATION.
 install_new() {
   local which=$1 is
   shift

@@ -5,7 +5,7 @@ forget_timer() {
   stop_units $back.timer $back.service
   systemctl reset-failed $back.timer $back.service 2> /dev/null || true
 }
-# Lets kubelet rest: whatever ends this script, it starts again.
+# Stops the kubelet. It starts again no matter how this script exits.
 rest_kubelet() {
   forget_timer
   systemd-run --quiet --unit $back --on-active 5min systemctl start kubelet.service 8>&-
@@ -14,7 +14,7 @@ rest_kubelet() {
   systemctl stop kubelet.service
 }
 wake_kubelet() {
-  # kubelet has no such flag since 1.35, and kubeadm takes it away only when kubelet has to run already
+  # Kubernetes 1.35 removed this kubelet flag. kubeadm removes it too, but only at a point where the kubelet must already be running.
   ! grep -qs -e --pod-infra-container-image /var/lib/kubelet/kubeadm-flags.env ||
     sed -i -E 's/ ?--pod-infra-container-image=[^ "]*//' /var/lib/kubelet/kubeadm-flags.env
   systemctl start kubelet.service

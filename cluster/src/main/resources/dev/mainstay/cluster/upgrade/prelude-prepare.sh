@@ -1,10 +1,10 @@
-# What a master's upgrade does before anything stops.
+# Prepares the upgrade of a master before anything is stopped.
 # Needs: addons/kube-proxy clients components digest failures upgrade/begin upgrade/kubelet
 components="etcd kube-apiserver kube-controller-manager kube-scheduler"
 configuration_of_cluster() { kubectl_here --request-timeout 20s -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}'; }
 image_of() { sed -n 's/^ *image: //p' "$work/new/$1.yaml"; }
-# Lays the new manifests and kubelet's new configuration into $work, unless they lie there already and nothing has changed since. Ends
-# where the new version refuses this master's settings. The binaries follow.
+# Writes the new manifests and the new kubelet configuration to $work, unless they already exist and their inputs are unchanged. Fails if
+# the new version rejects this master's settings. The arguments are the new binaries, as pairs of SHA256 DESTINATION.
 prepare_master() {
   local settings made component image images refused fresh=
   install_new kubeadm "$@"
@@ -12,10 +12,10 @@ prepare_master() {
   if [ -n "$settings" ]; then
     echo "$settings" > $work/cluster.yaml
   else
-    # unless it was stopped by a run that broke off
+    # An interrupted run may have stopped the API server. The copy that it saved is used in that case.
     [ -e $work/ready ] && [ -s $work/cluster.yaml ] || die "cannot read the ConfigMap kubeadm-config on this master; nothing was stopped"
   fi
-  # the first master that is upgraded writes the new version there
+  # Digest the inputs. The version is normalized, because the first master that is upgraded writes the new one to the ConfigMap.
   made=$({
     sed "s/^kubernetesVersion: .*/kubernetesVersion: $version/" $work/cluster.yaml
     cat "$input" /etc/mainstay/patches/*
@@ -37,7 +37,7 @@ prepare_master() {
     [ -z "$refused" ] || refuse_upgrade etcd-version-incompatible "$refused; nothing was stopped"
     refused=$(
       refused_flags $work/new/kube-apiserver.yaml &
-      # the other two have a patch where the cluster file has flags for them
+      # These two components have a patch only if the cluster file sets flags for them.
       for component in kube-controller-manager kube-scheduler; do
         [ ! -e $work/patches/${component}0+strategic.yaml ] || refused_flags $work/new/$component.yaml &
       done
@@ -56,7 +56,7 @@ make_manifests() {
   rm -rf $work/new $work/patches
   mkdir -p $work/new $work/patches
   cp /etc/mainstay/patches/* $work/patches/
-  # kubeadm's upgrade lets etcd found an empty cluster should its data be lost
+  # With the manifest from kubeadm's upgrade, etcd would start a new, empty cluster if its data were lost.
   echo '[{"op": "add", "path": "/spec/containers/0/command/-", "value": "--initial-cluster-state=existing"}]' > $work/patches/etcd1+json.json
   { cat $work/pods.yaml; echo ---; sed "s/^kubernetesVersion: .*/kubernetesVersion: $version/" $work/cluster.yaml; } > $work/config.yaml
   for phase in "control-plane all" "etcd local"; do
@@ -68,9 +68,10 @@ make_manifests() {
     chmod 600 $work/new/$component.yaml
   done
 }
-# The version of etcd in manifest $1, as 3.6.
+# Prints the minor version of etcd in manifest $1, such as 3.6.
 etcd_minor() { sed -n 's/^ *image: [^@]*:v\{0,1\}\([0-9]*[.][0-9]*\).*/\1/p' "$1" 2> /dev/null || true; }
-# Why etcd cannot go from this master's version to the new one: it goes one minor at a time, and never back.
+# Prints why etcd cannot go from this master's version to the new one, if it cannot. etcd upgrades one minor version at a time and never
+# downgrades.
 refused_by_etcd() {
   local from to
   from=$(etcd_minor /etc/kubernetes/manifests/etcd.yaml) to=$(etcd_minor $work/new/etcd.yaml)

@@ -1,13 +1,14 @@
-# What is verified after a node's upgrade, before the next node's turn.
+# Verifies a node after its upgrade, before the next node is upgraded.
 # Needs: digest fingerprints
-# What no upgrade may change, a line each that ends with its file: certificates and keys, where kubeconfigs lead, the hosts block.
+# Prints what an upgrade must not change: certificates and keys, the servers in kubeconfigs, and Mainstay's block in /etc/hosts. Each line
+# ends with the path of its file.
 what_lasts() {
-  # kubelet rotates its own whenever they are due
+  # Skip the kubelet's own certificates, which it rotates whenever they are due.
   fingerprints | grep -v ' /var/lib/kubelet/' || true
   grep -Hs '^ *server: ' /etc/kubernetes/*.conf | sed 's/^\([^:]*\):\(.*\)/\2 \1/'
   echo "$(sed -n '/^# BEGIN mainstay /,/^# END mainstay /p' /etc/hosts | digest) /etc/hosts"
 }
-# What the static pods in folder $1 lack of their patches, a line each.
+# Prints one line for each patched setting that is missing from the static pod manifests in directory $1.
 lacking_patches() {
   local etcd=$1/etcd.yaml apiserver=$1/kube-apiserver.yaml
   [ -e "$apiserver" ] || return 0
@@ -16,7 +17,7 @@ lacking_patches() {
   grep -q -e '--initial-cluster-state=existing' "$etcd" || echo "etcd is missing --initial-cluster-state=existing"
   ! grep '^ *host: ' "$apiserver" | grep -qv ' 127[.]0[.]0[.]1$' || echo "kube-apiserver is not probed on 127.0.0.1"
 }
-# Ends where one of these does not hold. $1: what_lasts before the upgrade.
+# Fails if either of the checks above finds a problem. $1: the output of what_lasts before the upgrade.
 verify_upgraded() {
   local faults
   faults=$(grep -vxF "$(what_lasts)" <<< "$1" | sed 's/.* //; s/$/ has changed/' | sort -u; lacking_patches /etc/kubernetes/manifests)
