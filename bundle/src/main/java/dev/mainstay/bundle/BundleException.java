@@ -35,8 +35,8 @@ public sealed class BundleException extends RuntimeException implements Reportab
   }
 
   /**
-   * A download failed because the server is unreachable or does not serve the file. Unlike after
-   * other failures, the bundle may still be available from another source.
+   * A download failed because the server is unreachable or does not serve the file. This is the
+   * only kind of failure after which another source may still provide the bundle.
    */
   public static sealed class Unreachable extends BundleException {
 

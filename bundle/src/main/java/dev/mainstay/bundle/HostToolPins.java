@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The host tools that this Mainstay puts into a new bundle. An installed package contains them; a
- * checkout downloads Debian's current packages and only pins their minimum versions.
+ * The host tools that this Mainstay puts into a new bundle. An installed Mainstay package contains
+ * the tools. A source checkout downloads Debian's current packages instead, and pins only their
+ * minimum versions.
  */
 public final class HostToolPins {
   /** The name of their artifact. */

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  *       a master whose etcd does not respond, because requests would hang there.
  *   <li>Two consecutive health checks change the state of a master ({@link MasterHealth}). After a
  *       failure, the next check runs sooner.
- *   <li>The connections to a master that is down are closed once another master has responded since
- *       the failures began. Clients then reconnect to that master. The same applies if a master's
- *       etcd does not respond while another master is ready.
+ *   <li>The connections to a master that is down are closed, but only if another master has
+ *       responded since the failures began. Clients then reconnect to that master. The same applies
+ *       if a master's etcd does not respond while another master is ready.
  * </ul>
  *
  * If all masters stop responding at the same time, the cause is this machine's network. Connections

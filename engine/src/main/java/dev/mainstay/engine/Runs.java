@@ -36,10 +36,10 @@ public final class Runs {
   /**
    * A run as recorded in its journal.
    *
-   * @param id sorts by time
-   * @param facts what {@link Journal#start} was given
-   * @param result {@code done}, {@code failed}, {@code interrupted}, or {@code killed} where the
-   *     journal has no end
+   * @param id the ID of the run; IDs sort by time
+   * @param facts the values that were passed to {@link Journal#start}
+   * @param result {@code done}, {@code failed}, {@code interrupted}, or {@code killed} if the
+   *     journal has no {@code end} line
    * @param steps in the plan's order
    */
   public record Run(
@@ -53,8 +53,8 @@ public final class Runs {
    * A step of a recorded run.
    *
    * @param node the short name of the node that it was about; empty for the cluster as a whole
-   * @param result {@code planned} (never started), {@code running} (started, no end written), or
-   *     the outcome's word
+   * @param result {@code planned} (never started), {@code running} (started, but no result was
+   *     recorded), or the name of its outcome
    * @param code the error code of a step that failed; otherwise empty
    */
   public record RunStep(

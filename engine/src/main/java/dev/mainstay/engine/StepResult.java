@@ -9,10 +9,11 @@ import java.util.Optional;
 /**
  * The result of a step.
  *
- * @param detail for a failed or skipped step, why and what to do; else empty
- * @param elapsed from the moment that nothing held the step back until its end; zero if skipped
- * @param failure what a failed step ended with, empty where that was no failure of the known
- *     family; or what forbade a skipped one to begin
+ * @param detail for a failed or skipped step, the reason and the advice; otherwise empty
+ * @param elapsed the time from when the step was free to start until it finished; zero if it was
+ *     skipped
+ * @param failure the {@link Failure} that a failed step threw, or the one that prevented a skipped
+ *     step from starting; empty if there is none, as after any other exception
  */
 public record StepResult(
     Outcome outcome, String detail, Duration elapsed, Optional<Failure> failure) {

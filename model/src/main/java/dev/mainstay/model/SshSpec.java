@@ -7,14 +7,15 @@ import java.util.Optional;
  * What the cluster file specifies about the login to a host. The user's ssh_config supplies the
  * rest.
  *
- * @param user the account; anything but root works through sudo
- * @param key the key file; empty: ssh_config, the agent and the default keys in {@code ~/.ssh}
+ * @param user the account; any account other than root uses sudo
+ * @param key the key file; if empty, the keys come from ssh_config, the agent and the defaults in
+ *     {@code ~/.ssh}
  * @param port the TCP port of sshd
  * @param jump the jump host to go through, if any
- * @param hostKey the host's public key as in known_hosts ({@code ssh-ed25519 AAAA...}), pinned
- *     ahead of the first contact, if the file says so
- * @param address {@code ssh.address}: the IP address, DNS name or ssh_config alias to log in at,
- *     where that differs from the node's address
+ * @param hostKey the host's public key as in known_hosts ({@code ssh-ed25519 AAAA...}), if the
+ *     cluster file pins it before the first login
+ * @param address {@code ssh.address}: the IP address, DNS name or ssh_config alias to connect to,
+ *     if that differs from the node's address
  * @param name the DNS name or ssh_config alias that the node's address was resolved from
  * @param defaults whether {@code user} and {@code port} are defaults that ssh_config may override
  */

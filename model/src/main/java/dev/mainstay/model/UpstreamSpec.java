@@ -8,8 +8,9 @@ import java.util.Optional;
 /**
  * The {@code upstream} key: which releases the control machine downloads, and from where.
  *
- * @param versions replace Mainstay's pinned versions; by component, without a leading {@code v}
- * @param mirrors by the upstream host that each one replaces
+ * @param versions the versions that override Mainstay's pinned ones, by component and without a
+ *     leading {@code v}
+ * @param mirrors the mirrors, by the upstream host that each one replaces
  */
 public record UpstreamSpec(Map<String, String> versions, Map<String, Mirror> mirrors) {
   public static final UpstreamSpec DEFAULT = new UpstreamSpec(Map.of(), Map.of());

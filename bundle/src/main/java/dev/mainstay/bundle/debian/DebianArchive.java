@@ -35,9 +35,10 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Download each suite's release file and the package index that it lists.
- *   <li>Download Debian's keyring package. Only the keys whose fingerprints are listed here count.
- *   <li>Verify the release files. Their checksums now vouch for the indexes, and those for the
- *       packages.
+ *   <li>Download Debian's keyring package. Only the keys whose fingerprints this class lists are
+ *       trusted.
+ *   <li>Verify the release files. Their checksums authenticate the indexes, and the checksums in
+ *       the indexes authenticate the packages.
  *   <li>Download the newest version of each package and of the libraries that it depends on.
  * </ol>
  */

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * A user's kubeconfig on disk. It is changed under kubectl's own lock, {@code FILE.lock}, and
- * written atomically with mode 600; symbolic links are followed. The file as it was before the
- * first change is kept in {@code FILE.before-mainstay}.
+ * written atomically with mode 600; symbolic links are followed. Before the first change, the
+ * original file is saved as {@code FILE.before-mainstay}.
  */
 public final class KubeconfigFile {
   /** Readable by the user alone: it holds private keys. */

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Finds hand edits in the objects of CoreDNS and kube-proxy: pure.
+ * Finds hand edits in the objects of CoreDNS and kube-proxy. A pure function.
  *
  * <p>The API server records which client set each field. A field is an edit if a client other than
  * kubeadm and the controllers owns it and its value is not what kubeadm generates. A removed field

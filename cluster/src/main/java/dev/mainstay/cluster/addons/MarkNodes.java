@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the labels, annotations and taints that are missing on nodes. They belong to the name of a
- * node. Those in the cluster file apply to whichever machine has the name, and those that were
- * added by other means move to a replacement machine.
+ * Finds the labels, annotations and taints that are missing on nodes. They belong to the node name,
+ * not to the machine. Those in the cluster file apply to whichever machine has the name. Those that
+ * were added by other means are copied to a replacement machine.
  */
 final class MarkNodes {
   private static final String MASTER = "node-role.kubernetes.io/control-plane";

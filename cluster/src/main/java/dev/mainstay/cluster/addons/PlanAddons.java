@@ -40,9 +40,11 @@ public final class PlanAddons {
    *
    * @param founds whether this plan provisions the first master of a new cluster
    * @param serving the steps after which a provisioned master responds and all masters are upgraded
-   * @param founded the same, and all running nodes have been changed
+   * @param founded the steps of {@code serving}, and those that upgrade, reconfigure or reboot
+   *     running nodes
    * @param empties whether nodes that stay in the cluster are temporarily drained
-   * @param joins the step after which there is another node; empty where none joins
+   * @param joins the step after which the cluster has a second schedulable node; empty if no node
+   *     joins
    * @param settled the steps after which no master joins and no node is removed
    * @param apiComesBack whether the API is down only until moved masters reconnect. The add-ons
    *     cannot be inspected then, so the next plan checks them

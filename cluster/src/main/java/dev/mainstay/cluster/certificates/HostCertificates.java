@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * The certificates of one host at one point in time.
  *
- * @param onDisk by file; of a kubeconfig, its client certificate
+ * @param onDisk by file; for a kubeconfig, its client certificate
  * @param served the certificate that each TCP port presents; ports that do not respond are omitted
  * @param looked whether the ports could be checked, which needs openssl on the host
  * @param authorityKeys the paths of the CA private keys on the host

@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Plans the replacement of damaged files under {@code /etc/kubernetes}: pure. CA and service
- * account files are copied from a node that has them, because new ones would invalidate every
- * certificate or token. All other files are reissued. No step stops etcd or an API server, so the
- * steps of different nodes run in parallel.
+ * Plans the replacement of damaged files under {@code /etc/kubernetes}. A pure function. CA and
+ * service account files are copied from a node that has them, because new ones would invalidate
+ * every certificate or token. All other files are reissued. No step stops etcd or an API server, so
+ * the steps of different nodes run in parallel.
  */
 final class PlanRepairs {
   static final String PHASE = "certificates/repair";

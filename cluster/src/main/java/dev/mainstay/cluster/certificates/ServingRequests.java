@@ -18,9 +18,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Decides which requests for serving certificates of kubelets may be approved: pure. With {@code
- * serverTLSBootstrap} Kubernetes approves none by itself, because it cannot tell whether a node
- * owns the names that it asks for. The checks are those recommended in
+ * Decides which kubelet serving certificate requests may be approved. A pure function. With {@code
+ * serverTLSBootstrap} enabled, Kubernetes approves none of them itself, because it cannot tell
+ * whether a node owns the names that it asks for. The checks are those recommended in
  * https://kubernetes.io/docs/reference/access-authn-authz/kubelet-tls-bootstrapping/#certificate-rotation
  *
  * <p>The cluster's CA signs these certificates, so one for a foreign name or address would let a
@@ -51,9 +51,9 @@ public final class ServingRequests {
   }
 
   /**
-   * A request of one of the cluster's nodes that is neither approved nor denied.
+   * A request from one of the cluster's nodes that is neither approved nor denied.
    *
-   * @param name of the CertificateSigningRequest
+   * @param name the name of the CertificateSigningRequest
    * @param objection why it must not be approved; empty if it is genuine
    */
   record Pending(String name, NodeSpec node, String objection) {

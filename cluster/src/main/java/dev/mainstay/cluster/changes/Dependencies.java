@@ -8,7 +8,8 @@ import java.util.Set;
 /**
  * The milestones that one {@link PlanTask} waits for.
  *
- * @param steps the ids of the steps that reach each of them; empty if the cluster is already there
+ * @param steps for each milestone, the IDs of the steps that reach it; empty if the cluster has
+ *     already reached it
  */
 record Dependencies(Map<Milestone, Set<String>> steps) {
   /** The ids of the steps of all these milestones, in a new set. */

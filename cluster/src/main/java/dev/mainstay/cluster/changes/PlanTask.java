@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Mutable while {@link PlanOrder} declares it: one feature's share of a plan, and its place in the
- * order.
+ * Mutable: one feature's part of a plan, and its position in the order. It changes only while
+ * {@link PlanOrder} declares it.
  */
 final class PlanTask {
   private final BiConsumer<FeaturePlans, Dependencies> addSteps;

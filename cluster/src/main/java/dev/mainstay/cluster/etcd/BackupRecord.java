@@ -24,10 +24,12 @@ import tools.jackson.databind.json.JsonMapper;
  *     quorum
  * @param etcd the etcd version
  * @param compacted the revision before which history was compacted away; -1 for none
- * @param hash of all key-values at {@code revision}, as {@code etcdctl endpoint hashkv} has it
+ * @param hash the hash of all keys and values at {@code revision}, as {@code etcdctl endpoint
+ *     hashkv} reports it
  * @param keys how many keys there are at {@code revision}
  * @param members how many running members had that hash at that revision
- * @param size bytes of the snapshot before encryption, as is {@code sha256}
+ * @param size the size of the snapshot in bytes; this and {@code sha256} refer to the unencrypted
+ *     snapshot
  * @param encrypted the encryption details, if it is encrypted
  */
 public record BackupRecord(

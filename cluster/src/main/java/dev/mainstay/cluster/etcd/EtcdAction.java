@@ -38,7 +38,8 @@ sealed interface EtcdAction extends Action.OfEtcd {
   /**
    * Creates a single-member cluster from the data of a surviving master.
    *
-   * @param unreached unreachable masters that may still be running; if one is, nothing is changed
+   * @param unreached unreachable masters that may still be running; if one of them is running,
+   *     nothing is changed
    */
   record Rebuild(NodeSpec node, String id, String name, long bump, List<NodeSpec> unreached)
       implements EtcdAction {

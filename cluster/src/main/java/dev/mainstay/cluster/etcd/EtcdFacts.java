@@ -28,7 +28,7 @@ import tools.jackson.databind.ObjectMapper;
  * @param status empty if it does not respond
  * @param members the members that it knows, including itself; empty if it does not respond
  * @param peers the peers that it cannot reach; empty if it reports none
- * @param fileRevision the revision of the database on disk, where no etcd runs
+ * @param fileRevision the revision of the database on disk, if etcd is not running
  * @param restore the progress of the last restore or recovery on this host
  * @param disk the file system of its data directory
  * @param crash the error that it exited with, if it does not respond

@@ -17,7 +17,7 @@ import java.util.Locale;
  * @param healthy how many of these take part in a quorum
  * @param quorum how many voters a quorum needs
  * @param canLose how many more voters, whichever they are, can fail before writes stop. Without a
- *     quorum it is negative: the number that must come back
+ *     quorum it is negative, and its absolute value is the number of voters that must recover
  */
 public record EtcdMembers(
     ClusterName cluster,

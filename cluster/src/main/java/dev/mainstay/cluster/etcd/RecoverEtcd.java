@@ -45,7 +45,8 @@ public final class RecoverEtcd {
    *
    * @param startsOnly whether this run only starts the survivor, and the next one does the rest
    * @param explained paragraphs that explain what was found, what will happen and what may be lost
-   * @param unreachable the masters that are given up, and why they cannot be reached
+   * @param unreachable the masters that are treated as permanently lost, and why they are
+   *     unreachable
    */
   public record Recovery(
       ClusterSpec spec,

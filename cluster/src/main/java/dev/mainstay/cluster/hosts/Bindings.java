@@ -7,8 +7,8 @@ import java.util.Set;
  * The observed configuration that ties a host to names and addresses.
  *
  * @param local the host's own addresses, except loopback and link-local ones
- * @param second for each of them the address of the other IP family on its interface, or {@link
- *     #NONE}; empty where pods have one family, or the host cannot say
+ * @param second for each local address, the address of the other IP family on the same interface,
+ *     or {@link #NONE}; empty if pods use one IP family or the host cannot report it
  * @param settled the address at which the node was last provisioned; empty if it never was
  * @param advertises the address that the apiserver's manifest names; empty without one
  * @param kubeconfigs the server of each kubeconfig in /etc/kubernetes, by file name without {@code

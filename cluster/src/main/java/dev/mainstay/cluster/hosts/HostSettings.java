@@ -10,12 +10,13 @@ import java.util.TreeMap;
 /**
  * The settings of a host that its administrator controls and that a node depends on.
  *
- * @param resolvConf the file with the nameservers that pods can reach, where there is a choice
+ * @param resolvConf the resolv.conf file whose nameservers pods can reach, if the host has several
+ *     such files
  * @param loopbackNameserver the first loopback nameserver in that file, which pods cannot reach
  * @param hostsReadable whether /etc/hosts is readable by all users
  * @param kernel values of kernel parameters by name, as they are now
  * @param swapAtBoot what turns swap on at the next boot: /etc/fstab, or names of units
- * @param mounts where artifacts, images and data go
+ * @param mounts the file systems that hold artifacts, images and data
  * @param otherNetwork whether a host that is not a node yet already has a CNI configuration, which
  *     its first pods would use
  * @param changed the files that the kubelet reads and that were edited after Mainstay wrote them

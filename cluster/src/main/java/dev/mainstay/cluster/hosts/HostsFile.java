@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * The content of /etc/hosts, including Mainstay's marked block. Other lines are left unchanged
  * unless they map a name of the cluster to a different address than the block does. For example,
  * Debian writes {@code 127.0.1.1 NAME}, and the first matching line wins. Such a line is commented
- * out and, if it has other names, repeated with only those. {@link #withoutBlock} restores it.
+ * out. If it also has other names, a copy with only those names is added. {@link #withoutBlock}
+ * restores it.
  *
  * @param frame the text, in which one placeholder line may stand for {@code block}
  */

@@ -17,8 +17,8 @@ import java.util.TreeSet;
  * @param flags by their names without dashes
  * @param dropped flags that an earlier file set and this one does not
  * @param volumes the host directories that the flags refer to
- * @param digest of the files that are copied to the host; empty if there are none. It is part of
- *     the manifest, so a change of content restarts the API server
+ * @param digest the digest of the files that are copied to the host; empty if there are none. It is
+ *     part of the manifest, so a change of content restarts the API server
  */
 public record ApiServerSettings(
     Map<String, String> flags, Set<String> dropped, List<Volume> volumes, String digest) {

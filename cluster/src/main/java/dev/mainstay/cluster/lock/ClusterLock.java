@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Any one master is enough to reject a second run. The lock therefore stays valid as long as one
  * master has held it without interruption, even if others are reset or become unreachable. Once the
- * last such master loses it, it is permanently lost. A master that this run reboots takes the lock
- * again.
+ * last such master releases the lock, this run has lost it permanently. A master that this run
+ * reboots takes the lock again.
  */
 public final class ClusterLock implements Relock, AutoCloseable {
   private static final int TAKEN = 75;

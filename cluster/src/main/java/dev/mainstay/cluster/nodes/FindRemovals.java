@@ -41,7 +41,8 @@ public final class FindRemovals {
   /**
    * The result of the inspection.
    *
-   * @param facts with the removals, and with hosts that are rebuilt marked as unfinished
+   * @param facts the cluster facts with the removals added; hosts that will be rebuilt are marked
+   *     as unfinished
    * @param notes warnings for the user
    */
   public record Found(ClusterFacts facts, List<Problem> notes) {}

@@ -27,7 +27,10 @@ public sealed interface NodeAction extends Action.OfNodes {
 
   record JoinWorker(NodeSpec node) implements NodeAction {}
 
-  /** Switches a master from its address to its name, and points its proxy to its own API server. */
+  /**
+   * Reconfigures a master to use its name instead of its address, and points its proxy to its own
+   * API server.
+   */
   record FinishMaster(NodeSpec node) implements NodeAction {}
 
   /**
@@ -109,8 +112,8 @@ public sealed interface NodeAction extends Action.OfNodes {
    * Restores a host to its state before Mainstay, unless it has changed since it was inspected.
    *
    * @param hostsText the text of /etc/hosts without our block
-   * @param hostsBefore the sha256 of the text of /etc/hosts that was seen, which must still be
-   *     there
+   * @param hostsBefore the SHA-256 of /etc/hosts when it was inspected; the file must still match
+   *     it
    * @param clusterId the ID of the cluster that the host belonged to when inspected; empty if
    *     unknown
    */

@@ -186,7 +186,7 @@ public record ClusterApi(
    * the ConfigMap kube-system/mainstay, and are empty if the settings have not changed since the
    * cluster was created.
    *
-   * @param controlPlane of kube-apiserver and etcd
+   * @param controlPlane the digest of the kube-apiserver and etcd settings
    */
   public record Stored(String controlPlane, String kubelet, String kubeProxy) {
     public static final Stored NONE = new Stored("", "", "");

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a step of a plan does. Each feature has its own sealed family of actions under one of the
- * interfaces here, so the compiler checks that a step runner handles every family.
+ * What a step of a plan does. Each feature declares its actions in a sealed interface that extends
+ * one of the interfaces here. The compiler therefore checks that a step runner handles the actions
+ * of every feature.
  */
 public sealed interface Action {
   /** Whether certificates of the step's node are renewed on purpose. */

@@ -46,7 +46,7 @@ public final class CheckPorts {
     this.hosts = hosts;
   }
 
-  /** A port as the scripts write it, {@code tcp/6443}. */
+  /** A port in the notation of the scripts, such as {@code tcp/6443}. */
   record Port(String protocol, int number) {
     @Override
     public String toString() {
@@ -124,7 +124,7 @@ public final class CheckPorts {
     }
   }
 
-  /** A process on a host that listens on ports, {@code tcp/6443}. */
+  /** A process on a host that listens on ports such as {@code tcp/6443}. */
   private record Listener(String process, Set<String> ports) {}
 
   private static RemoteCommand listen(ClusterSpec spec, NodeSpec node, List<NodeSpec> all) {

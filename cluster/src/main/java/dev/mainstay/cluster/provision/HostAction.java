@@ -15,7 +15,8 @@ public sealed interface HostAction extends Action.OfHosts {
    * @param binariesWait whether binaries are only staged too, because the node's upgrade installs
    *     them
    * @param hosts how many hosts get artifacts in this plan
-   * @param relayed the host where an interrupted delivery left an artifact, by its sha256
+   * @param relayed the hosts on which an interrupted delivery left artifacts, by the SHA-256 of
+   *     each artifact
    */
   record Deliver(
       NodeSpec node,
@@ -29,15 +30,16 @@ public sealed interface HostAction extends Action.OfHosts {
    * Writes files and starts units.
    *
    * @param drift what to repair
-   * @param hostsBefore the sha256 of the text of /etc/hosts that was seen, which must still be
-   *     there
+   * @param hostsBefore the SHA-256 of /etc/hosts when it was inspected; the file must still match
+   *     it
    */
   record Configure(NodeSpec node, HostDrift drift, String hostsBefore) implements HostAction {}
 
   /**
    * Sends and imports images that a master's static pods need, and lets the kubelet start them.
    *
-   * @param images by the bundle that has them, which may be of another version than the plan's
+   * @param images the images, grouped by the bundle that contains them; a bundle may have a
+   *     different version than the plan
    */
   record RestoreImages(NodeSpec node, Map<Bundle, List<Artifact>> images) implements HostAction {}
 

@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 
 /**
  * Plans the import of images that the static pod manifests on a master name and that containerd no
- * longer has. It needs no API. After a rollback these images belong to another version than the
- * cluster file specifies, so they may come from another bundle.
+ * longer has. It needs no API. After a rollback these images belong to a different version than the
+ * one in the cluster file, so they may come from another bundle.
  */
 public final class PlanMissingImages {
   private static final Pattern VERSION =

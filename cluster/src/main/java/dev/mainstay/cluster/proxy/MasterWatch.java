@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The small programs that report to a master's local proxy what it cannot check itself, one for
- * each watched component. See docs/decisions/0012-relay.md for the reasons.
+ * The small programs that run the health checks that a master's local proxy cannot run itself, and
+ * report the results to it. There is one for each monitored component. See
+ * docs/decisions/0012-relay.md for the reasons.
  */
 public enum MasterWatch {
   /** Whether its apiserver makes progress. */

@@ -70,7 +70,7 @@ record Key<S>(
         : isOmitted ? Optional.empty() : Optional.of(value);
   }
 
-  /** Mutable: a declaration in progress. It ends by saying how the key is stored. */
+  /** Mutable: a declaration in progress. The last call specifies how the key is stored. */
   static final class Builder {
     private final String name;
     private final String description;

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
  * @param words the type as messages and the reference page name it
  * @param schema the type as a JSON Schema
  * @param keys the declared keys inside such a value
- * @param pathToKeys what comes between the name of the key and those of {@code keys} in a path:
- *     {@code .NAME} for named entries, {@code []} for a list, or nothing
+ * @param pathToKeys the part of a path between the key's name and the names of its nested {@code
+ *     keys}: {@code .NAME} for named entries, {@code []} for a list, or nothing
  */
 record Type(String words, Map<String, Object> schema, List<Key<?>> keys, String pathToKeys) {
   static final Type STRING = json("string", "string");

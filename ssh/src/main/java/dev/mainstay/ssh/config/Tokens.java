@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Expands {@code %h} and its relatives in the options of one host (ssh_config(5), TOKENS). */
+/** Expands tokens such as {@code %h} in the options of one host (ssh_config(5), TOKENS). */
 record Tokens(
     SshConfig config,
     String alias,

@@ -99,7 +99,10 @@ final class MinaClient {
     return ssh;
   }
 
-  /** MINA compares the connect address with the principals of a host certificate. */
+  /**
+   * A session that reports the host's name as its connect address, because MINA compares that
+   * address with the principals of a host certificate.
+   */
   private static final class NamedSession extends ClientSessionImpl {
     NamedSession(ClientFactoryManager client, IoSession io) throws Exception {
       super(client, io);

@@ -122,7 +122,10 @@ final class OfferedKeys extends UserAuthPublicKey {
     return inAgent;
   }
 
-  /** Presents {@code shown}, a key or its certificate, and has the agent sign with {@code held}. */
+  /**
+   * A key in the SSH agent. The server receives {@code shown}, which is the key or its certificate,
+   * and the agent signs with {@code held}.
+   */
   private record InAgent(Login login, PublicKey shown, PublicKey held)
       implements PublicKeyIdentity {
     private static final String CERTIFICATE = "-cert-v01@openssh.com";

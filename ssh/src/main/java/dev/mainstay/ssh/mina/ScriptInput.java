@@ -6,13 +6,14 @@ import dev.mainstay.ssh.Stdin;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Gets a script to bash without showing it to the account's login shell, which may be tcsh, fish or
- * anything else. The command line is always the same. Standard input has three parts: the line
- * {@code exit}, the script preceded by a line with its length in bytes, and the script's own input.
+ * Passes a script to bash so that the account's login shell never parses it. That shell may be
+ * tcsh, fish or any other. The command line is always the same. Standard input has three parts: the
+ * line {@code exit}, the script preceded by a line with its length in bytes, and the script's own
+ * input.
  *
  * <p>The first line stops any other shell that reads the input by mistake, as after an {@code exec
- * zsh} in {@code ~/.bashrc}. It also keeps a password that sudo did not consume from being run. The
- * length keeps a script that was cut off from being run.
+ * zsh} in {@code ~/.bashrc}. It also prevents a password that sudo did not read from being run as a
+ * command. The length prevents a truncated script from running.
  */
 final class ScriptInput {
   /** One line without {@code !} or a backslash, so that every shell reads the quotes alike. */

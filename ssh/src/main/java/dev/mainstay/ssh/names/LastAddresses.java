@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The addresses that names last resolved to, one line each: {@code NAME ADDRESS...}. They keep a
+ * The last known addresses of each name, one line per name: {@code NAME ADDRESS...}. They keep a
  * cluster manageable while DNS is unavailable. The file is only a cache, so its errors are ignored.
  */
 record LastAddresses(Path file) {
