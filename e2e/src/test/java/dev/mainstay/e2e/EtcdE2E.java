@@ -373,7 +373,7 @@ final class EtcdE2E {
     CLUSTER.on("m3", "umount /var/lib/etcd/member");
     assertThat(restore.exit()).as(restore.toString()).isEqualTo(1);
     assertThat(restore.err())
-        .contains("undone: every master runs on its previous data")
+        .contains("rolled back: every master runs on its previous data")
         .containsOnlyOnce("Type the name of the cluster");
     CLUSTER.isHealthy(Duration.ofMinutes(1));
     assertThat(value("m1", "kept")).isEqualTo("yes");

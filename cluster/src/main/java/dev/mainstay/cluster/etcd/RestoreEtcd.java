@@ -224,16 +224,16 @@ public final class RestoreEtcd {
           .filter(result -> !result.isDone())
           .forEach(result -> failed.add(result.report()));
       if (failed.isEmpty()) {
-        told.accept(Message.of("the restore was undone: every master runs on its previous data"));
+        told.accept(Message.of("the restore was rolled back: every master runs on its previous data"));
         return;
       }
       told.accept(
           Message.of(
-              "the restore was not undone on every master; run %s to finish:",
+              "the restore was not rolled back on every master; run %s to finish:",
               mainstay("etcd undo")));
       failed.forEach(told);
     } catch (Failure refused) {
-      told.accept(Message.from("the restore was not undone: " + refused.getMessage()));
+      told.accept(Message.from("the restore was not rolled back: " + refused.getMessage()));
       told.accept(
           Message.of(
               "%s can roll back the restore, unless a master already runs with the restored data",
