@@ -134,7 +134,7 @@ final class ManifestJson {
   private static String text(JsonNode node, String key) {
     JsonNode value = node.path(key);
     if (!value.isString()) {
-      throw new IllegalArgumentException("there is no string under \"" + key + "\"");
+      throw new IllegalArgumentException("the key \"" + key + "\" is missing or is not a string");
     }
     return value.asString();
   }

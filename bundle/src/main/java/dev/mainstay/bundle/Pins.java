@@ -220,7 +220,7 @@ public record Pins(
     String version = versions.get(name);
     if (version == null) {
       throw new IllegalStateException(
-          "the pins of Kubernetes " + kubernetes + " have no entry for " + name);
+          "Mainstay does not know which version of " + name + " belongs to Kubernetes " + kubernetes);
     }
     return version;
   }

@@ -172,7 +172,7 @@ class BundleTest {
 
     assertThatThrownBy(() -> Bundle.open(directory))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining("not a path inside the bundle: ../kubelet");
+        .hasMessageContaining("has a path outside the bundle: ../kubelet");
   }
 
   private Bundle bundle(Artifact... artifacts) throws IOException {

@@ -129,7 +129,7 @@ public final class InitOperation {
         deleteIfExists(scratch);
       }
     } catch (IOException broken) {
-      throw new UncheckedIOException("cannot write beside " + file, broken);
+      throw new UncheckedIOException("cannot write to the directory of " + file, broken);
     }
   }
 

@@ -57,7 +57,7 @@ public final class RecoverOperation extends SinglePlanOperation {
     }
     return Message.of(
         """
-        The cluster is running on one master and has no redundancy. To restore it:
+        The cluster is running on one master and has no redundancy. To restore redundancy:
         1. Never start the lost masters again with their old data.
         2. In the cluster file, set their addresses to those of empty machines.
         3. Remove the host keys of the old machines from %s.

@@ -221,7 +221,7 @@ public final class RestoreOperation implements Operation {
     if (planned.endsOnly()) {
       notes.add(
           Message.of(
-              "%s has already restored this backup, and all masters are serving its data. Only the"
+              "An earlier attempt (%s) has already restored this backup, and all masters are serving its data. Only the"
                   + " remaining steps run now. %s",
               planned.id(), LATER_WRITES));
     } else if (planned.goesOn()) {

@@ -110,7 +110,7 @@ final class Preflight {
     if (free < hosts * (256L << 20)) {
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_DISK_FULL,
-          "%s has only %s MB free, but %s hosts need 256 MB each to start, and 2 GB each with Kubernetes"
+          "%s has only %s MB free, but each of the %s hosts needs 256 MB to start and 2 GB to run Kubernetes"
               .formatted(directory, free >> 20, hosts),
           "Free disk space, or set XDG_DATA_HOME to a directory on another disk.");
     }

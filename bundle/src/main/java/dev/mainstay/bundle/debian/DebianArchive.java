@@ -148,7 +148,7 @@ public final class DebianArchive {
       throw new BundleException(
           BundleError.UNEXPECTED_SERVER_RESPONSE,
           address.toString(),
-          "this is the release file of \"%s\", not of %s"
+          "this release file is for Debian \"%s\", but Mainstay needs Debian %s"
               .formatted(release.field("Codename"), suite),
           "Check the URL of the mirror.");
     }

@@ -120,7 +120,7 @@ public final class GoToolchain {
       throw new BundleException(
           BundleError.GO_VERSION_TOO_OLD,
           go.toString(),
-          "this is %s, but Kubernetes %s requires go%s"
+          "the installed Go version is %s, but Kubernetes %s requires go%s"
               .formatted(version, pins.kubernetes(), required),
           Message.of(
               "%s To let Go download the newer toolchain itself, set GOTOOLCHAIN=auto.", GET_GO));

@@ -181,7 +181,7 @@ public final class OciArchive {
         }
       }
     }
-    throw new IOException(archive + " does not have " + file);
+    throw new IOException("the image archive " + archive + " does not contain " + file);
   }
 
   private static Map<String, byte[]> docker(String image, Blob config, List<Blob> layers) {

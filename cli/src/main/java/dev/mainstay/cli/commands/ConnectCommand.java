@@ -126,7 +126,7 @@ public final class ConnectCommand implements Callable<Integer> {
         terminal.tell(ConnectText.opened(cluster, connection));
         mergedInto.ifPresent(file ->
             terminal.tell(
-                "Until then, %s has the context %s."
+                "While this command runs, %s has the context %s."
                     .formatted(file, connection.kubeconfig().currentContext())));
         terminal.show("export KUBECONFIG=" + Shell.word(connection.file().toString()));
       }

@@ -128,7 +128,7 @@ public final class InitCommand implements Callable<Integer> {
                 Counts.of(spec.workers().size(), "worker")));
     if (!recovered.missingFiles().isEmpty()) {
       terminal.show(
-          "    The cluster has no copy of %s. Put these files beside the cluster file. The masters have the API server's files in %s."
+          "    The stored configuration does not include these files: %s. Put them beside the cluster file. The masters have the API server's files in %s."
               .formatted(String.join(", ", recovered.missingFiles()), ApiServerFlags.FOLDER));
     }
     terminal.show(

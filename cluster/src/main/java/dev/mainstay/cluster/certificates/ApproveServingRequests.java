@@ -68,11 +68,11 @@ final class ApproveServingRequests {
               : waiting.stream()
                   .limit(NAMES_SHOWN)
                   .map(node -> node.name() + objections.getOrDefault(node.name(), ""))
-                  .collect(Collectors.joining(", ", "no serving certificate on ", ""));
+                  .collect(Collectors.joining(", ", "still waiting for ", ""));
       if (System.nanoTime() - giveUp >= 0 || remote.endsWaits()) {
         throw new Failure.Failed(
             CertificateError.SERVING_CERTIFICATE_MISSING,
-            "the kubelets' certificate signing requests could not be approved: " + state,
+            "not every kubelet received its serving certificate: " + state,
             "Check `kubectl get csr`, and `journalctl -u kubelet` on the node. Then run the same"
                 + " command again.");
       }
@@ -97,7 +97,7 @@ final class ApproveServingRequests {
           } else {
             objections.put(
                 request.node().name(),
-                " (%s is not approved: %s)".formatted(request.name(), request.objection()));
+                " (request %s was not approved, because %s)".formatted(request.name(), request.objection()));
           }
         }
         if (genuine.isEmpty()

@@ -261,8 +261,7 @@ public final class PlanRenewal {
                 : ended ? StepReason.CERTIFICATE_ENDED : StepReason.CERTIFICATE_DUE,
             "renew the kubelet's "
                 + String.join(" and ", overdue.stream().map(KubeletCertificate::word).toList())
-                + " certificate and restart the kubelet"
-                + (damaged.isEmpty() ? "" : ": " + damaged),
+                + " certificate and restart the kubelet" + (damaged.isEmpty() ? "" : ", because " + damaged),
             Disruption.NODE,
             Set.of(),
             new CertificateAction.RenewKubelet(node, signer, overdue)));
@@ -336,7 +335,7 @@ public final class PlanRenewal {
                             : StepReason.RENEWAL_ASKED,
             what(host, names)
                 + (lacksNames
-                    ? ", with the names " + String.join(", ", spec.certificates().certSANs())
+                    ? ", so that the API server certificate includes " + String.join(", ", spec.certificates().certSANs())
                     : "")
                 + (quorumWithout
                     ? ""

@@ -89,7 +89,7 @@ final class PlanRepairs {
             Problem.error(
                 CertificateError.CA_KEY_MISSING,
                 node.name().value(),
-                "%s is damaged, and this master cannot sign with %s"
+                "the %s certificate is damaged, and this master cannot reissue it without an intact CA certificate and CA key (%s)"
                     .formatted(name.word(), name.authority().key()),
                 "Issue a new certificate on the machine that has the CA key, and copy it to the"
                     + " master."));
@@ -115,7 +115,7 @@ final class PlanRepairs {
             PlanDraft.id(PHASE, node),
             node.name().value(),
             StepReason.CERTIFICATE_DAMAGED,
-            "%s, and restart the kubelet: %s"
+            "%s, and restart the kubelet (%s)"
                 .formatted(
                     String.join(", ", parts), damage.describe(file -> file.startsWith("/etc/"))),
             Disruption.NODE,

@@ -194,7 +194,7 @@ final class RenewMaster {
           .isLike(was.get(), its -> name == KubeadmCertificate.APISERVER && mayGo.test(its))) {
         wrong.add(
             name.file()
-                + " is now issued for %s %s by %s, but was issued for %s %s by %s"
+                + " has a different identity after the renewal: it now has the subject %s, the names %s and the issuer %s; before, it had the subject %s, the names %s and the issuer %s"
                     .formatted(
                         is.get().subject(),
                         is.get().names(),

@@ -91,10 +91,10 @@ public final class ServingRequests {
         .get()
         .subject()
         .equals("CN=" + spec.path("username").asString("") + ",O=system:nodes")) {
-      return "its subject is " + request.get().subject();
+      return "it has the unexpected subject " + request.get().subject();
     }
     if (!spec.path("usages").valueStream().map(JsonNode::asString).allMatch(USAGES::contains)) {
-      return "its usages are " + spec.path("usages");
+      return "it requests the unexpected key usages " + spec.path("usages");
     }
     return request.get().names().stream()
         .filter(name -> !belongsTo(node, name))

@@ -173,7 +173,7 @@ final class PlanDrill {
         .ifPresent(why -> {
           throw new Failure.Refused(
               DrillError.DRILL_QUORUM_AT_RISK,
-              fault.word() + " on " + target.name() + " is not safe: " + why,
+              "the fault " + fault.word() + " on " + target.name() + " is not safe: " + why,
               Message.of(
                   "No fault was injected. To survive the loss of a master, a cluster needs three"
                       + " masters that can reach each other. Run %s to check them.",

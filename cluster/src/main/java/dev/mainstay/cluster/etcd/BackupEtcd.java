@@ -216,9 +216,7 @@ public final class BackupEtcd {
             .run(RemoteCommand.of(Scripts.script("etcd/authorities")).within(READING));
     if (!keys.isSuccess()) {
       return Optional.of(
-          "the cluster's CA keys are not included, so this backup can be restored only while at"
-              + " least one master survives: "
-              + keys.tail(1));
+          "the cluster's CA keys are not included (" + keys.tail(1) + "), so this backup can be restored only while at least one master survives");
     }
     Path beside = BackupFile.keysOf(file);
     Path part = BackupFolder.part(beside);

@@ -143,8 +143,8 @@ public record Peers(Map<String, Set<String>> misses) {
         !costs
             ? ""
             : canLose < 0
-                ? " Until then, etcd cannot form a quorum."
-                : " Until then, losing another member can break the quorum.";
+                ? " Until this is fixed, etcd cannot form a quorum."
+                : " Until this is fixed, losing another member can break the quorum.";
     return severed(living).stream()
         .map(pair -> {
           Problem problem =

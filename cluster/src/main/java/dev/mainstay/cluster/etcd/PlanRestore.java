@@ -49,8 +49,7 @@ public final class PlanRestore {
   public static final Message GO_ON =
       Message.of(
           "If the restore or recovery is still running, wait for it. If it was interrupted, run its"
-              + " command again to resume it, or run %s to roll it back. If it finished on the"
-              + " other masters without this one, run %s.",
+              + " command again to resume it, or run %s to roll it back. If it finished on the other masters but skipped this master, rejoin this master with %s.",
           mainstay("etcd undo"), mainstay("apply --replace NAME"));
 
   static final String KEEP = "etcd/keep";
@@ -320,8 +319,8 @@ public final class PlanRestore {
               throw new Failure.Refused(
                   EtcdError.RESTORE_CONFLICT,
                   one.isRecovery()
-                      ? "%s: the recovery %s has not finished".formatted(master.name(), one.id())
-                      : "%s: the restore %s of a different snapshot (SHA-256 %s) has not finished"
+                      ? "%s: an earlier recovery (%s) has not finished".formatted(master.name(), one.id())
+                      : "%s: an earlier restore of a different snapshot has not finished (%s, snapshot SHA-256 %s)"
                           .formatted(master.name(), one.id(), one.snapshot().orElse("")),
                   Message.of(
                       "Finish it first with %s, or roll it back with %s.",
@@ -384,12 +383,10 @@ public final class PlanRestore {
                         .orElse(false));
         throw new Failure.Refused(
             EtcdError.RESTORE_CONFLICT,
-            "%s is not part of the restore %s that is in progress on %s"
-                .formatted(master.name(), id, names),
+            "a restore (%s) is in progress on %s, but %s is not part of it".formatted(id, names, master.name()),
             started && othersWentOn
                 ? Message.of(
-                    "Nothing was changed. The other masters are running without the restored data."
-                        + " Run %s.",
+                    "Nothing was changed. The restored data is only on %s; the rest of the cluster still runs with the old data. To discard the restored data and rejoin %s, run %s.", names, names,
                     mainstay("apply --replace " + names.replace(", ", " --replace ")))
                 : Message.of(
                     "Nothing was changed. Run %s to roll back the unfinished restore, then restore"

@@ -102,7 +102,7 @@ final class RecoveryGuard {
     if (survivors.size() >= view.quorum()) {
       throw new Failure.Refused(
           EtcdError.QUORUM_CAN_RETURN,
-          "%s of %s members are reachable and still have their data (%s), and a quorum needs only %s"
+          "a recovery is not needed yet: %s of %s members are reachable and still have their data (%s), and a quorum needs only %s"
               .formatted(survivors.size(), view.voters(), names(survivors), view.quorum()),
           "Nothing was changed, because etcd can regain its quorum. Check `systemctl status"
               + " kubelet` and `crictl ps -a --name etcd` on each of these masters. If the data of"
@@ -129,8 +129,7 @@ final class RecoveryGuard {
           "%s came back and %s a quorum while the recovery on %s was unfinished"
               .formatted(names(alive), alive.size() == 1 ? "has" : "have", begun.name()),
           started
-              ? "Nothing was changed. There are now two clusters. Either power off %s immediately, or wipe %s and lose what was written to it since the recovery."
-                  .formatted(names(alive), begun.name())
+              ? "Nothing was changed. There are now two clusters. To keep the recovered one, power off %s immediately. To keep the original one, wipe %s and lose what was written to it since the recovery.".formatted(names(alive), begun.name())
               : Message.of(
                   "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins"
                       + " the other masters.",
@@ -183,7 +182,7 @@ final class RecoveryGuard {
   static Failure.Refused unfinishedRestore(NodeSpec master, Restoring restore) {
     return new Failure.Refused(
         EtcdError.RESTORE_CONFLICT,
-        "%s: the restore %s has not finished".formatted(master.name(), restore.id()),
+        "%s: an earlier restore (%s) has not finished".formatted(master.name(), restore.id()),
         Message.of(
             "Finish the restore with %s, or roll it back with %s. Pass `--lost NAME` for each"
                 + " master that is permanently lost. If too few masters are left for either"

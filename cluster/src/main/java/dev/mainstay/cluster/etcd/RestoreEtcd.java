@@ -147,7 +147,7 @@ public final class RestoreEtcd {
           String.valueOf(broken.getMessage()),
           served
               ? Message.of("Nothing was changed. %s", broken.remedy())
-              : "Nothing was changed. The backup's metadata file is missing, and no running etcd member can verify the backup. Copy that file from the backup's original directory to %s."
+              : "Nothing was changed. The backup's metadata file is missing, and no running etcd member can verify the backup. Copy the metadata file from the backup's original directory to %s."
                   .formatted(BackupFile.recordOf(file.path())));
     }
   }

@@ -107,11 +107,10 @@ public final class UndoEtcd {
                 view.healthy().stream().anyMatch(healthy -> !isIn(view, healthy, restore));
             throw new Failure.Refused(
                 EtcdError.UNDO_TOO_LATE,
-                "%s already runs with the data of %s".formatted(other.name(), restore.id()),
+                "it is too late to roll back, because %s already runs with the data of %s".formatted(other.name(), restore.id()),
                 othersWentOn
                     ? Message.of(
-                        "Nothing was changed. The operation finished on the other masters without"
-                            + " this one. Run %s.",
+                        "Nothing was changed. The rest of the cluster is running without that data. To discard it and rejoin %s, run %s.", other.name(),
                         mainstay("apply --replace " + other.name()))
                     : Message.of(
                         "Nothing was changed. Finish the interrupted operation with %s.", goOn));

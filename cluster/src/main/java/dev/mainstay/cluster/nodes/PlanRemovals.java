@@ -156,10 +156,10 @@ public final class PlanRemovals {
       throw new Failure.Refused(
           NodeError.REMOVAL_QUORUM_AT_RISK,
           removal.node().name()
-              + " cannot be removed, because the remaining etcd members could not form a quorum: "
+              + " cannot be removed, because the remaining etcd members could not form a quorum:\n  "
               + severed.stream()
                   .map(problem -> problem.where() + ": " + problem.what())
-                  .collect(joining("; ")),
+                  .collect(joining("\n  ")),
           Message.of("Nothing was changed. %s", severed.getFirst().remedy()));
     }
   }

@@ -74,7 +74,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     StaticPod.flag(backup.manifests().getOrDefault("etcd", ""), "name")
         .filter(name -> !name.endsWith("." + spec.domain()))
         .ifPresent(name ->
-            otherwise.add("domain: %s instead of the domain of %s".formatted(spec.domain(), name)));
+            otherwise.add("domain: %s instead of %s".formatted(spec.domain(), name.substring(name.indexOf('.') + 1))));
     if (StaticPod.flag(
                 backup.manifests().getOrDefault("kube-apiserver", ""), LastingSettings.ENCRYPTION)
             .isPresent()
@@ -86,8 +86,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     if (!otherwise.isEmpty()) {
       throw new Failure.Refused(
           NodeError.BACKUP_SETTINGS_DIFFER,
-          "the cluster file differs from the settings that the backed-up cluster was created with: "
-              + String.join("; ", otherwise),
+          "the cluster file changes settings that the backed-up cluster was created with:\n  " + String.join("\n  ", otherwise),
           "Nothing was changed. Put the original settings in the cluster file.");
     }
     return new Rebuild(

@@ -133,7 +133,7 @@ public final class ClusterHealth {
                     .flatMap(seen -> seen.pressures().stream())
                     .map(what -> node.name() + " has " + what + " pressure"))
             .collect(Collectors.joining(", "));
-    return pressed.isEmpty() ? "" : " (" + pressed + " and rejects new pods)";
+    return pressed.isEmpty() ? "" : " (" + pressed + ", so new pods are rejected there)";
   }
 
   /** Those of kubeadm's add-ons that somebody deleted and the cluster needs. */

@@ -177,8 +177,7 @@ public final class Preflight {
             Problem.error(
                 ProvisionError.CLONED_HOST,
                 where,
-                "the machine ID has changed from %s to %s since the host became a node, so it may be a clone of %s"
-                    .formatted(identity.machineId(), seen.machine().machineId(), identity.node()),
+                "this host may be a clone of the machine that joined as %s: its machine ID has changed from %s to %s".formatted(identity.node(), identity.machineId(), seen.machine().machineId()),
                 "Give this address back to the node's original machine. If you changed the ID deliberately, update it in %s on the host."
                     .formatted(NodeIdentity.PATH)));
       }

@@ -105,7 +105,7 @@ final class NodeDriftProblems {
     drift
         .proxyElsewhere()
         .filter(_ -> drift.hosts().isEmpty())
-        .ifPresent(to -> differs.add("the running local proxy forwards to " + to));
+        .ifPresent(to -> differs.add("the running local proxy forwards to " + to + ", which does not match the cluster file"));
     NodeDrift nodeDrift = NodeDrift.of(spec, node, host, facts.api());
     nodeDrift
         .move()

@@ -9,12 +9,12 @@ read_stage
 case $restore:$stage in
   "$1":*) echo "prepared before"; exit 0 ;;
   *:started)
-    etcdctl_here endpoint health --command-timeout 5s > /dev/null 2>&1 || fail other-restore-unfinished "the restore $restore has not finished on this host (stage: $stage)" 6
+    etcdctl_here endpoint health --command-timeout 5s > /dev/null 2>&1 || fail other-restore-unfinished "an earlier restore ($restore) has not finished on this host (stage: $stage)" 6
     # it serves, which nobody noted
     keep_aside "$restore"
     remember_stage "$restore" "$sha256_of_restore" 'done'
     ;;
-  *:stopped | *:swapped) fail other-restore-unfinished "the restore $restore has not finished on this host (stage: $stage)" 6 ;;
+  *:stopped | *:swapped) fail other-restore-unfinished "an earlier restore ($restore) has not finished on this host (stage: $stage)" 6 ;;
 esac
 # what comes to nothing must not stay on the disk of an etcd that serves
 forget() { rm -rf $fresh $restores/snapshot.db; }

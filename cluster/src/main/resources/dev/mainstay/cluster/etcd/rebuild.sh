@@ -11,11 +11,11 @@ case $restore:$stage in
   "$1":*) ;;
   *:started)
     # the data of a restore is as good as what was there before
-    [ "$sha256_of_restore" != recover ] || fail other-restore-unfinished "the recovery $restore has not finished on this host (stage: $stage)" 6
+    [ "$sha256_of_restore" != recover ] || fail other-restore-unfinished "an earlier recovery ($restore) has not finished on this host (stage: $stage)" 6
     keep_aside "$restore"
     stage=''
     ;;
-  *:stopped | *:swapped) fail other-restore-unfinished "the restore $restore has not finished on this host (stage: $stage)" 6 ;;
+  *:stopped | *:swapped) fail other-restore-unfinished "an earlier restore ($restore) has not finished on this host (stage: $stage)" 6 ;;
   *) stage='' ;;
 esac
 lost=$restores/lost-$1.db

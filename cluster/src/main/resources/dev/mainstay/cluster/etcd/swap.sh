@@ -2,7 +2,7 @@
 # Needs: restore step-lock
 one_at_a_time
 read_stage
-[ "$restore" = "$1" ] || die "restore $1 is not prepared on this host"
+[ "$restore" = "$1" ] || die "the restored data ($1) is not prepared on this host"
 case $stage in
   swapped | started | done) exit 0 ;;
   stopped) ;;

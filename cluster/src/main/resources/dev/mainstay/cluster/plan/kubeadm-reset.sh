@@ -7,7 +7,7 @@ if [ "$1" = aside ]; then
 else
   stage=$(tr -dc a-z 2> /dev/null < /etc/mainstay/stage) || true
   case $stage in '' | joined | provisioned) ;; *) stage=started ;; esac
-  [ "${stage:--}" = "$1" ] || fail host-changed-during-run "another run has moved this host from stage $1 to stage ${stage:--}" 75
+  [ "${stage:--}" = "$1" ] || fail host-changed-during-run "another run has changed this host since the plan was made (its setup stage was $1 and is now ${stage:--})" 75
 fi
 # what a restore put aside and had no room for elsewhere
 keep_aside ''

@@ -15,7 +15,7 @@ close_stale() {
   left=$(connections "$filter" | grep -xF "$before") || return 0
   # This kernel cannot close connections (no CONFIG_INET_DIAG_DESTROY), so restart the processes that own them.
   systemctl try-restart mainstay-proxy.service
-  echo "this kernel cannot close connections: the local proxy was restarted instead"
+  echo "the local proxy was restarted to drop its stale connections, because this kernel cannot close connections directly"
   # Restart etcd only if the host no longer has etcd's own address, so that the member is disconnected anyway. Otherwise the quorum may
   # depend on this member.
   own=$(printf '%s\n' "$left" | sed 's/^\[::ffff:\([0-9.]*\)\].*/\1/; t; s/^\[\([^]]*\)\].*/\1/; t; s/:.*//' | sort -u | grep -xF -f $stale) || return 0

@@ -110,7 +110,7 @@ final class PlanRenewalTest {
     assertThat(renewal(renewal, "m1").names()).containsExactly(KubeadmCertificate.APISERVER);
     assertThat(renewal(renewal, "m1").forMoreNames()).isTrue();
     assertThat(steps(renewal).getFirst().what())
-        .isEqualTo("renew apiserver, with the names k8s.example.com");
+        .isEqualTo("renew apiserver, so that the API server certificate includes k8s.example.com");
     assertThat(steps(renewal).getFirst().reason()).isEqualTo(StepReason.CERTIFICATE_LACKS_NAMES);
   }
 

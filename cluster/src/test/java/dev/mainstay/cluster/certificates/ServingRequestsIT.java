@@ -89,9 +89,9 @@ final class ServingRequestsIT {
   void rejectsAnotherSubjectAnotherUsageAndMalformedRequests() throws Exception {
     String genuine = request(USER, OWN);
     assertThat(objections(request("system:node:m1.demo.internal", OWN)).getFirst())
-        .startsWith("its subject is");
+        .startsWith("it has the unexpected subject");
     assertThat(objections(USER, genuine, "client auth", "").getFirst())
-        .startsWith("its usages are");
+        .startsWith("it requests the unexpected key usages");
     assertThat(objections(genuine + genuine)).containsExactly("it is malformed");
     assertThat(objections(genuine.replaceFirst("\n.*\n", "\n"))).containsExactly("it is malformed");
   }

@@ -153,7 +153,7 @@ final class PlannerRefusalTest extends PlannerCase {
             SPEC.certificates());
     assertThatThrownBy(() -> plan(network, Optional.of(Fixture.api(SPEC, bundle)), allFinished()))
         .hasMessageEndingWith(
-            ": network.pods: 10.100.0.0/16 instead of 10.244.0.0/16; network.plugin: none instead"
+            ":\n  network.pods: 10.100.0.0/16 instead of 10.244.0.0/16\n  network.plugin: none instead"
                 + " of flannel");
 
     FakeHost founder = host("m1", Stage.JOINED);
@@ -169,7 +169,7 @@ final class PlannerRefusalTest extends PlannerCase {
     assertThatThrownBy(() -> plan(network, Optional.empty(), founder))
         .as("kubeadm made it, and the run broke off")
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageEndingWith(": network.pods: 10.100.0.0/16 instead of 10.244.0.0/16");
+        .hasMessageEndingWith(":\n  network.pods: 10.100.0.0/16 instead of 10.244.0.0/16");
     assertThat(plan(SPEC, Optional.empty(), founder).isEmpty()).isFalse();
   }
 
@@ -190,7 +190,7 @@ final class PlannerRefusalTest extends PlannerCase {
     assertThatThrownBy(
             () -> plan(withFlag("service-account-issuer", "https://other", ""), api, hosts))
         .hasMessageEndingWith(
-            ": apiServer.service-account-issuer: https://other instead of"
+            ":\n  apiServer.service-account-issuer: https://other instead of"
                 + " https://kubernetes.default.svc.cluster.local");
     String encryption = "encryption-provider-config";
     String path = ApiServerFlags.path(encryption);

@@ -104,7 +104,7 @@ final class PlanRecoveryTest {
   void refusesWhileEnoughMastersHaveTheirData() {
     refused(new FakeEtcd(3).dead("m1").silent("m2", 10).alone("m3", 1234))
         .hasMessageContaining(
-            "2 of 3 members are reachable and still have their data (m2, m3), and a quorum needs"
+            "a recovery is not needed yet: 2 of 3 members are reachable and still have their data (m2, m3), and a quorum needs"
                 + " only 2");
   }
 
@@ -320,7 +320,7 @@ final class PlanRecoveryTest {
                 .dead("m2")
                 .silent("m3", 1234)
                 .at("m3", "restore-x", "5".repeat(64), Step.SWAPPED))
-        .hasMessageContaining("the restore restore-x has not finished");
+        .hasMessageContaining("an earlier restore (restore-x) has not finished");
   }
 
   @Test

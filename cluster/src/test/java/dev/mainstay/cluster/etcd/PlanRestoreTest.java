@@ -272,7 +272,7 @@ final class PlanRestoreTest {
             Failure.Refused.class,
             refused -> assertThat(refused.advice()).contains("mainstay apply --replace m3"))
         .hasMessageContaining(
-            "m1 is not part of the restore restore-old that is in progress on m3");
+            "a restore (restore-old) is in progress on m3, but m1 is not part of it");
   }
 
   @Test
@@ -301,10 +301,10 @@ final class PlanRestoreTest {
     FakeEtcd etcd = new FakeEtcd(1).at("m1", "restore-old", "6".repeat(64), Step.STOPPED);
     assertThatThrownBy(() -> plan(etcd))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("the restore restore-old of a different snapshot");
+        .hasMessageContaining("an earlier restore of a different snapshot has not finished (restore-old,");
     assertThatThrownBy(() -> plan(new FakeEtcd(1).recovering("m1", "recover-1", Step.SWAPPED)))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("the recovery recover-1 has not finished");
+        .hasMessageContaining("an earlier recovery (recover-1) has not finished");
   }
 
   @Test
@@ -312,6 +312,7 @@ final class PlanRestoreTest {
     FakeEtcd etcd = new FakeEtcd(3).at("m1", "restore-old", SHA, Step.SWAPPED);
     assertThatThrownBy(() -> plan(etcd))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("is not part of the restore restore-old");
+        .hasMessageContaining("a restore (restore-old) is in progress on")
+        .hasMessageContaining("is not part of it");
   }
 }

@@ -58,7 +58,7 @@ final class RecoverEtcdTest {
             "",
             """
             mainstay-error: master-still-running
-            a master that this machine cannot reach is still running: m2 (port 2379)
+            a master is still running, although Mainstay cannot reach it: m2 (port 2379)
             """));
     assertThatThrownBy(this::plan)
         .isInstanceOfSatisfying(
@@ -68,7 +68,7 @@ final class RecoverEtcdTest {
                     .contains("Restore access to that master", "--lost NAME"))
         .hasMessageContaining("m1 (10.77.0.11): ")
         .hasMessageContaining(
-            "was refused: a master that this machine cannot reach is still running: m2 (port"
+            "was refused: a master is still running, although Mainstay cannot reach it: m2 (port"
                 + " 2379)");
     assertThat(hosts.scripts()).doesNotContain("m1 etcd/rebuild");
   }

@@ -80,7 +80,7 @@ final class RestoreEtcdTest {
             refused ->
                 assertThat(refused.advice())
                     .contains(
-                        "Copy that file from the backup's original directory to "
+                        "Copy the metadata file from the backup's original directory to "
                             + file
                             + ".json"));
     Files.writeString(BackupFile.recordOf(file), BackupFileTest.record(SNAPSHOT).text());

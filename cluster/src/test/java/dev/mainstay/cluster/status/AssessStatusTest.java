@@ -121,7 +121,7 @@ final class AssessStatusTest {
         .extracting(Problem::what)
         .contains(
             "has disk pressure: the kubelet rejects new pods and may evict running ones",
-            "0 of 2 pods are ready (m1 has disk pressure and rejects new pods)");
+            "0 of 2 pods are ready (m1 has disk pressure, so new pods are rejected there)");
   }
 
   @Test

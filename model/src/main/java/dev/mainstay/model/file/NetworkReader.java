@@ -240,7 +240,7 @@ final class NetworkReader {
             ClusterFileError.POD_NETWORK_TOO_SMALL,
             at,
             what,
-            "Pods cannot run on the remaining nodes. Set network.pods to a wider network.");
+            "Pods cannot run on the remaining nodes. Set network.pods to a larger network.");
       }
     }
   }
@@ -267,8 +267,7 @@ final class NetworkReader {
           yaml.error(
               ClusterFileError.NETWORK_SIZE_UNSUPPORTED,
               value,
-              "%s is wider than /%s, the widest network for %s that kubeadm accepts"
-                  .formatted(cidr, widths.widest(), key),
+              "%s is too large: the largest network that kubeadm accepts for %s is a /%s".formatted(cidr, key, widths.widest()),
               advice);
         } else if (cidr.prefix() > narrowest) {
           String why =
@@ -281,7 +280,7 @@ final class NetworkReader {
           yaml.error(
               ClusterFileError.NETWORK_SIZE_UNSUPPORTED,
               value,
-              "%s is narrower than /%d: %s".formatted(cidr, narrowest, why),
+              "%s is too small (the smallest allowed network is a /%d): %s".formatted(cidr, narrowest, why),
               advice);
         }
       }

@@ -91,7 +91,7 @@ public record StrayCharacters(String meant, List<Problem> problems) {
     return Problem.error(
         ClusterFileError.STRAY_CHARACTER,
         places.getFirst(),
-        "%s (U+%04X)%s%s"
+        "unexpected character: %s (U+%04X)%s%s"
             .formatted(
                 String.valueOf(Character.getName(character)).toLowerCase(Locale.ROOT),
                 character,

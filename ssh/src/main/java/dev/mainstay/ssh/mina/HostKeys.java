@@ -122,7 +122,7 @@ final class HostKeys {
               + " a terminal, pass `--accept-new-host-keys`, or "
               + (login.isJumpHost()
                   ? "log in once with `ssh` to add the key to your known_hosts."
-                  : "set hostKey in the cluster file to the content of that file."),
+                  : "set hostKey in the cluster file to the content of that .pub file."),
           false);
     }
     pin(node, key);
