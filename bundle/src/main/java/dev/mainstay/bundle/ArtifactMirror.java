@@ -1,5 +1,6 @@
 package dev.mainstay.bundle;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.storage.FileModes;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public final class ArtifactMirror {
       throw new BundleException(
           BundleError.BUNDLE_EXPORT_FAILED,
           folder.toString(),
-          "cannot write to the directory: " + e.getMessage(),
+          "cannot write to the directory: " + FileErrors.reason(e),
           "Check its path, its permissions and the free disk space.",
           e);
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle;
 
+import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Architecture;
@@ -78,7 +79,7 @@ public final class Bundle {
       throw new BundleException(
           BundleError.BUNDLE_UNREADABLE,
           file.toString(),
-          "cannot read the file: " + e,
+          "cannot read the file: " + FileErrors.reason(e),
           "Check its permissions.",
           e);
     }
@@ -255,7 +256,7 @@ public final class Bundle {
     } catch (IOException e) {
       problems.add(
           Problem.error(
-              BundleError.BUNDLE_CORRUPTED, file.toString(), "cannot read the file: " + e, advice));
+              BundleError.BUNDLE_CORRUPTED, file.toString(), "cannot read the file: " + FileErrors.reason(e), advice));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import java.io.File;
@@ -261,7 +262,7 @@ public final class BundleCache {
     return new BundleException(
         BundleError.BUNDLE_UNREADABLE,
         directory.toString(),
-        "cannot read the bundle cache: " + cause.getMessage(),
+        "cannot read the bundle cache: " + FileErrors.reason(cause),
         "Check the permissions of the directory.",
         cause);
   }

@@ -1,5 +1,6 @@
 package dev.mainstay.engine;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.storage.FileModes;
@@ -113,7 +114,7 @@ public final class Journal<A> implements RunListener<A>, AutoCloseable {
     } catch (IOException broken) {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
-          "cannot write the journal of this run: " + broken.getMessage(),
+          "cannot write the journal of this run: " + FileErrors.reason(broken),
           "Free disk space on the control machine, then run the same command again. Completed steps"
               + " are not repeated.");
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.model;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -53,7 +54,7 @@ public sealed interface SecretSource {
       } catch (IOException unreadable) {
         throw new Failure.InvalidFile(
             ClusterFileError.SECRET_UNAVAILABLE,
-            key + ": cannot read " + file + ": " + unreadable,
+            key + ": cannot read " + file + ": " + FileErrors.reason(unreadable),
             advice);
       }
     }

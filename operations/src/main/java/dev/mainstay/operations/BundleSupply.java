@@ -1,5 +1,6 @@
 package dev.mainstay.operations;
 
+import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.ArtifactLock;
@@ -176,7 +177,7 @@ public final class BundleSupply {
           Problem.warning(
                   OperationError.LOCK_FILE_NOT_WRITABLE,
                   "bundle",
-                  "cannot write the lock file beside the cluster file: " + unwritable,
+                  "cannot write the lock file beside the cluster file: " + FileErrors.reason(unwritable),
                   Message.of(
                       "Run %s in a writable directory and commit the lock file.",
                       mainstay("bundle fetch")))

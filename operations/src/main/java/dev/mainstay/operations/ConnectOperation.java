@@ -1,5 +1,6 @@
 package dev.mainstay.operations;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.cluster.access.Credentials;
 import dev.mainstay.cluster.access.Kubeconfig;
 import dev.mainstay.cluster.access.KubeconfigFile;
@@ -134,7 +135,7 @@ public final class ConnectOperation {
     } catch (IOException broken) {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
-          "cannot read " + directory + ": " + broken,
+          "cannot read " + directory + ": " + FileErrors.reason(broken),
           "Check the owner and permissions of the directory.");
     }
     for (Path file : files) {
@@ -161,7 +162,7 @@ public final class ConnectOperation {
       remove(record);
     } catch (IOException broken) {
       notes.accept(
-          Message.report("cannot read " + record + ": " + broken, "", GeneralError.LOCAL_IO));
+          Message.report("cannot read " + record + ": " + FileErrors.reason(broken), "", GeneralError.LOCAL_IO));
     } catch (Failure failure) {
       notes.accept(failure.report());
     }
@@ -173,7 +174,7 @@ public final class ConnectOperation {
     } catch (IOException broken) {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
-          "cannot remove " + file + ": " + broken,
+          "cannot remove " + file + ": " + FileErrors.reason(broken),
           "Delete the file yourself, because it contains a private key.");
     }
   }

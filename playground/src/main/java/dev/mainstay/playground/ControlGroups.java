@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -109,7 +110,7 @@ final class ControlGroups {
     } catch (IOException e) {
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_CGROUP_FAILED,
-          "cannot create the cgroup %s under %s: %s".formatted(name, ROOT, e),
+          "cannot create the cgroup %s under %s: %s".formatted(name, ROOT, FileErrors.reason(e)),
           "Check that the cgroup file system is mounted and writable.",
           e);
     }

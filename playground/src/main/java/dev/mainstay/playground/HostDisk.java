@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.storage.WholeFile;
@@ -95,7 +96,7 @@ final class HostDisk {
           .map(line -> "    " + line)
           .collect(Collectors.joining("\n"));
     } catch (IOException e) {
-      return "    (cannot read the console log: " + e.getMessage() + ")";
+      return "    (cannot read the console log: " + FileErrors.reason(e) + ")";
     }
   }
 
@@ -127,7 +128,7 @@ final class HostDisk {
     } catch (IOException e) {
       throw new PlaygroundException(
           GeneralError.LOCAL_IO,
-          "cannot create the host's disk in " + directory + ": " + e,
+          "cannot create the host's disk in " + directory + ": " + FileErrors.reason(e),
           "Check the free disk space and the permissions of that directory.",
           e);
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Address;
@@ -224,7 +225,7 @@ public final class Playground {
     } catch (IOException e) {
       throw new PlaygroundException(
           GeneralError.LOCAL_IO,
-          "cannot create " + directory + ": " + e,
+          "cannot create " + directory + ": " + FileErrors.reason(e),
           "Check the permissions and the free disk space.",
           e);
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.GeneralError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ final class Preflight {
       }
     } catch (IOException e) {
       throw new PlaygroundException(
-          GeneralError.LOCAL_IO, "cannot read " + file + ": " + e.getMessage(), "", e);
+          GeneralError.LOCAL_IO, "cannot read " + file + ": " + FileErrors.reason(e), "", e);
     }
   }
 
@@ -140,7 +141,7 @@ final class Preflight {
     } catch (IOException e) {
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_SYSCTL_FAILED,
-          "cannot raise the kernel limit " + file + ": " + e.getMessage(),
+          "cannot raise the kernel limit " + file + ": " + FileErrors.reason(e),
           "Check that /proc/sys is writable.",
           e);
     }

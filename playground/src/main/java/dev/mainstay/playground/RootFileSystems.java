@@ -1,5 +1,6 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.bundle.debian.AptSettings;
 import dev.mainstay.bundle.debian.DebianMirror;
 import dev.mainstay.model.GeneralError;
@@ -86,7 +87,7 @@ final class RootFileSystems {
     } catch (IOException e) {
       throw new PlaygroundException(
           GeneralError.LOCAL_IO,
-          "cannot write to the cache " + cache + ": " + e,
+          "cannot write to the cache " + cache + ": " + FileErrors.reason(e),
           "Check the permissions and the free disk space.",
           e);
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.cli.commands;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
@@ -85,7 +86,7 @@ public final class CertsCommand {
           } catch (IOException broken) {
             throw new Failure.Failed(
                 GeneralError.LOCAL_IO,
-                "cannot write " + file + ": " + broken,
+                "cannot write " + file + ": " + FileErrors.reason(broken),
                 "Create the directory, or choose another file with `--prometheus`.");
           }
         }

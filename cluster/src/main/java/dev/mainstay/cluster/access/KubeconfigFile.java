@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.access;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -356,7 +357,7 @@ public final class KubeconfigFile {
     } catch (IOException broken) {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
-          "cannot write " + file + ": " + broken,
+          "cannot write " + file + ": " + FileErrors.reason(broken),
           "Check the free space and the permissions of the directory.");
     }
   }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons;
 
+import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Artifact;
@@ -57,7 +58,7 @@ public final class NetworkManifests {
       } catch (IOException unreadable) {
         throw new Failure.InvalidFile(
             AddonError.NETWORK_MANIFEST_UNREADABLE,
-            "network.manifests: cannot read " + file + ": " + unreadable.getMessage(),
+            "network.manifests: cannot read " + file + ": " + FileErrors.reason(unreadable),
             "Check that the file exists. Paths are relative to the cluster file.");
       }
     }

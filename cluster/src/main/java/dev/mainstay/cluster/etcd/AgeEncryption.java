@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.model.storage.FileErrors;
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
@@ -127,7 +128,7 @@ final class AgeEncryption {
     } catch (IOException unreadable) {
       throw new Failure.Usage(
           EtcdError.AGE_IDENTITY_INVALID,
-          "the identity file " + file + " cannot be read: " + unreadable,
+          "the identity file " + file + " cannot be read: " + FileErrors.reason(unreadable),
           "Check the path and the permissions of the file.");
     }
   }

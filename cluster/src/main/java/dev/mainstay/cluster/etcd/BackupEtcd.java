@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ObservationError;
@@ -132,7 +133,7 @@ public final class BackupEtcd {
       } catch (IOException broken) {
         throw new Failure.Failed(
             GeneralError.LOCAL_IO,
-            "the backup cannot be written: " + broken,
+            "the backup cannot be written: " + FileErrors.reason(broken),
             "Check the free space and the permissions of the target directory.");
       }
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
@@ -90,7 +91,7 @@ record BackupFile(
               "Pass one of the backup files in it.")
           : new Failure.Failed(
               GeneralError.LOCAL_IO,
-              path + " cannot be read: " + unreadable,
+              path + " cannot be read: " + FileErrors.reason(unreadable),
               "Check the permissions of the file.");
     }
   }

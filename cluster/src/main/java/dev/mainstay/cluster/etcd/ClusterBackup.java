@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -87,7 +88,7 @@ public final class ClusterBackup {
     } catch (IOException | Failure broken) {
       throw new Failure.Refused(
           EtcdError.BACKUP_KEYS_INVALID,
-          keys + " cannot be read: " + broken.getMessage(),
+          keys + " cannot be read: " + FileErrors.reason(broken),
           "Check that this file was created together with the backup. It is required to rebuild a"
               + " cluster that has lost all its masters.");
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
@@ -90,7 +91,7 @@ public final class ListBackups {
     } catch (IOException unreadable) {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
-          folder + " cannot be read: " + unreadable,
+          folder + " cannot be read: " + FileErrors.reason(unreadable),
           "Check the permissions of the directory.");
     }
   }

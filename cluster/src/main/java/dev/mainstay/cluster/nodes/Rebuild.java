@@ -52,7 +52,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             master.name()
                 + ": the cluster cannot be rebuilt on this host, because it is unreachable or is"
                 + " already a master",
-            "Nothing was changed. Run the same command again.");
+            "Nothing was changed. Make sure that this host is running and reachable, then run the same command again.");
       }
     }
     for (HostFacts host : seen.hosts().values()) {

@@ -168,7 +168,7 @@ public final class RemoteScripts {
     Message advice = Advice.on(code, node.name());
     String host = "%s (%s)".formatted(node.name(), node.address());
     if (output.exit() == REFUSED) {
-      return new Failure.Refused(code, host, doing + " was refused: " + message, advice);
+      return new Failure.Refused(code, host, "stopped while " + doing + ": " + message, advice);
     }
     return new Failure.Failed(
         code,

@@ -68,7 +68,7 @@ final class RecoverEtcdTest {
                     .contains("Restore access to that master", "--lost NAME"))
         .hasMessageContaining("m1 (10.77.0.11): ")
         .hasMessageContaining(
-            "was refused: a master is still running, although Mainstay cannot reach it: m2 (port"
+            "stopped while checking whether other masters are running: a master is still running, although Mainstay cannot reach it: m2 (port"
                 + " 2379)");
     assertThat(hosts.scripts()).doesNotContain("m1 etcd/rebuild");
   }

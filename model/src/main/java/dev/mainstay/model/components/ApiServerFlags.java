@@ -1,5 +1,6 @@
 package dev.mainstay.model.components;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.storage.YamlText;
 import dev.mainstay.model.yaml.YamlFile;
@@ -190,7 +191,7 @@ public final class ApiServerFlags {
       yaml.error(
           ClusterFileError.REFERENCED_FILE_UNUSABLE,
           at,
-          file + " cannot be read: " + unreadable.getMessage(),
+          file + " cannot be read: " + FileErrors.reason(unreadable),
           "");
     }
   }

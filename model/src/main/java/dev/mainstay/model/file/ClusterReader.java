@@ -1,5 +1,7 @@
 package dev.mainstay.model.file;
 
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Address;
@@ -107,7 +109,7 @@ public final class ClusterReader {
     } catch (IOException unreadable) {
       throw new Failure.InvalidFile(
           ClusterFileError.CLUSTER_FILE_UNREADABLE,
-          file + " cannot be read: " + unreadable.getMessage(),
+          file + " cannot be read: " + FileErrors.reason(unreadable),
           "Check the path and the permissions of the file.");
     }
   }

@@ -1,5 +1,6 @@
 package dev.mainstay.ssh.config;
 
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Failure;
 import dev.mainstay.ssh.SshError;
 import java.io.IOException;
@@ -48,7 +49,7 @@ record ConfigFile(Path directory, Path home) {
     } catch (IOException unreadable) {
       throw new Failure.Unreachable(
           SshError.SSH_CONFIG_UNREADABLE,
-          file + " cannot be read: " + unreadable.getMessage(),
+          file + " cannot be read: " + FileErrors.reason(unreadable),
           "Check its permissions, or set " + SshConfig.VARIABLE + "=none to ignore ssh_config.",
           false);
     }
