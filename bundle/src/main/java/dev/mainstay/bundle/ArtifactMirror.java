@@ -1,7 +1,7 @@
 package dev.mainstay.bundle;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.FileModes;
 import java.io.IOException;
 import java.nio.file.Files;

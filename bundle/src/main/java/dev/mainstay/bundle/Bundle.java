@@ -1,6 +1,5 @@
 package dev.mainstay.bundle;
 
-import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Architecture;
@@ -8,6 +7,7 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.storage.FileErrors;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -256,7 +256,10 @@ public final class Bundle {
     } catch (IOException e) {
       problems.add(
           Problem.error(
-              BundleError.BUNDLE_CORRUPTED, file.toString(), "cannot read the file: " + FileErrors.reason(e), advice));
+              BundleError.BUNDLE_CORRUPTED,
+              file.toString(),
+              "cannot read the file: " + FileErrors.reason(e),
+              advice));
     }
   }
 }

@@ -1,8 +1,8 @@
 package dev.mainstay.bundle;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.storage.FileErrors;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

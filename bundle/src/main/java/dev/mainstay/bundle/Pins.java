@@ -220,7 +220,10 @@ public record Pins(
     String version = versions.get(name);
     if (version == null) {
       throw new IllegalStateException(
-          "Mainstay does not know which version of " + name + " belongs to Kubernetes " + kubernetes);
+          "Mainstay does not know which version of "
+              + name
+              + " belongs to Kubernetes "
+              + kubernetes);
     }
     return version;
   }

@@ -1,7 +1,5 @@
 package dev.mainstay.cli;
 
-import dev.mainstay.ssh.Hosts;
-import dev.mainstay.operations.run.ManagedCluster;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -29,8 +27,10 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.operations.run.LockedPlan;
+import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.ssh.Hosts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -510,8 +510,7 @@ final class EtcdE2E {
     Result status = CLUSTER.mainstay("status");
     assertThat(status.exit()).as(status.toString()).isEqualTo(11);
     assertThat(status.out())
-        .contains(
-            "m1  this master is in a different etcd cluster", "mainstay apply --replace NAME")
+        .contains("m1  this master is in a different etcd cluster", "mainstay apply --replace NAME")
         .doesNotContain("m3  this master is in a different");
     Result members = CLUSTER.mainstay("etcd", "members");
     assertThat(members.out() + members.err())

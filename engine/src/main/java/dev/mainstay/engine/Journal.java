@@ -1,8 +1,8 @@
 package dev.mainstay.engine;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.FileModes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

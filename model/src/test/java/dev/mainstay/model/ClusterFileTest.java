@@ -132,20 +132,23 @@ final class ClusterFileTest {
         Arguments.of(
             "pods: 10.244.0.0/16",
             "pods: 10.244.0.0/25",
-            "cluster.yaml:12:17  network.pods: 10.244.0.0/25 is too small (the smallest allowed network is a /22): flannel"
-                + " requires room for four nodes"),
+            "cluster.yaml:12:17  network.pods: 10.244.0.0/25 is too small (the smallest allowed"
+                + " network is a /22): flannel requires room for four nodes"),
         Arguments.of(
             "pods: 10.244.0.0/16",
             "pods: 32.0.0.0/5",
-            "cluster.yaml:12:17  network.pods: 32.0.0.0/5 is too large: the largest network that kubeadm accepts for pods is a /8"),
+            "cluster.yaml:12:17  network.pods: 32.0.0.0/5 is too large: the largest network that"
+                + " kubeadm accepts for pods is a /8"),
         Arguments.of(
             "services: 10.96.0.0/12",
             "services: 11.0.0.0/8",
-            "cluster.yaml:12:42  network.services: 11.0.0.0/8 is too large: the largest network that kubeadm accepts for services is a /12"),
+            "cluster.yaml:12:42  network.services: 11.0.0.0/8 is too large: the largest network"
+                + " that kubeadm accepts for services is a /12"),
         Arguments.of(
             "services: 10.96.0.0/12",
             "services: 10.96.0.0/30",
-            "cluster.yaml:12:42  network.services: 10.96.0.0/30 is too small (the smallest allowed network is a /28)"),
+            "cluster.yaml:12:42  network.services: 10.96.0.0/30 is too small (the smallest allowed"
+                + " network is a /28)"),
         Arguments.of(
             "kind: Cluster",
             "certificates: {validity: 999999d}",

@@ -78,7 +78,8 @@ public final class ApplyOperation implements Operation {
       last = reachNextVersion(runner, request.afterReplacements());
       // one plan may stay at a version, to finish an upgrade that an earlier run started
       if (last.isDone() && version(last).compareTo(before) < (stayed ? 1 : 0)) {
-        throw new IllegalStateException("the upgrade made no progress: the cluster still runs Kubernetes " + before);
+        throw new IllegalStateException(
+            "the upgrade made no progress: the cluster still runs Kubernetes " + before);
       }
       stayed = version(last).equals(before);
     }

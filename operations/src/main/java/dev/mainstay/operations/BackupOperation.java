@@ -1,13 +1,16 @@
 package dev.mainstay.operations;
 
 import dev.mainstay.cluster.etcd.BackupEtcd;
-import dev.mainstay.ssh.Hosts;
 import dev.mainstay.cluster.etcd.ListBackups;
-import dev.mainstay.operations.run.ManagedCluster;
-import java.util.Optional;
-import java.nio.file.Path;
 import dev.mainstay.cluster.etcd.VerifyBackup;
-/** Creates, lists and verifies etcd backups. None of this changes the cluster, so it takes no lock. */
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Creates, lists and verifies etcd backups. None of this changes the cluster, so it takes no lock.
+ */
 public final class BackupOperation {
   private final ManagedCluster cluster;
 
@@ -29,7 +32,8 @@ public final class BackupOperation {
   }
 
   /** Verifies {@code backup}. An encrypted backup needs the age {@code identity} file. */
-  public VerifyBackup.Proof verify(Path backup, Optional<Path> identity) throws InterruptedException {
+  public VerifyBackup.Proof verify(Path backup, Optional<Path> identity)
+      throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
       return new VerifyBackup(hosts).verify(cluster.spec(), backup, identity);
     }

@@ -1,6 +1,5 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.ArtifactLock;
@@ -19,6 +18,7 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.UpstreamSpec;
+import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -177,7 +177,8 @@ public final class BundleSupply {
           Problem.warning(
                   OperationError.LOCK_FILE_NOT_WRITABLE,
                   "bundle",
-                  "cannot write the lock file beside the cluster file: " + FileErrors.reason(unwritable),
+                  "cannot write the lock file beside the cluster file: "
+                      + FileErrors.reason(unwritable),
                   Message.of(
                       "Run %s in a writable directory and commit the lock file.",
                       mainstay("bundle fetch")))

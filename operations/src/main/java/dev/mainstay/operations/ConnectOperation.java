@@ -1,6 +1,5 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.cluster.access.Credentials;
 import dev.mainstay.cluster.access.Kubeconfig;
 import dev.mainstay.cluster.access.KubeconfigFile;
@@ -13,6 +12,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.io.IOException;
@@ -162,7 +162,10 @@ public final class ConnectOperation {
       remove(record);
     } catch (IOException broken) {
       notes.accept(
-          Message.report("cannot read " + record + ": " + FileErrors.reason(broken), "", GeneralError.LOCAL_IO));
+          Message.report(
+              "cannot read " + record + ": " + FileErrors.reason(broken),
+              "",
+              GeneralError.LOCAL_IO));
     } catch (Failure failure) {
       notes.accept(failure.report());
     }

@@ -221,8 +221,8 @@ public final class RestoreOperation implements Operation {
     if (planned.endsOnly()) {
       notes.add(
           Message.of(
-              "An earlier attempt (%s) has already restored this backup, and all masters are serving its data. Only the"
-                  + " remaining steps run now. %s",
+              "An earlier attempt (%s) has already restored this backup, and all masters are"
+                  + " serving its data. Only the remaining steps run now. %s",
               planned.id(), LATER_WRITES));
     } else if (planned.goesOn()) {
       notes.add(Message.from("Resuming an unfinished restore of this backup."));

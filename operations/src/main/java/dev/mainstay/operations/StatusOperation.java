@@ -1,11 +1,11 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.cluster.certificates.CertificateList;
-import dev.mainstay.cluster.etcd.EtcdMembers;
-import dev.mainstay.cluster.certificates.ListCertificates;
-import dev.mainstay.cluster.etcd.ListMembers;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.access.LogIn;
+import dev.mainstay.cluster.certificates.CertificateList;
+import dev.mainstay.cluster.certificates.ListCertificates;
+import dev.mainstay.cluster.etcd.EtcdMembers;
+import dev.mainstay.cluster.etcd.ListMembers;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.MeasureEndpoints;
 import dev.mainstay.cluster.status.ShowStatus;

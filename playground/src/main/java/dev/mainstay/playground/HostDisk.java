@@ -1,8 +1,8 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.File;
 import java.io.IOException;

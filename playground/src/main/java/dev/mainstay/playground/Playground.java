@@ -1,6 +1,5 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Address;
@@ -11,6 +10,7 @@ import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;

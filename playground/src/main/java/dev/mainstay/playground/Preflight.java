@@ -1,7 +1,7 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.bundle.debian.AptSettings;
 import dev.mainstay.bundle.debian.DebianMirror;
 import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -45,7 +45,8 @@ class GoToolchainTest {
 
     assertThatThrownBy(() -> GoToolchain.find(PINS, HERE, environment()))
         .isInstanceOf(BundleException.class)
-        .hasMessageContaining("bin/go: the installed Go version is go1.22.1, but Kubernetes 1.36.3 requires go1.26")
+        .hasMessageContaining(
+            "bin/go: the installed Go version is go1.22.1, but Kubernetes 1.36.3 requires go1.26")
         .hasMessageContaining("https://go.dev/dl")
         .hasMessageContaining("GOTOOLCHAIN=auto");
   }

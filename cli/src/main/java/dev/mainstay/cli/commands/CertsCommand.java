@@ -1,24 +1,21 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.model.storage.FileErrors;
-import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.CertificateText;
 import dev.mainstay.cluster.certificates.CertificateList;
-import dev.mainstay.cluster.certificates.ListCertificates;
-import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.operations.RenewOperation;
+import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.operations.json.CertificatesJson;
 import dev.mainstay.operations.json.Json;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.ssh.Hosts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

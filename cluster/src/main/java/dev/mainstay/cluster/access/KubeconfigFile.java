@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.access;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.FileModes;
 import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.model.storage.YamlText;

@@ -66,7 +66,8 @@ public final class FindLostEdits {
           Problem.warning(
               AddonError.MANUAL_EDITS_UNCHECKED,
               String.join(", ", new TreeSet<>(addons)),
-              "this plan overwrites any manual edits, and Mainstay could not check whether there are any: "
+              "this plan overwrites any manual edits, and Mainstay could not check whether there"
+                  + " are any: "
                   + failed.getMessage(),
               Message.of("Run %s to check again.", mainstay("plan"))));
     }

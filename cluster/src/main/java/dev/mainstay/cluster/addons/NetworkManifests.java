@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.addons;
 
-import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Artifact;
@@ -12,6 +11,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import java.io.IOException;
 import java.io.InputStream;

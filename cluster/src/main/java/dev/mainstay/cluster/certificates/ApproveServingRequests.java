@@ -97,7 +97,8 @@ final class ApproveServingRequests {
           } else {
             objections.put(
                 request.node().name(),
-                " (request %s was not approved, because %s)".formatted(request.name(), request.objection()));
+                " (request %s was not approved, because %s)"
+                    .formatted(request.name(), request.objection()));
           }
         }
         if (genuine.isEmpty()

@@ -261,7 +261,8 @@ public final class PlanRenewal {
                 : ended ? StepReason.CERTIFICATE_ENDED : StepReason.CERTIFICATE_DUE,
             "renew the kubelet's "
                 + String.join(" and ", overdue.stream().map(KubeletCertificate::word).toList())
-                + " certificate and restart the kubelet" + (damaged.isEmpty() ? "" : ", because " + damaged),
+                + " certificate and restart the kubelet"
+                + (damaged.isEmpty() ? "" : ", because " + damaged),
             Disruption.NODE,
             Set.of(),
             new CertificateAction.RenewKubelet(node, signer, overdue)));
@@ -335,7 +336,8 @@ public final class PlanRenewal {
                             : StepReason.RENEWAL_ASKED,
             what(host, names)
                 + (lacksNames
-                    ? ", so that the API server certificate includes " + String.join(", ", spec.certificates().certSANs())
+                    ? ", so that the API server certificate includes "
+                        + String.join(", ", spec.certificates().certSANs())
                     : "")
                 + (quorumWithout
                     ? ""

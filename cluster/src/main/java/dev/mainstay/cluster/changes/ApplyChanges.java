@@ -179,8 +179,8 @@ public final class ApplyChanges {
               + ": in the cluster but not in the cluster file",
           Message.of(
               "Nothing was changed. With `--yes` or without a terminal, Mainstay removes only the"
-                  + " nodes that you name. To remove these nodes, run %s. To keep them, add them back to"
-                  + " the cluster file.",
+                  + " nodes that you name. To remove these nodes, run %s. To keep them, add them"
+                  + " back to the cluster file.",
               mainstay(
                   removed.stream()
                       .map(name -> "--remove " + name)

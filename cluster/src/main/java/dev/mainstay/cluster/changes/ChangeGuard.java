@@ -117,7 +117,8 @@ final class ChangeGuard {
     if (!differences.isEmpty()) {
       throw new Failure.Refused(
           ChangeError.SETTING_IMMUTABLE,
-          "the cluster file changes settings that are immutable after a cluster is created:\n  " + String.join("\n  ", differences),
+          "the cluster file changes settings that are immutable after a cluster is created:\n  "
+              + String.join("\n  ", differences),
           Message.of(
               "Nothing was changed. Restore the previous values in the cluster file, because"
                   + " existing pods, Services and tokens depend on them. %s",
@@ -151,7 +152,14 @@ final class ChangeGuard {
           && !known.get().machineId().equals(host.get().machine().machineId())) {
         throw new Failure.Unreachable(
             ObservationError.MACHINE_ID_CHANGED,
-            "%s (%s): a different machine responds at this address: its machine ID is %s (SSH host key %s), but %s joined with the machine ID %s".formatted(node.name(), node.address(), host.get().machine().machineId(), host.get().fingerprint(), node.name(), known.get().machineId()),
+            "%s (%s): a different machine responds at this address: its machine ID is %s (SSH host key %s), but %s joined with the machine ID %s"
+                .formatted(
+                    node.name(),
+                    node.address(),
+                    host.get().machine().machineId(),
+                    host.get().fingerprint(),
+                    node.name(),
+                    known.get().machineId()),
             Message.of(
                 "Nothing was changed. If the address is wrong, correct it in the cluster file. If"
                     + " this machine is meant to replace the node, run %s.",

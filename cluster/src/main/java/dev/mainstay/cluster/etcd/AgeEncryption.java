@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.storage.FileErrors;
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
@@ -8,6 +7,7 @@ import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFac
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Secret;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ObservationError;
@@ -14,6 +13,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
@@ -133,7 +133,7 @@ public final class BackupEtcd {
       } catch (IOException broken) {
         throw new Failure.Failed(
             GeneralError.LOCAL_IO,
-            "the backup cannot be written: " + FileErrors.reason(broken),
+            "cannot write the backup " + file + ": " + FileErrors.reason(broken),
             "Check the free space and the permissions of the target directory.");
       }
     }
@@ -217,7 +217,9 @@ public final class BackupEtcd {
             .run(RemoteCommand.of(Scripts.script("etcd/authorities")).within(READING));
     if (!keys.isSuccess()) {
       return Optional.of(
-          "the cluster's CA keys are not included (" + keys.tail(1) + "), so this backup can be restored only while at least one master survives");
+          "the cluster's CA keys are not included ("
+              + keys.tail(1)
+              + "), so this backup can be restored only while at least one master survives");
     }
     Path beside = BackupFile.keysOf(file);
     Path part = BackupFolder.part(beside);

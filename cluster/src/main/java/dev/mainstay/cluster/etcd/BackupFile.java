@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Secret;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Secret;
 import java.io.IOException;
 import java.io.InputStream;

@@ -159,7 +159,8 @@ final class EtcdSteps implements StepRunner<Action> {
       return did(node, "saving a snapshot", "plan/keep-snapshot", List.of(id), SENDING);
     } catch (Failure.Failed unverified) {
       warned.accept(
-          "warning: could not take a verified snapshot before the restore, so the old data is kept only as a directory on each master. The error was: "
+          "warning: could not take a verified snapshot before the restore, so the old data is kept"
+              + " only as a directory on each master. The error was: "
               + unverified.getMessage());
       return false;
     }

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
@@ -9,6 +8,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;

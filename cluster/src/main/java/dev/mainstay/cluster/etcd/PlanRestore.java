@@ -49,7 +49,8 @@ public final class PlanRestore {
   public static final Message GO_ON =
       Message.of(
           "If the restore or recovery is still running, wait for it. If it was interrupted, run its"
-              + " command again to resume it, or run %s to roll it back. If it finished on the other masters but skipped this master, rejoin this master with %s.",
+              + " command again to resume it, or run %s to roll it back. If it finished on the"
+              + " other masters but skipped this master, rejoin this master with %s.",
           mainstay("etcd undo"), mainstay("apply --replace NAME"));
 
   static final String KEEP = "etcd/keep";
@@ -319,7 +320,8 @@ public final class PlanRestore {
               throw new Failure.Refused(
                   EtcdError.RESTORE_CONFLICT,
                   one.isRecovery()
-                      ? "%s: an earlier recovery (%s) has not finished".formatted(master.name(), one.id())
+                      ? "%s: an earlier recovery (%s) has not finished"
+                          .formatted(master.name(), one.id())
                       : "%s: an earlier restore of a different snapshot has not finished (%s, snapshot SHA-256 %s)"
                           .formatted(master.name(), one.id(), one.snapshot().orElse("")),
                   Message.of(
@@ -383,11 +385,14 @@ public final class PlanRestore {
                         .orElse(false));
         throw new Failure.Refused(
             EtcdError.RESTORE_CONFLICT,
-            "a restore (%s) is in progress on %s, but %s is not part of it".formatted(id, names, master.name()),
+            "a restore (%s) is in progress on %s, but %s is not part of it"
+                .formatted(id, names, master.name()),
             started && othersWentOn
                 ? Message.of(
-                    "Nothing was changed. The restored data is only on %s; the rest of the cluster still runs with the old data. To discard the restored data and rejoin %s, run %s.", names, names,
-                    mainstay("apply --replace " + names.replace(", ", " --replace ")))
+                    "Nothing was changed. The restored data is only on %s; the rest of the cluster"
+                        + " still runs with the old data. To discard the restored data and rejoin"
+                        + " %s, run %s.",
+                    names, names, mainstay("apply --replace " + names.replace(", ", " --replace ")))
                 : Message.of(
                     "Nothing was changed. Run %s to roll back the unfinished restore, then restore"
                         + " again.",

@@ -129,7 +129,8 @@ final class RecoveryGuard {
           "%s came back and %s a quorum while the recovery on %s was unfinished"
               .formatted(names(alive), alive.size() == 1 ? "has" : "have", begun.name()),
           started
-              ? "Nothing was changed. There are now two clusters. To keep the recovered one, power off %s immediately. To keep the original one, wipe %s and lose what was written to it since the recovery.".formatted(names(alive), begun.name())
+              ? "Nothing was changed. There are now two clusters. To keep the recovered one, power off %s immediately. To keep the original one, wipe %s and lose what was written to it since the recovery."
+                  .formatted(names(alive), begun.name())
               : Message.of(
                   "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins"
                       + " the other masters.",

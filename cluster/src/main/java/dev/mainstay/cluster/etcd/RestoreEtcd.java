@@ -224,7 +224,8 @@ public final class RestoreEtcd {
           .filter(result -> !result.isDone())
           .forEach(result -> failed.add(result.report()));
       if (failed.isEmpty()) {
-        told.accept(Message.of("the restore was rolled back: every master runs on its previous data"));
+        told.accept(
+            Message.of("the restore was rolled back: every master runs on its previous data"));
         return;
       }
       told.accept(

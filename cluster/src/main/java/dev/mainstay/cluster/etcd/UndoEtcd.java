@@ -107,11 +107,13 @@ public final class UndoEtcd {
                 view.healthy().stream().anyMatch(healthy -> !isIn(view, healthy, restore));
             throw new Failure.Refused(
                 EtcdError.UNDO_TOO_LATE,
-                "it is too late to roll back, because %s already runs with the data of %s".formatted(other.name(), restore.id()),
+                "it is too late to roll back, because %s already runs with the data of %s"
+                    .formatted(other.name(), restore.id()),
                 othersWentOn
                     ? Message.of(
-                        "Nothing was changed. The rest of the cluster is running without that data. To discard it and rejoin %s, run %s.", other.name(),
-                        mainstay("apply --replace " + other.name()))
+                        "Nothing was changed. The rest of the cluster is running without that data."
+                            + " To discard it and rejoin %s, run %s.",
+                        other.name(), mainstay("apply --replace " + other.name()))
                     : Message.of(
                         "Nothing was changed. Finish the interrupted operation with %s.", goOn));
           });

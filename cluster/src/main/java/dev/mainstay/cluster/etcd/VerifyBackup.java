@@ -86,7 +86,9 @@ public final class VerifyBackup {
     if (file.record().isPresent()) {
       BackupRecord record = file.record().get();
       proven.add(
-          "the SHA-256 matches the metadata file; at backup time (%s), the snapshot was compared with %d running".formatted(record.at(), record.members()) + (record.members() == 1 ? " member" : " members"));
+          "the SHA-256 matches the metadata file; at backup time (%s), the snapshot was compared with %d running"
+                  .formatted(record.at(), record.members())
+              + (record.members() == 1 ? " member" : " members"));
     } else {
       open.add(
           "the metadata file %s is missing, so Mainstay cannot tell whether the snapshot was verified at backup time"

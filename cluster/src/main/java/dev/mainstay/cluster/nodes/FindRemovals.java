@@ -118,8 +118,9 @@ public final class FindRemovals {
           "no API server responds, so these nodes cannot be removed or replaced: "
               + String.join(", ", unwanted),
           Message.of(
-              "Nothing was changed. Revert your change to the cluster file. Then run %s to find out what is wrong with the masters, and %s to repair them. If a majority of the masters is permanently lost, run"
-                  + " %s.",
+              "Nothing was changed. Revert your change to the cluster file. Then run %s to find out"
+                  + " what is wrong with the masters, and %s to repair them. If a majority of the"
+                  + " masters is permanently lost, run %s.",
               mainstay("status"), mainstay("apply"), mainstay("etcd recover")));
     }
   }

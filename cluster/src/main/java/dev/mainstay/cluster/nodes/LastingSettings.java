@@ -51,7 +51,9 @@ public final class LastingSettings {
               + ENCRYPTION
               + ": encryption cannot be enabled in one step, because masters that do not have the"
               + " key yet could not read what the first master encrypts",
-          "Nothing was changed. In the encryption configuration, list the provider `identity: {}` before the provider that has the key, and apply that. Then move the provider with the key to the top and apply again.");
+          "Nothing was changed. In the encryption configuration, list the provider `identity: {}`"
+              + " before the provider that has the key, and apply that. Then move the provider with"
+              + " the key to the top and apply again.");
     }
   }
 

@@ -156,7 +156,8 @@ public final class PlanRemovals {
       throw new Failure.Refused(
           NodeError.REMOVAL_QUORUM_AT_RISK,
           removal.node().name()
-              + " cannot be removed, because the remaining etcd members could not form a quorum:\n  "
+              + " cannot be removed, because the remaining etcd members could not form a quorum:\n"
+              + "  "
               + severed.stream()
                   .map(problem -> problem.where() + ": " + problem.what())
                   .collect(joining("\n  ")),

@@ -52,7 +52,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             master.name()
                 + ": the cluster cannot be rebuilt on this host, because it is unreachable or is"
                 + " already a master",
-            "Nothing was changed. Make sure that this host is running and reachable, then run the same command again.");
+            "Nothing was changed. Make sure that this host is running and reachable, then run the"
+                + " same command again.");
       }
     }
     for (HostFacts host : seen.hosts().values()) {
@@ -74,7 +75,9 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     StaticPod.flag(backup.manifests().getOrDefault("etcd", ""), "name")
         .filter(name -> !name.endsWith("." + spec.domain()))
         .ifPresent(name ->
-            otherwise.add("domain: %s instead of %s".formatted(spec.domain(), name.substring(name.indexOf('.') + 1))));
+            otherwise.add(
+                "domain: %s instead of %s"
+                    .formatted(spec.domain(), name.substring(name.indexOf('.') + 1))));
     if (StaticPod.flag(
                 backup.manifests().getOrDefault("kube-apiserver", ""), LastingSettings.ENCRYPTION)
             .isPresent()
@@ -86,7 +89,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     if (!otherwise.isEmpty()) {
       throw new Failure.Refused(
           NodeError.BACKUP_SETTINGS_DIFFER,
-          "the cluster file changes settings that the backed-up cluster was created with:\n  " + String.join("\n  ", otherwise),
+          "the cluster file changes settings that the backed-up cluster was created with:\n  "
+              + String.join("\n  ", otherwise),
           "Nothing was changed. Put the original settings in the cluster file.");
     }
     return new Rebuild(

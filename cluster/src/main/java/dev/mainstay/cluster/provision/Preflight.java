@@ -177,7 +177,8 @@ public final class Preflight {
             Problem.error(
                 ProvisionError.CLONED_HOST,
                 where,
-                "this host may be a clone of the machine that joined as %s: its machine ID has changed from %s to %s".formatted(identity.node(), identity.machineId(), seen.machine().machineId()),
+                "this host may be a clone of the machine that joined as %s: its machine ID has changed from %s to %s"
+                    .formatted(identity.node(), identity.machineId(), seen.machine().machineId()),
                 "Give this address back to the node's original machine. If you changed the ID deliberately, update it in %s on the host."
                     .formatted(NodeIdentity.PATH)));
       }

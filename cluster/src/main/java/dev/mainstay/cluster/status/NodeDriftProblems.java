@@ -1,50 +1,23 @@
 package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
-import dev.mainstay.cluster.certificates.CertificateHealth;
-import dev.mainstay.cluster.certificates.HostCertificates;
-import dev.mainstay.cluster.etcd.EtcdError;
-import dev.mainstay.cluster.etcd.EtcdMembers;
-import dev.mainstay.cluster.etcd.Peers;
-import dev.mainstay.cluster.etcd.PlanRestore;
-import dev.mainstay.cluster.etcd.Quorum;
-import dev.mainstay.cluster.hosts.HostError;
+
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.StaticPodState;
-import dev.mainstay.cluster.nodes.ExpectedRemovals;
 import dev.mainstay.cluster.nodes.NodeDrift;
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.ClusterHealth;
-import dev.mainstay.cluster.observe.MissingNetwork;
-import dev.mainstay.cluster.observe.NodeFaults;
-import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.cluster.status.ClusterStatus.Etcd;
-import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
-import dev.mainstay.cluster.status.ClusterStatus.State;
-import dev.mainstay.cluster.stored.StoredFormat;
-import dev.mainstay.cluster.upgrade.UpgradeError;
-import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.NetworkSpec;
-import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -55,7 +28,9 @@ final class NodeDriftProblems {
 
   private NodeDriftProblems() {}
 
-  /** The differences, except those that {@link AssessNode} reports: /etc/hosts and a stopped proxy. */
+  /**
+   * The differences, except those that {@link AssessNode} reports: /etc/hosts and a stopped proxy.
+   */
   static List<Problem> of(
       ClusterSpec spec, NodeSpec node, HostFacts host, HostsBlock block, ClusterFacts facts) {
     List<HostFile> wanted =
@@ -105,7 +80,11 @@ final class NodeDriftProblems {
     drift
         .proxyElsewhere()
         .filter(_ -> drift.hosts().isEmpty())
-        .ifPresent(to -> differs.add("the running local proxy forwards to " + to + ", which does not match the cluster file"));
+        .ifPresent(to ->
+            differs.add(
+                "the running local proxy forwards to "
+                    + to
+                    + ", which does not match the cluster file"));
     NodeDrift nodeDrift = NodeDrift.of(spec, node, host, facts.api());
     nodeDrift
         .move()
@@ -125,5 +104,4 @@ final class NodeDriftProblems {
         problems.add(Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, REPAIR)));
     return problems;
   }
-
 }

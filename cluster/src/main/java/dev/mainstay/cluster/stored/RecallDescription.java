@@ -94,7 +94,9 @@ public final class RecallDescription {
                   host.address(),
                   identity.get().node(),
                   identity.get().cluster(),
-                  output.tail(2).isEmpty() ? "none was found in the ConfigMap kube-system/mainstay" : output.tail(2)),
+                  output.tail(2).isEmpty()
+                      ? "none was found in the ConfigMap kube-system/mainstay"
+                      : output.tail(2)),
           Message.of(
               "Try another master. If etcd has lost its quorum, write the cluster file yourself,"
                   + " starting with %s. This node's /etc/hosts lists %s.",

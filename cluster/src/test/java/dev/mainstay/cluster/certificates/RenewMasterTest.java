@@ -73,7 +73,10 @@ final class RenewMasterTest {
     assertThat(wrong(FakeCertificates.with(after, file, renamed)))
         .containsExactly(
             file
-                + " has a different identity after the renewal: it now has the subject CN=apiserver, the names [DNS:other] and the issuer CN=kubernetes; before, it had the subject CN=apiserver, the names [DNS:m1.demo.internal, IP:127.0.0.1] and the issuer CN=kubernetes");
+                + " has a different identity after the renewal: it now has the subject"
+                + " CN=apiserver, the names [DNS:other] and the issuer CN=kubernetes; before, it"
+                + " had the subject CN=apiserver, the names [DNS:m1.demo.internal, IP:127.0.0.1]"
+                + " and the issuer CN=kubernetes");
     assertThat(wrong(FakeCertificates.with(after, file, renamed), "m1.demo.internal"::equals))
         .as("a name that the file no longer has")
         .isEmpty();

@@ -59,8 +59,8 @@ final class PeersTest {
                 "m2",
                 "the etcd members on this master and on m3 cannot reach each other",
                 "Allow m2 and m3 to reach each other by name on TCP port 2380, in both directions."
-                    + " The etcd log on either master shows the error. Until this is fixed, losing another"
-                    + " member can break the quorum."));
+                    + " The etcd log on either master shows the error. Until this is fixed, losing"
+                    + " another member can break the quorum."));
     assertThat(severed(FIVE, "m2-m3").problems(FIVE, 3))
         .singleElement()
         .satisfies(problem -> {

@@ -104,8 +104,8 @@ final class PlanRecoveryTest {
   void refusesWhileEnoughMastersHaveTheirData() {
     refused(new FakeEtcd(3).dead("m1").silent("m2", 10).alone("m3", 1234))
         .hasMessageContaining(
-            "a recovery is not needed yet: 2 of 3 members are reachable and still have their data (m2, m3), and a quorum needs"
-                + " only 2");
+            "a recovery is not needed yet: 2 of 3 members are reachable and still have their data"
+                + " (m2, m3), and a quorum needs only 2");
   }
 
   @Test

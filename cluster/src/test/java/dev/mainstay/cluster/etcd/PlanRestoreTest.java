@@ -301,7 +301,8 @@ final class PlanRestoreTest {
     FakeEtcd etcd = new FakeEtcd(1).at("m1", "restore-old", "6".repeat(64), Step.STOPPED);
     assertThatThrownBy(() -> plan(etcd))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("an earlier restore of a different snapshot has not finished (restore-old,");
+        .hasMessageContaining(
+            "an earlier restore of a different snapshot has not finished (restore-old,");
     assertThatThrownBy(() -> plan(new FakeEtcd(1).recovering("m1", "recover-1", Step.SWAPPED)))
         .isInstanceOf(Failure.Refused.class)
         .hasMessageContaining("an earlier recovery (recover-1) has not finished");

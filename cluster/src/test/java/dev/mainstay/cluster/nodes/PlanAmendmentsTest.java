@@ -450,7 +450,9 @@ final class PlanAmendmentsTest {
     hosts.put("m3", clone);
     assertThatThrownBy(() -> alive(BEFORE))
         .isInstanceOf(Failure.Unreachable.class)
-        .hasMessageContaining("its machine ID is another (SSH host key SHA256:m3), but m3 joined with the machine ID id-of-m3")
+        .hasMessageContaining(
+            "its machine ID is another (SSH host key SHA256:m3), but m3 joined with the machine ID"
+                + " id-of-m3")
         .hasMessageContaining("SSH host key SHA256:m3");
   }
 }

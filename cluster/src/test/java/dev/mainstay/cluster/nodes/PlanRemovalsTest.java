@@ -234,7 +234,8 @@ final class PlanRemovalsTest {
     assertThatThrownBy(() -> plan(rest, facts.leaving(hosts, facts.removals())))
         .isInstanceOf(Failure.Refused.class)
         .hasMessage(
-            "m1 cannot be removed, because the remaining etcd members could not form a quorum:\n  m2: the etcd members on this master and on m3 cannot reach each other")
+            "m1 cannot be removed, because the remaining etcd members could not form a quorum:\n"
+                + "  m2: the etcd members on this master and on m3 cannot reach each other")
         .satisfies(refused ->
             assertThat(((Failure) refused).advice())
                 .contains("Allow m2 and m3 to reach each other"));

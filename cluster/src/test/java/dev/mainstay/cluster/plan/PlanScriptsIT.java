@@ -91,7 +91,9 @@ final class PlanScriptsIT extends ScriptSandbox {
             exit 0
             """);
     assertThat(result.err())
-        .contains("another run has changed this host since the plan was made (its setup stage was started and is now provisioned)");
+        .contains(
+            "another run has changed this host since the plan was made (its setup stage was started"
+                + " and is now provisioned)");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package dev.mainstay.model.components;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;

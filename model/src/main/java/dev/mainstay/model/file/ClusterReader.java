@@ -1,11 +1,10 @@
 package dev.mainstay.model.file;
 
-import dev.mainstay.model.ClusterFile;
-import dev.mainstay.model.storage.FileErrors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Address;
 import dev.mainstay.model.CertificateSpec;
+import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterFile.Decoded;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterName;
@@ -26,6 +25,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.UpgradeSpec;
 import dev.mainstay.model.UserPath;
 import dev.mainstay.model.components.ManagedSettings;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import dev.mainstay.model.yaml.FileLimits;
 import dev.mainstay.model.yaml.StrayCharacters;

@@ -267,7 +267,8 @@ final class NetworkReader {
           yaml.error(
               ClusterFileError.NETWORK_SIZE_UNSUPPORTED,
               value,
-              "%s is too large: the largest network that kubeadm accepts for %s is a /%s".formatted(cidr, key, widths.widest()),
+              "%s is too large: the largest network that kubeadm accepts for %s is a /%s"
+                  .formatted(cidr, key, widths.widest()),
               advice);
         } else if (cidr.prefix() > narrowest) {
           String why =
@@ -280,7 +281,8 @@ final class NetworkReader {
           yaml.error(
               ClusterFileError.NETWORK_SIZE_UNSUPPORTED,
               value,
-              "%s is too small (the smallest allowed network is a /%d): %s".formatted(cidr, narrowest, why),
+              "%s is too small (the smallest allowed network is a /%d): %s"
+                  .formatted(cidr, narrowest, why),
               advice);
         }
       }

@@ -1,21 +1,24 @@
 package dev.mainstay.model.storage;
 
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
-import java.nio.charset.CharacterCodingException;
 
 /** Describes failed file operations. The JDK's own message is often only the path of the file. */
 public final class FileErrors {
   private FileErrors() {}
 
-  /** Why the operation failed, as in "permission denied", for a message that already has the path. */
+  /**
+   * Why the operation failed, as in "permission denied", for a message that already has the path.
+   */
   public static String reason(Exception failure) {
     return switch (failure) {
-      case UncheckedIOException wrapper when wrapper.getCause() != null -> reason(wrapper.getCause());
+      case UncheckedIOException wrapper when wrapper.getCause() != null ->
+          reason(wrapper.getCause());
       case AccessDeniedException _ -> "permission denied";
       case NoSuchFileException _ -> "no such file or directory";
       case NotDirectoryException _ -> "not a directory";

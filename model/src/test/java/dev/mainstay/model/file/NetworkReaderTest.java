@@ -63,8 +63,12 @@ final class NetworkReaderTest {
         IPV4
             + " | pods: [10.244.0.0/16, 10.245.0.0/16] | must be a single network, or one IPv4 and"
             + " one IPv6 network",
-        IPV6 + " | pods: 'fd00:1::/32' | fd00:1::/32 is too large: the largest network that kubeadm accepts for pods is a /48",
-        IPV6 + " | services: 'fd00:2::/64' | fd00:2::/64 is too large: the largest network that kubeadm accepts for services is a /108",
+        IPV6
+            + " | pods: 'fd00:1::/32' | fd00:1::/32 is too large: the largest network that kubeadm"
+            + " accepts for pods is a /48",
+        IPV6
+            + " | services: 'fd00:2::/64' | fd00:2::/64 is too large: the largest network that"
+            + " kubeadm accepts for services is a /108",
         IPV6 + " | pods: '2001:db8::/56' | contains 2001:db8::11, the address of m1",
         "masters: {m1: 192.0.2.11, m2: '2001:db8::12', m3: 192.0.2.13} | pods: 10.244.0.0/16 | has"
             + " a different IP family than",

@@ -33,18 +33,26 @@ final class StrayCharactersTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "192.0.2.11 | 192.0.2.11\u00a0 | 5:17  unexpected character: no-break space (U+00A0) instead of a space",
-        "' m1: 192' | '\u00a0m1: 192' | 5:2  unexpected character: no-break space (U+00A0) instead of a space",
-        "'  m1: 192' | '\u00a0\u00a0m1: 192' | 5:1  unexpected character: no-break space (U+00A0) instead of a space,"
-            + " here and in 1 more place",
-        "'name: demo' | 'name:\u00a0demo' | 1:6  unexpected character: no-break space (U+00A0) instead of a space",
-        "'name: demo' | 'name: demo\u00a0# mine \u2013' | 1:11  unexpected character: no-break space (U+00A0) instead of"
-            + " a space",
-        "admin | admin\u00a0 | 3:18  unexpected character: no-break space (U+00A0) instead of a space",
-        "admin | admin\u200b | 3:18  unexpected character: zero width space (U+200B), which is invisible",
-        "'m1: 192' | 'm1: \u3000192' | 5:7  unexpected character: ideographic space (U+3000) instead of a space",
-        "'m1: 192' | 'm1\uff1a 192' | 5:5  unexpected character: fullwidth colon (U+FF1A) instead of :",
-        "' - \"' | ' - \u201c' | 9:7  unexpected character: left double quotation mark (U+201C) instead of \"",
+        "192.0.2.11 | 192.0.2.11\u00a0 | 5:17  unexpected character: no-break space (U+00A0)"
+            + " instead of a space",
+        "' m1: 192' | '\u00a0m1: 192' | 5:2  unexpected character: no-break space (U+00A0) instead"
+            + " of a space",
+        "'  m1: 192' | '\u00a0\u00a0m1: 192' | 5:1  unexpected character: no-break space (U+00A0)"
+            + " instead of a space, here and in 1 more place",
+        "'name: demo' | 'name:\u00a0demo' | 1:6  unexpected character: no-break space (U+00A0)"
+            + " instead of a space",
+        "'name: demo' | 'name: demo\u00a0# mine \u2013' | 1:11  unexpected character: no-break"
+            + " space (U+00A0) instead of a space",
+        "admin | admin\u00a0 | 3:18  unexpected character: no-break space (U+00A0) instead of a"
+            + " space",
+        "admin | admin\u200b | 3:18  unexpected character: zero width space (U+200B), which is"
+            + " invisible",
+        "'m1: 192' | 'm1: \u3000192' | 5:7  unexpected character: ideographic space (U+3000)"
+            + " instead of a space",
+        "'m1: 192' | 'm1\uff1a 192' | 5:5  unexpected character: fullwidth colon (U+FF1A) instead"
+            + " of :",
+        "' - \"' | ' - \u201c' | 9:7  unexpected character: left double quotation mark (U+201C)"
+            + " instead of \"",
         "' - \"' | ' \u2013 \"' | 9:5  unexpected character: en dash (U+2013) instead of -"
       })
   void namesTheCharacterAndItsPlace(String good, String bad, String problem) {

@@ -1,7 +1,7 @@
 package dev.mainstay.ssh.config;
 
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.SshError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -10,10 +9,9 @@ import dev.mainstay.cli.text.Counts;
 import dev.mainstay.cli.text.EtcdText;
 import dev.mainstay.cluster.etcd.BackupEtcd;
 import dev.mainstay.cluster.etcd.BackupRecord;
-import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.operations.json.EtcdJson;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.ssh.Hosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -78,7 +76,7 @@ final class EtcdBackupCommand implements Callable<Integer> {
       throw Usage.error("--keep " + number + " would delete every backup", "Pass 1 or more.");
     }
     ManagedCluster cluster = options.cluster(session);
-    
+
     Path to = folder;
     BackupEtcd.Request request =
         new BackupEtcd.Request(

@@ -1,17 +1,15 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.EtcdText;
 import dev.mainstay.cluster.etcd.ListBackups;
-import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.operations.json.EtcdJson;
 import dev.mainstay.operations.json.Json;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.ssh.Hosts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -50,7 +48,7 @@ final class EtcdBackupsCommand implements Callable<Integer> {
       throw Usage.error("--in: " + in + " is not a directory", "Check the path.");
     }
     ManagedCluster cluster = options.cluster(session);
-    
+
     Path here = in == null ? cluster.home().etcdBackups() : in;
     ListBackups.Listed listed = new BackupOperation(cluster).list(here);
     Terminal terminal = session.terminal();

@@ -1,18 +1,14 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.EtcdText;
 import dev.mainstay.cluster.etcd.EtcdMembers;
-import dev.mainstay.cluster.etcd.ListMembers;
-import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.operations.json.EtcdJson;
 import dev.mainstay.operations.json.Json;
-import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.ssh.Hosts;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

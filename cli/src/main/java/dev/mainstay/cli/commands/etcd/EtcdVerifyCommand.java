@@ -1,16 +1,13 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.cli.options.BackupChoice;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cluster.etcd.VerifyBackup;
-import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.operations.json.EtcdJson;
-import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.ssh.Hosts;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +29,8 @@ final class EtcdVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    VerifyBackup.Proof proof = new BackupOperation(options.cluster(session)).verify(backup.file, backup.identity());
+    VerifyBackup.Proof proof =
+        new BackupOperation(options.cluster(session)).verify(backup.file, backup.identity());
     Terminal terminal = session.terminal();
     if (options.json()) {
       terminal.showJson(EtcdJson.of(proof));
