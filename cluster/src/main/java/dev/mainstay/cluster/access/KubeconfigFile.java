@@ -205,8 +205,8 @@ public final class KubeconfigFile {
               AccessError.CONTEXT_SWITCH_SHADOWED,
               "`--switch` would have no effect, because kubectl reads the current context (%s) from %s"
                   .formatted(text.current(), text.file()),
-              "Nothing was written. Omit `--into` or `--switch`, or reorder the files in"
-                  + " KUBECONFIG.");
+              "Nothing was written. Omit `--into` or `--switch`, or reorder KUBECONFIG so that the `--into` file comes before %s."
+                  .formatted(text.file()));
         });
   }
 

@@ -81,7 +81,7 @@ public final class FindLostEdits {
                     "%s was edited manually, and this plan overwrites it. These edits will be lost: %s"
                         .formatted(object, String.join("; ", edits)),
                     object.equals("ConfigMap kube-proxy")
-                        ? "To keep them, add them under `kubeProxy` in the cluster file."
+                        ? "To keep these edits, add them under `kubeProxy` in the cluster file."
                         : "kubeadm regenerates this object, so repeat your edits after the run.")));
     return problems;
   }

@@ -151,7 +151,7 @@ public final class PlanAddons {
                 "",
                 isOlder ? StepReason.VERSION_DIFFERS : StepReason.SETTINGS_DIFFER,
                 isOlder
-                    ? "update kube-proxy, CoreDNS and the settings for joining nodes to %s (currently %s)"
+                    ? "update kube-proxy, CoreDNS and the node join settings to %s (currently %s)"
                         .formatted(
                             spec.kubernetes(),
                             recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))

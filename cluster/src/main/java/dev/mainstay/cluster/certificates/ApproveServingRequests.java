@@ -73,8 +73,7 @@ final class ApproveServingRequests {
         throw new Failure.Failed(
             CertificateError.SERVING_CERTIFICATE_MISSING,
             "not every kubelet received its serving certificate: " + state,
-            "Check `kubectl get csr`, and `journalctl -u kubelet` on the node. Then run the same"
-                + " command again.");
+            "Check the requests with `kubectl get csr`, and read `journalctl -u kubelet` on each affected node. Then run the same command again.");
       }
       progress.at(state);
       Thread.sleep(PAUSE);

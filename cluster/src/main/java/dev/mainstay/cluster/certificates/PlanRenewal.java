@@ -341,8 +341,7 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : "; the other masters are not checked first, because etcd has already lost its"
-                        + " quorum to expired certificates"),
+                    : "; the other masters are not checked first, because etcd has already lost its quorum due to expired certificates"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(
@@ -401,7 +400,7 @@ public final class PlanRenewal {
               where,
               "certificates are due for renewal, but the CA key %s is not on this master (external CA)"
                   .formatted(authority.key()),
-              "Renew %s on the machine that has the CA key, and copy the result to the host. Mainstay signs only with keys that are on the masters."
+              "Renew the %s certificate on the machine that has the CA key, and copy it to this master. Mainstay signs only with keys that are on the masters."
                   .formatted(name.word())));
       return false;
     }

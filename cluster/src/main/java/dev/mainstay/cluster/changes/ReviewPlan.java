@@ -51,7 +51,7 @@ final class ReviewPlan {
   private static final String CONTROL_PLANE = "control-plane";
   private static final String ADMISSION_ADVICE =
       "Repair the webhook or policy, or exempt the kube-system and kube-flannel namespaces from it."
-          + " To list them, run `kubectl get"
+          + " To list the webhooks and policies, run `kubectl get"
           + " validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicybindings`.";
 
   private final Hosts hosts;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The state of etcd as all reachable masters report it. Pure.
@@ -120,9 +121,10 @@ public record EtcdView(
             (member.name().isEmpty() ? "member " + member.id() : member.name())
                 + " is an etcd member but is not a master in the cluster file",
             Message.of(
-                "Nothing was changed. Add it back to the cluster file. If etcd has a quorum, you"
-                    + " can instead remove it with %s.",
-                mainstay("apply --remove NAME")));
+                "Nothing was changed. Add this master back to the cluster file. If etcd has a quorum, you can instead remove the master from the cluster with %s.",
+                mainstay(
+                    "apply --remove "
+                        + (member.name().isEmpty() ? "NAME" : member.name().split("[.]")[0]))));
       }
     }
   }
@@ -135,7 +137,12 @@ public record EtcdView(
     if (ids.size() > 1) {
       throw new Failure.Refused(
           EtcdError.MASTERS_OF_DIFFERENT_CLUSTERS,
-          "the masters belong to different clusters: " + String.join(", ", ids),
+          "the masters belong to different clusters: "
+              + facts.entrySet().stream()
+                  .filter(one -> !one.getValue().clusterId().isEmpty())
+                  .map(one -> one.getKey() + " is in " + one.getValue().clusterId())
+                  .sorted()
+                  .collect(Collectors.joining(", ")),
           "Nothing was changed. Check the addresses in the cluster file.");
     }
     return ids.stream().findFirst().orElse("");

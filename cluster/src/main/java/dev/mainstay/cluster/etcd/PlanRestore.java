@@ -50,7 +50,7 @@ public final class PlanRestore {
       Message.of(
           "If the restore or recovery is still running, wait for it. If it was interrupted, run its"
               + " command again to resume it, or run %s to roll it back. If it finished on the"
-              + " other masters but skipped this master, rejoin this master with %s.",
+              + " other masters but skipped one, rejoin the skipped master with %s.",
           mainstay("etcd undo"), mainstay("apply --replace NAME"));
 
   static final String KEEP = "etcd/keep";
@@ -325,7 +325,9 @@ public final class PlanRestore {
                       : "%s: an earlier restore of a different snapshot has not finished (%s, snapshot SHA-256 %s)"
                           .formatted(master.name(), one.id(), one.snapshot().orElse("")),
                   Message.of(
-                      "Finish it first with %s, or roll it back with %s.",
+                      one.isRecovery()
+                          ? "Finish that recovery first with %s, or roll it back with %s."
+                          : "Finish that restore first by running %s with the earlier snapshot, or roll the restore back with %s.",
                       mainstay(one.isRecovery() ? "etcd recover" : "etcd restore FILE"),
                       mainstay("etcd undo")));
             }

@@ -133,8 +133,8 @@ public final class RecoverEtcd {
         .filter(master -> PlanRecovery.isRebuilt(view, master))
         .forEach(master ->
             text.add(
-                "An earlier recovery rebuilt etcd on %s. This recovery abandons that master, so everything written to it since then will be lost. Mainstay stops it first. If that fails, power it off permanently and run the same command again. It must never run at the same time as %s."
-                    .formatted(master.name(), survivor.name())));
+                "An earlier recovery rebuilt etcd on %s. This recovery abandons that master, so everything written to it since then will be lost. Mainstay stops %s first. If that fails, power off the machine permanently and run the same command again. %s and %s must never run at the same time."
+                    .formatted(master.name(), master.name(), master.name(), survivor.name())));
     if (!planned.givenUp().isEmpty()) {
       text.add(
           "Never start %s again with the old disks. The old disks could form a second etcd cluster, and workers would connect to both clusters."
@@ -187,7 +187,7 @@ public final class RecoverEtcd {
                 .formatted(gone, survivor.name(), survivor.name()));
     if (planned.fromFile()) {
       text.add(
-          "etcd on %s does not respond, so Mainstay will try to start it once more. If that fails, the recovery uses its database file, which may be missing the last 100 ms of writes."
+          "etcd on %s does not respond, so Mainstay will try to start it once more. If that fails, the recovery uses the etcd database file on that master, which may be missing the last 100 ms of writes."
               .formatted(survivor.name()));
     }
     return text;

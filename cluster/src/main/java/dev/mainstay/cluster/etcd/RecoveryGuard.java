@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Refuses an etcd recovery while a quorum exists or could exist, or when data newer than that of
@@ -105,8 +106,7 @@ final class RecoveryGuard {
           "a recovery is not needed yet: %s of %s members are reachable and still have their data (%s), and a quorum needs only %s"
               .formatted(survivors.size(), view.voters(), names(survivors), view.quorum()),
           "Nothing was changed, because etcd can regain its quorum. Check `systemctl status"
-              + " kubelet` and `crictl ps -a --name etcd` on each of these masters. If the data of"
-              + " one is permanently lost, pass `--lost NAME`.");
+              + " kubelet` and `crictl ps -a --name etcd` on each of these masters. If a master's data is permanently lost, pass `--lost NAME` for that master.");
     }
   }
 
@@ -129,8 +129,10 @@ final class RecoveryGuard {
           "%s came back and %s a quorum while the recovery on %s was unfinished"
               .formatted(names(alive), alive.size() == 1 ? "has" : "have", begun.name()),
           started
-              ? "Nothing was changed. There are now two clusters. To keep the recovered one, power off %s immediately. To keep the original one, wipe %s and lose what was written to it since the recovery."
-                  .formatted(names(alive), begun.name())
+              ? "Nothing was changed. There are now two etcd clusters: the original cluster on %1$s and the recovered cluster on %2$s. To keep the recovered cluster, power off %1$s immediately. To keep the original cluster, wipe %2$s; everything written to the recovered cluster is then lost."
+                  .formatted(
+                      names(alive),
+                      names(Stream.concat(Stream.of(begun), rebuilt.stream()).distinct().toList()))
               : Message.of(
                   "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins"
                       + " the other masters.",

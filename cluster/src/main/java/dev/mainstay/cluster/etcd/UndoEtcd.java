@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Puts the old data back on the masters after an interrupted etcd restore or recovery. This is
@@ -124,8 +125,15 @@ public final class UndoEtcd {
     if (!recovers && unasked >= view.quorum()) {
       throw new Failure.Refused(
           EtcdError.UNDO_MASTERS_UNREACHABLE,
-          "%d masters are unreachable and may already run with the data of %s"
-              .formatted(unasked, restore.id()),
+          "%d masters are unreachable (%s) and may already run with the data of %s"
+              .formatted(
+                  unasked,
+                  view.unreachable().keySet().stream()
+                      .filter(name -> !lost.contains(name))
+                      .map(NodeName::value)
+                      .sorted()
+                      .collect(Collectors.joining(", ")),
+                  restore.id()),
           Message.of(
               "Nothing was changed. Bring them back, or finish the interrupted operation with %s."
                   + " Pass `--lost NAME` for each master that is permanently lost.",

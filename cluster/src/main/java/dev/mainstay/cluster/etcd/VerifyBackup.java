@@ -196,8 +196,7 @@ public final class VerifyBackup {
           throw new Failure.Failed(
               EtcdError.SNAPSHOT_TRANSFER_FAILED,
               master.name()
-                  + ": the snapshot was corrupted in transfer, because its SHA-256 differs on the"
-                  + " master",
+                  + ": the snapshot was corrupted in transfer (the copy on the master has a different SHA-256)",
               "Run the same command again.");
         }
         String clusters = said.path("clusters").asString("");

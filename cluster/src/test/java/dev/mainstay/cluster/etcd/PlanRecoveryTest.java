@@ -263,8 +263,8 @@ final class PlanRecoveryTest {
     assertThat(String.join("\n", RecoverEtcd.explain(etcd.view(), planned)))
         .contains(
             "An earlier recovery rebuilt etcd on m3. This recovery abandons that master",
-            "power it off permanently",
-            "It must never run at the same time as m2");
+            "power off the machine permanently",
+            "m3 and m2 must never run at the same time");
     // and of two that were begun the other one goes on
     etcd.silent("m2", 1230).recovering("m2", "recover-new", Step.SWAPPED);
     refused(etcd).hasMessageContaining("several masters have an unfinished recovery");
