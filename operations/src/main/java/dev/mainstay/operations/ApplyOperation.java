@@ -105,7 +105,7 @@ public final class ApplyOperation implements Operation {
         RunError.REPAIRS_DO_NOT_HOLD,
         "after "
             + MAX_PLANS_PER_VERSION
-            + " plans the cluster still needs repairs or its API is still down",
+            + " attempts, the cluster still needs repairs or its API is still down",
         Message.of(
             "Run %s to find the cause and correct it. Then run %s again.",
             mainstay("status"), mainstay("apply")));

@@ -97,7 +97,7 @@ public final class InitCommand implements Callable<Integer> {
     }
     if (sshUser != null || sshPort != null || sshKey != null || sshJump != null) {
       throw Usage.error(
-          "the --ssh options require --from-cluster",
+          "the --ssh-* options require --from-cluster",
           "For a new cluster, set `ssh` in the cluster file instead.");
     }
     init.writeTemplate();
@@ -128,7 +128,7 @@ public final class InitCommand implements Callable<Integer> {
                 Counts.of(spec.workers().size(), "worker")));
     if (!recovered.missingFiles().isEmpty()) {
       terminal.show(
-          "    The stored configuration does not include these files: %s. Put them beside the cluster file. The masters have the API server's files in %s."
+          "    The stored configuration does not include these files: %s. Put them beside the cluster file. You can copy the files that the API server uses from %s on a master."
               .formatted(String.join(", ", recovered.missingFiles()), ApiServerFlags.FOLDER));
     }
     terminal.show(

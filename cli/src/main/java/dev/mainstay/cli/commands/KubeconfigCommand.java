@@ -123,7 +123,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
             Message.of(
                 """
                     Try: kubectl %s %s
-                Each context points to one master. The context without a master's name works only on the nodes.
+                A context that is named after a master points to that master. The remaining context works only on the cluster's nodes.
                 For an endpoint that fails over between masters, run %s.\
                 """,
                 kubectlOptions, request, mainstay("connect")));

@@ -269,8 +269,7 @@ public final class FindRemovals {
                 + " cannot be removed, because its machine responds but Mainstay cannot access it: "
                 + failure.getMessage(),
             Message.of(
-                "Nothing was changed. %s If the machine is no longer this node, power it off or"
-                    + " disconnect it first.",
+                "Nothing was changed. %s If the address now belongs to a different machine, power off or disconnect that machine first.",
                 failure.remedy()),
             false);
       }

@@ -77,7 +77,7 @@ final class MakeMaster {
   boolean finish(NodeSpec node) throws InterruptedException {
     remote.run(
         node,
-        "switching the master from its address to its name",
+        "configuring the master to use its name instead of its IP address",
         "nodes/normalise-master",
         List.of(spec.kubernetesName(node).value(), "https://" + spec.endpoint()),
         Stdin.EMPTY,

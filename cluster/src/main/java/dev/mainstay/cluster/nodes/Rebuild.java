@@ -43,7 +43,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
           EtcdError.BACKUP_OF_OTHER_CLUSTER,
           "the backup belongs to the cluster %s, but the cluster file is for %s"
               .formatted(backup.cluster(), spec.name()),
-          "Nothing was changed. Check that the backup and the cluster file belong together.");
+          "Nothing was changed. Use a backup and a cluster file of the same cluster.");
     }
     for (NodeSpec master : spec.masters()) {
       if (seen.host(master.name()).map(HostFacts::isNode).orElse(true)) {
@@ -66,7 +66,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
                 "%s belongs to a different cluster (ID %s) than the backup (ID %s)"
                     .formatted(host.node(), id, backup.clusterId()),
                 Message.of(
-                    "Nothing was changed. If that cluster is no longer needed, run %s. Then run the"
+                    "Nothing was changed. If the cluster on this host is no longer needed, run %s. Then run the"
                         + " same command again.",
                     mainstay("reset")));
           });
@@ -83,7 +83,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             .isPresent()
         && !spec.settings().apiServerFiles().containsKey(LastingSettings.ENCRYPTION)) {
       otherwise.add(
-          "apiServer.%s is missing, and the Secrets cannot be read without its key"
+          "apiServer.%s is missing, and the Secrets in the backup cannot be decrypted without that configuration"
               .formatted(LastingSettings.ENCRYPTION));
     }
     if (!otherwise.isEmpty()) {

@@ -33,7 +33,7 @@ final class HostAddresses {
               + "; the host's addresses are "
               + String.join(", ", own);
       String advice =
-          "A node's address must be configured on one of its interfaces. Use its address in the network that the nodes share, for example `%s`."
+          "A node's address must be configured on one of its interfaces. In the cluster file, use the address that the host has on the network between the nodes, for example `%s`."
               .formatted(node.lineWith(own.iterator().next()));
       // an IP address that the host does not have has always been accepted
       problems.add(

@@ -179,7 +179,7 @@ public final class Preflight {
                 where,
                 "this host may be a clone of the machine that joined as %s: its machine ID has changed from %s to %s"
                     .formatted(identity.node(), identity.machineId(), seen.machine().machineId()),
-                "Give this address back to the node's original machine. If you changed the ID deliberately, update it in %s on the host."
+                "If this host is a clone, assign its IP address back to the node's original machine. If you changed the machine ID deliberately, update the ID in %s on the host."
                     .formatted(NodeIdentity.PATH)));
       }
     } else if (seen.kubernetes().foreignNode().isPresent()) {
@@ -341,8 +341,7 @@ public final class Preflight {
                     where,
                     "%s does not exist, but the kube-apiserver flag %s refers to it"
                         .formatted(file, flag),
-                    "Put the file on every master. Alternatively, specify a file on this machine,"
-                        + " and Mainstay copies it to the masters."));
+                    "Put the file on every master. Alternatively, set the flag in the cluster file to a file on the machine where you run Mainstay. Mainstay then copies that file to the masters."));
           }
         });
   }
@@ -360,7 +359,7 @@ public final class Preflight {
                   + ", although other hosts have a usable one",
               "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
-                  + ", or put it in a separate file and set `kubelet: {resolvConf: FILE}`."));
+                  + ", or list that nameserver in a separate file and set `kubelet: {resolvConf: FILE}`."));
     } else if (own.isPresent() && seen.network().nameservers() == 0) {
       problems.add(
           Problem.warning(

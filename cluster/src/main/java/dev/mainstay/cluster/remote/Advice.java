@@ -37,12 +37,12 @@ final class Advice {
               "Run the same command again. If the network drops large packets, %s reports the"
                   + " largest size that gets through.",
               mainstay("check"));
-      case ARTIFACT_NOT_ON_HOST -> Message.of("Run the same command again to copy it to the host.");
+      case ARTIFACT_NOT_ON_HOST -> Message.of("Run the same command again to copy the missing data to the host.");
       case CONTAINERD_DROP_IN_INVALID ->
-          Message.of("Correct or remove that file, then run the same command again.");
+          Message.of("Correct or remove the drop-in file, then run the same command again.");
       case VOLUME_STILL_MOUNTED ->
           Message.of(
-              "Unmount it and remove it from /etc/fstab if it is listed there, then run the same"
+              "Unmount that path. If /etc/fstab has an entry for it, remove the entry. Then run the same"
                   + " command again.");
       case KUBELET_UNHEALTHY ->
           Message.of(

@@ -141,8 +141,9 @@ final class AssessNode {
                     where,
                     "package updates require a reboot of the host",
                     Message.of(
-                        "Run %s, or use `--reboot-required` to reboot all such hosts.",
-                        mainstay("apply --reboot " + where)))));
+                        "Run %s, or run %s to reboot every host that requires a reboot.",
+                        mainstay("apply --reboot " + where),
+                        mainstay("apply --reboot-required")))));
     host.filter(HostFacts::hasLostItsMember)
         .ifPresent(_ ->
             problems.add(
@@ -210,7 +211,6 @@ final class AssessNode {
                 node,
                 "pod %s has the address %s, which is outside the pod network %s, so pods on other nodes cannot reach it"
                     .formatted(pod.getValue(), pod.getKey(), spec.network().pods()),
-                "Another file in /etc/cni/net.d on this node takes precedence. Move that file away,"
-                    + " then delete the pod."));
+                "This usually happens when another file in /etc/cni/net.d on this node takes precedence over the configuration of the pod network. Move that file out of the directory, then delete the pod."));
   }
 }

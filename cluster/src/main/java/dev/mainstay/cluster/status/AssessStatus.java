@@ -178,8 +178,7 @@ public final class AssessStatus {
           lack.where(),
           lack.what() + ": " + dns.trouble().strip(),
           dns.trouble().contains("Loop")
-              ? "The nodes' nameserver forwards queries back to CoreDNS. Set `kubelet: {resolvConf:"
-                  + " FILE}` in the cluster file to a file that lists a different nameserver."
+              ? "The nodes' nameserver forwards queries back to CoreDNS. On every node, create a file that lists a different nameserver. Then set `kubelet: {resolvConf: FILE}` in the cluster file."
               : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details.");
     }
     return Problem.error(

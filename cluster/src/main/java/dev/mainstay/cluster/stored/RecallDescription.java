@@ -98,8 +98,7 @@ public final class RecallDescription {
                       ? "none was found in the ConfigMap kube-system/mainstay"
                       : output.tail(2)),
           Message.of(
-              "Try another master. If etcd has lost its quorum, write the cluster file yourself,"
-                  + " starting with %s. This node's /etc/hosts lists %s.",
+              "Try another master. If etcd has lost its quorum, run %s to create a template of the cluster file, and fill it in yourself. This master's /etc/hosts lists these nodes: %s.",
               mainstay("init"), new HostsFile(parts.getOrDefault("hosts", "")).addresses()));
     }
     Map<String, String> files = new LinkedHashMap<>();

@@ -73,8 +73,8 @@ public final class UpgradePath {
           UpgradeError.BACKUP_VERSION_MISMATCH,
           "the backup was taken on Kubernetes %s, but the cluster file specifies %s"
               .formatted(version.get(), spec.kubernetes()),
-          "Nothing was changed. Set the version of the backup in the cluster file, and upgrade"
-              + " after the restore.");
+          "Nothing was changed. Set `kubernetes: %s` in the cluster file, and upgrade after the restore."
+              .formatted(version.get()));
     }
   }
 

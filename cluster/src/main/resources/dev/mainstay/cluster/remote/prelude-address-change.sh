@@ -21,7 +21,7 @@ close_stale() {
   own=$(printf '%s\n' "$left" | sed 's/^\[::ffff:\([0-9.]*\)\].*/\1/; t; s/^\[\([^]]*\)\].*/\1/; t; s/:.*//' | sort -u | grep -xF -f $stale) || return 0
   if [ -n "$own" ] && [ -f /etc/kubernetes/manifests/etcd.yaml ]; then
     static_containers etcd | xargs -r crictl stop -t 2 > /dev/null
-    echo "etcd was restarted too, because the host no longer has its address"
+    echo "etcd was restarted too, because the host no longer has the IP address that etcd was using"
   fi
 }
 # Sets the kubelet's --node-ip flag to the new address $1, if kubeadm or the host's owner has set that flag.
