@@ -88,7 +88,9 @@ public final class ArtifactLock {
           BundleError.LOCKED_DIGEST_MISMATCH,
           file.map(Path::toString).orElse("bundle"),
           "%s has the digest %s, but the lock file recorded %s".formatted(name, digest, expected),
-          advice + " If you trust the new content, remove its entry from the lock file.");
+          advice
+              + " If you trust the new content, remove the entry \"%s\" from the lock file."
+                  .formatted(name));
     }
   }
 

@@ -84,9 +84,9 @@ public final class Upstream {
     return mirroredHost(uri).filter(REGISTRIES::contains).isPresent();
   }
 
-  /** The key in the cluster file of the mirror that {@code uri} belongs to, if there is one. */
-  public Optional<String> mirrorKey(URI uri) {
-    return mirroredHost(uri).map(Upstream::key);
+  /** How a message names the mirror that {@code uri} belongs to, if there is one. */
+  public Optional<String> mirrorName(URI uri) {
+    return mirroredHost(uri).map(host -> "the mirror set in `upstream.mirrors` for " + host);
   }
 
   private Optional<String> mirroredHost(URI uri) {

@@ -27,12 +27,14 @@ final class HostProcess {
   private static final Duration CABLE = Duration.ofSeconds(5);
   private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
+  private final String playground;
   private final NodeName host;
   private final String machine;
   private final HostDisk disk;
   private final ControlGroups groups;
 
-  HostProcess(NodeName host, String machine, HostDisk disk) {
+  HostProcess(String playground, NodeName host, String machine, HostDisk disk) {
+    this.playground = playground;
     this.host = host;
     this.machine = machine;
     this.disk = disk;
@@ -190,8 +192,8 @@ final class HostProcess {
                     PlaygroundError.PLAYGROUND_HOST_STOPPED,
                     host + " is not running",
                     Message.of(
-                        "Run %s first. Add `--name` unless the playground is named demo.",
-                        mainstay("playground start " + host))));
+                        "Run %s first.",
+                        mainstay("playground start --name " + playground + " " + host))));
     List<String> line = new ArrayList<>();
     line.addAll(List.of("sh", "-c", Resources.text("join.sh"), "join", "-"));
     line.add(lines(ControlGroups.ofProcess(init)));

@@ -750,7 +750,7 @@ public final class Playground {
   }
 
   private HostProcess process(NodeName host) {
-    return new HostProcess(host, MachineNames.machine(name, host), disk(host));
+    return new HostProcess(name, host, MachineNames.machine(name, host), disk(host));
   }
 
   private String cable(NodeName host) {

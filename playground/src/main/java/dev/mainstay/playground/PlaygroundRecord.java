@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -143,12 +144,14 @@ record PlaygroundRecord(Cidr subnet, List<Host> hosts) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (JacksonException | IllegalArgumentException | NoSuchElementException e) {
+      // A playground's directory has its name.
+      Path name = Objects.requireNonNull(file.getParent()).getFileName();
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_STATE_UNUSABLE,
           file + " is corrupted",
           Message.of(
-              "Run %s, then %s. Add `--name` unless the playground is named demo.",
-              mainstay("playground down"), mainstay("playground up")),
+              "Run %s, then %s.",
+              mainstay("playground down --name " + name), mainstay("playground up --name " + name)),
           e);
     }
   }

@@ -66,10 +66,12 @@ class PlaygroundRecordTest {
 
   @Test
   void saysWhatToDoAboutADamagedFile() throws IOException {
-    Path file = Files.writeString(folder.resolve("playground.json"), "{\"subnet\":");
+    Path lab = Files.createDirectory(folder.resolve("lab"));
+    Path file = Files.writeString(lab.resolve("playground.json"), "{\"subnet\":");
     assertThatThrownBy(() -> PlaygroundRecord.read(file))
         .isInstanceOf(PlaygroundException.class)
-        .hasMessageContaining("Run `mainstay playground down`, then `mainstay playground up`.");
+        .hasMessageContaining(
+            "Run `mainstay playground down --name lab`, then `mainstay playground up --name lab`.");
   }
 
   @Test

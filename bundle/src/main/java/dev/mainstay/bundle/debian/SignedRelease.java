@@ -94,8 +94,7 @@ final class SignedRelease {
         BundleError.DEBIAN_SIGNATURE_INVALID,
         source.toString(),
         reason,
-        "Use a mirror that serves Debian's archive unchanged, or install a Mainstay package, which"
-            + " contains the host tools.");
+        "Use a mirror that serves Debian's archive unchanged, or install Mainstay from a package, which already contains the host tools that this download provides.");
   }
 
   private boolean isSignedBy(PGPPublicKey key) throws IOException, PGPException {

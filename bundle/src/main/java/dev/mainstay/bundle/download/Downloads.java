@@ -319,7 +319,7 @@ public final class Downloads implements AutoCloseable {
           uri.toString(),
           answer,
           "Check that upstream has this release"
-              + upstream.mirrorKey(uri).map(key -> ", and that " + key + " serves it").orElse("")
+              + upstream.mirrorName(uri).map(name -> ", and that " + name + " serves it").orElse("")
               + ".");
     }
     boolean isDenied = status == 401 || status == 403;
@@ -328,9 +328,11 @@ public final class Downloads implements AutoCloseable {
         uri.toString(),
         answer,
         isDenied
-            ? "The server or a proxy denied access. For a mirror, check the username and password"
-                + " in "
-                + upstream.mirrorKey(uri).orElse("upstream.mirrors")
+            ? "The server or a proxy denied access. "
+                + upstream
+                    .mirrorName(uri)
+                    .map(name -> "Check the username and password of " + name)
+                    .orElse("For a mirror, check the username and password in upstream.mirrors")
                 + "."
             : "Check the URL and your proxy settings.");
   }
@@ -380,8 +382,8 @@ public final class Downloads implements AutoCloseable {
     }
     String mirror =
         upstream
-            .mirrorKey(uri)
-            .map(key -> "check " + key)
+            .mirrorName(uri)
+            .map(name -> "check " + name)
             .orElse("set upstream.mirrors in the cluster file");
     return (last instanceof Retries.RateLimited
             ? "Wait until the rate limit resets"

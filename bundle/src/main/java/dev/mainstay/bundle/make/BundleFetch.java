@@ -255,8 +255,8 @@ public final class BundleFetch {
                     ? "Choose a version from https://kubernetes.io/releases/patch-releases/"
                     : "Correct upstream.versions." + component + " in the cluster file")
                 + upstream
-                    .mirrorKey(address)
-                    .map(key -> ", or add the release to " + key)
+                    .mirrorName(address)
+                    .map(name -> ", or add the release to " + name)
                     .orElse("")
                 + ".",
             missing);

@@ -83,7 +83,7 @@ final class KubeadmImages {
               + String.join(" and ", missing)
               + ", and this machine cannot run kubeadm to list the new images",
           "Fetch the bundle on Linux, with the cache (XDG_CACHE_HOME) on a file system that allows"
-              + " execution. Then copy its directory into this machine's cache.");
+              + " execution. Then copy the bundle's directory into this machine's cache.");
     }
     return Contents.images(pins);
   }

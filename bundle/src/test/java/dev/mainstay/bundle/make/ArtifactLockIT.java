@@ -55,7 +55,7 @@ final class ArtifactLockIT extends FetchTestBase {
 
     assertThatThrownBy(() -> fetch(PINS))
         .hasMessageStartingWith(file() + ": kubeadm v1.36.3 amd64 has the digest")
-        .hasMessageContaining("remove its entry");
+        .hasMessageContaining("If you trust the new content, remove the entry \"");
     assertThat(cache.list()).isEmpty();
   }
 

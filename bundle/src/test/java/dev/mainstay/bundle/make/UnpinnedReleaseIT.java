@@ -92,7 +92,7 @@ final class UnpinnedReleaseIT extends FetchTestBase {
         .isExactlyInstanceOf(BundleException.class)
         .hasMessageStartingWith("Kubernetes 1.36.77: this release does not exist")
         .hasMessageContaining("https://kubernetes.io/releases/")
-        .hasMessageContaining("upstream.mirrors.");
+        .hasMessageContaining("the mirror set in `upstream.mirrors` for dl.k8s.io");
     assertThat(server.requests()).hasSize(1);
   }
 

@@ -60,7 +60,8 @@ public final class EtcdText {
     int lacking = -members.canLose();
     return lacking == members.quorum()
         ? "No member responds, so this machine cannot tell whether etcd has quorum."
-        : "Quorum is lost until %d more are healthy.".formatted(lacking);
+        : "Quorum is lost until %d more %s healthy."
+            .formatted(lacking, lacking == 1 ? "member is" : "members are");
   }
 
   /** For people: one line a backup, then where they lie. */

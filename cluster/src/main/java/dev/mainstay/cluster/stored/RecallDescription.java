@@ -77,10 +77,8 @@ public final class RecallDescription {
           "%s: this host is the worker %s of the cluster %s, but only a master can provide the configuration"
               .formatted(host.address(), identity.get().node(), identity.get().cluster()),
           "Pass the address of a master. This worker's /etc/hosts lists these nodes: "
-              + new HostsFile(parts.getOrDefault("hosts", ""))
-                  .addresses().entrySet().stream()
-                      .map(entry -> entry.getKey() + " " + entry.getValue())
-                      .collect(Collectors.joining(", ", "", ".")));
+              + listedNodes(parts)
+              + ".");
     }
     JsonNode data = tree(parts.getOrDefault("description", "")).path("data");
     String stored = data.path("cluster.json").asString("");
@@ -99,7 +97,7 @@ public final class RecallDescription {
                       : output.tail(2)),
           Message.of(
               "Try another master. If etcd has lost its quorum, run %s to create a template of the cluster file, and fill it in yourself. This master's /etc/hosts lists these nodes: %s.",
-              mainstay("init"), new HostsFile(parts.getOrDefault("hosts", "")).addresses()));
+              mainstay("init"), listedNodes(parts)));
     }
     Map<String, String> files = new LinkedHashMap<>();
     data.properties()
@@ -111,6 +109,17 @@ public final class RecallDescription {
           }
         });
     return new Recalled(identity.get().cluster(), identity.get().node(), file, files);
+  }
+
+  /** The nodes in the host's /etc/hosts, as in {@code m1 (192.0.2.11), m2 (192.0.2.12)}. */
+  private static String listedNodes(Map<String, String> parts) {
+    Map<String, String> addresses = new HostsFile(parts.getOrDefault("hosts", "")).addresses();
+    if (addresses.isEmpty()) {
+      return "none";
+    }
+    return addresses.entrySet().stream()
+        .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
+        .collect(Collectors.joining(", "));
   }
 
   /** What {@code description.sh} printed, by its keys; other lines are nobody's. */

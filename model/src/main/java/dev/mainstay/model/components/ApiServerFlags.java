@@ -221,9 +221,9 @@ public final class ApiServerFlags {
                     named.group(1),
                     further),
             named.group(1).equals("path")
-                ? "Put the content of that file under \"configuration:\" instead."
-                : "Copy that file to /etc/kubernetes/pki/ on every master, and refer to it by that"
-                    + " path.");
+                ? "Put the content of %s under \"configuration:\" instead.".formatted(further)
+                : "Copy %s to /etc/kubernetes/pki/ on every master, and set %s to the path of the copy."
+                    .formatted(further, named.group(1)));
       }
     }
   }

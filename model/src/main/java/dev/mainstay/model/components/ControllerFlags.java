@@ -43,7 +43,7 @@ public final class ControllerFlags {
             yaml.error(
                 ClusterFileError.INVALID_LISTEN_ADDRESS,
                 entry,
-                "must be an address that every master has",
+                "must be an address that every master has: 127.0.0.1, 0.0.0.0 or ::",
                 "To let other hosts read the metrics, use 0.0.0.0 or \"::\".");
           }
         });

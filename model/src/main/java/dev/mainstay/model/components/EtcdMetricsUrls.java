@@ -54,7 +54,7 @@ public final class EtcdMetricsUrls {
         yaml.error(
             ClusterFileError.INVALID_LISTEN_ADDRESS,
             at,
-            url.group(2) + " is not an address that every master has",
+            url.group(2) + " is not an address that every master has, such as 127.0.0.1 or 0.0.0.0",
             "To let other hosts read the metrics, use http://0.0.0.0:2381.");
       } else if (TAKEN_PORTS.contains(port)) {
         yaml.error(

@@ -47,7 +47,7 @@ final class DeliveryReader {
           delivery.orElseThrow(),
           "pull requires an artifact mirror",
           Message.of(
-              "Run %s, publish its files on a web server, and set artifactMirror to their URL.",
+              "Run %s, publish the exported directory on a web server, and set artifactMirror to the URL of that directory.",
               mainstay("bundle export")));
     }
     return new DeliverySpec(

@@ -94,7 +94,7 @@ final class NodeKeys {
                   """
                   Taints for the Node. On a master they replace the `control-plane` taint, so `taints: []` makes a master schedulable for all pods.
 
-                  A schedulable master keeps the label that excludes it from load balancers. To use it for Services of type LoadBalancer, run `kubectl label node NODE node.kubernetes.io/exclude-from-external-load-balancers-`.\
+                  A schedulable master keeps the label that excludes it from load balancers. To let such a master receive traffic for Services of type LoadBalancer, remove the label: run `kubectl label node NODE node.kubernetes.io/exclude-from-external-load-balancers-`.\
                   """)
               .defaultRule("The `control-plane` taint on a master, and none on a worker.")
               .example(

@@ -62,7 +62,7 @@ final class AskHost {
                 own.isEmpty()
                     ? "none"
                     : own.stream().map(Address::value).collect(Collectors.joining(", "))),
-        "Specify the address at which the other nodes reach it: `"
+        "Specify the address at which the other nodes reach this node: `"
             + node.lineWith(own.stream().findFirst().map(Address::value).orElse("IP"))
             + "`.");
   }

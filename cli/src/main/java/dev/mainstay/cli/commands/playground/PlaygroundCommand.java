@@ -406,7 +406,7 @@ public final class PlaygroundCommand {
               Message.of(
                   """
                       To add a node, put this line under `%s` in %s and run %s.
-                      To replace a failed node, set its address to this one and run %s.\
+                      To replace a failed node, set that node's address to the address of the new host and run %s.\
                   """,
                   master ? "masters" : "workers",
                   playground.clusterFile(),
