@@ -50,7 +50,8 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
         throw new Failure.Usage(
             GeneralError.USAGE,
             "--only: there is no phase \"" + phase + "\"",
-            "Use one of these phases, or only the part before the slash to select a group of phases: "
+            "Use one of these phases, or only the part before the slash to select a group of"
+                + " phases: "
                 + String.join(", ", new TreeSet<>(PlanChanges.PHASES))
                 + ".");
       }

@@ -99,7 +99,9 @@ public final class InitOperation {
                         "this version of Mainstay cannot read the configuration stored in cluster "
                             + stored.cluster(),
                         Message.of(
-                            "Use the version of Mainstay that last changed the cluster. Alternatively, run %s to create a template of the cluster file, and fill it in yourself.",
+                            "Use the version of Mainstay that last changed the cluster."
+                                + " Alternatively, run %s to create a template of the cluster file,"
+                                + " and fill it in yourself.",
                             mainstay("init"))));
         writeReferencedFiles(stored.files());
         // only this host has proved its key; the next command asks about the others

@@ -92,7 +92,8 @@ public final class KubeconfigOperation {
           OperationError.KUBECONFIG_NOT_OURS,
           "%s was not changed, because it belongs to another cluster with the same name:\n%s"
               .formatted(file, String.join("\n", others)),
-          "Choose another file with `--out`. If the other cluster's kubeconfig is no longer needed, delete the file and run the same command again.");
+          "Choose another file with `--out`. If the other cluster's kubeconfig is no longer needed,"
+              + " delete the file and run the same command again.");
     }
     KubeconfigFile.lay(file, MARK + kubeconfig.text());
   }

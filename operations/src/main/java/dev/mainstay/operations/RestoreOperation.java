@@ -48,7 +48,8 @@ import java.util.stream.Collectors;
 public final class RestoreOperation implements Operation {
   private static final String COMMAND = "etcd restore";
   private static final String LATER_WRITES =
-      "Data written since that restore is kept. To restore the backup a second time, run the same command again after this run has finished.";
+      "Data written since that restore is kept. To restore the backup a second time, run the same"
+          + " command again after this run has finished.";
 
   private final ManagedCluster cluster;
   private final Path backup;
@@ -140,9 +141,11 @@ public final class RestoreOperation implements Operation {
     if (!replaced.isEmpty()) {
       throw new Failure.Usage(
           GeneralError.USAGE,
-          "--replace is only for a cluster that has lost all of its masters, but this cluster still has a master",
+          "--replace is only for a cluster that has lost all of its masters, but this cluster still"
+              + " has a master",
           Message.of(
-              "Nothing was restored. Run the command again without `--replace`. To replace a master after the restore, run %s.",
+              "Nothing was restored. Run the command again without `--replace`. To replace a master"
+                  + " after the restore, run %s.",
               mainstay("apply --replace NAME")));
     }
     RestoreEtcd restore = new RestoreEtcd(hosts, cluster.clock());

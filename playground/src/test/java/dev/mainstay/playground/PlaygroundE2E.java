@@ -368,7 +368,9 @@ class PlaygroundE2E {
   void hostsOutliveTheProcessThatMadeThem() {
     // setsid: a session of its own, no terminal, no pipe that ends with us
     long supervisor =
-        new HostProcess(NAME, M1, MachineNames.machine(NAME, M1), disk(M1)).supervisor().orElseThrow();
+        new HostProcess(NAME, M1, MachineNames.machine(NAME, M1), disk(M1))
+            .supervisor()
+            .orElseThrow();
     Captured session = Command.run("ps", "-o", "sid=,tty=", "-p", Long.toString(supervisor));
     assertThat(session.stdout().strip().split("\\s+", -1))
         .containsExactly(Long.toString(supervisor), "?");

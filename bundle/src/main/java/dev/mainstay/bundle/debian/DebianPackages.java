@@ -210,7 +210,7 @@ public final class DebianPackages {
                 program
                     + " is not installed, but is needed to download and verify the Debian packages"
                     + " for the hosts",
-                "Create the bundle on a Debian or Ubuntu machine, then copy the bundle's directory to this"
-                    + " machine."));
+                "Create the bundle on a Debian or Ubuntu machine, then copy the bundle's directory"
+                    + " to this machine."));
   }
 }

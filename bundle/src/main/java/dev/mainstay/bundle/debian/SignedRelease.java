@@ -94,7 +94,8 @@ final class SignedRelease {
         BundleError.DEBIAN_SIGNATURE_INVALID,
         source.toString(),
         reason,
-        "Use a mirror that serves Debian's archive unchanged, or install Mainstay from a package, which already contains the host tools that this download provides.");
+        "Use a mirror that serves Debian's archive unchanged, or install Mainstay from a package,"
+            + " which already contains the host tools that this download provides.");
   }
 
   private boolean isSignedBy(PGPPublicKey key) throws IOException, PGPException {

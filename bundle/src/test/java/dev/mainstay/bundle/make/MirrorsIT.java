@@ -71,7 +71,8 @@ final class MirrorsIT extends FetchTestBase {
 
     assertThatThrownBy(() -> fetch(PINS))
         .hasMessageContaining("HTTP 401")
-        .hasMessageContaining("Check the username and password of the mirror set in `upstream.mirrors` for dl.k8s.io")
+        .hasMessageContaining(
+            "Check the username and password of the mirror set in `upstream.mirrors` for dl.k8s.io")
         .hasMessageNotContaining("barley");
   }
 

@@ -57,7 +57,8 @@ public final class StatusText {
     rows.values().forEach(nodes -> addRow(table, nodes, clock));
     text.append(table);
     if (rows.size() < status.nodes().size()) {
-      text.append("A row named NAME+N stands for the worker NAME and N other workers in the same state.\n");
+      text.append(
+          "A row named NAME+N stands for the worker NAME and N other workers in the same state.\n");
     }
     List<Problem> problems = everyNode ? status.problems() : ProblemSummary.of(status.problems());
     Message report = ProblemText.below(text.toString(), problems);

@@ -112,7 +112,8 @@ final class MergeKubeconfig {
       throw new Failure.Refused(
           AccessError.KUBECONFIG_OTHER_CLUSTER,
           String.join("\n", namesakes),
-          "Nothing was written. If the entry belongs to an old cluster that you no longer use, pass `--replace` to overwrite it. Otherwise choose another file with `--into`.");
+          "Nothing was written. If the entry belongs to an old cluster that you no longer use, pass"
+              + " `--replace` to overwrite it. Otherwise choose another file with `--into`.");
     }
   }
 

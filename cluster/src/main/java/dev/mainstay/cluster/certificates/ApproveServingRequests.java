@@ -73,7 +73,8 @@ final class ApproveServingRequests {
         throw new Failure.Failed(
             CertificateError.SERVING_CERTIFICATE_MISSING,
             "not every kubelet received its serving certificate: " + state,
-            "Check the requests with `kubectl get csr`, and read `journalctl -u kubelet` on each affected node. Then run the same command again.");
+            "Check the requests with `kubectl get csr`, and read `journalctl -u kubelet` on each"
+                + " affected node. Then run the same command again.");
       }
       progress.at(state);
       Thread.sleep(PAUSE);

@@ -341,7 +341,8 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : "; the other masters are not checked first, because etcd has already lost its quorum due to expired certificates"),
+                    : "; the other masters are not checked first, because etcd has already lost its"
+                        + " quorum due to expired certificates"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(

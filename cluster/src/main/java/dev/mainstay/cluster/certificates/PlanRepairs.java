@@ -76,7 +76,9 @@ final class PlanRepairs {
                             CertificateError.CA_FILE_LOST,
                             node.name().value(),
                             damage.describe(file::equals) + ", and no reachable node has a copy",
-                            "Restore the file from a backup of /etc/kubernetes/pki. Generating a new one would invalidate the cluster's certificates or tokens.")));
+                            "Restore the file from a backup of /etc/kubernetes/pki. Generating a"
+                                + " new one would invalidate the cluster's certificates or"
+                                + " tokens.")));
       }
     }
     List<String> reissued = new ArrayList<>();

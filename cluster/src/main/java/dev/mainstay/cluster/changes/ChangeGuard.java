@@ -33,7 +33,8 @@ import java.util.stream.Collectors;
 final class ChangeGuard {
   private static final Message WAY =
       Message.of(
-          "To use a different value, create a second cluster and move the workloads there. If the existing cluster has no workloads yet, recreate it with %s and %s.",
+          "To use a different value, create a second cluster and move the workloads there. If the"
+              + " existing cluster has no workloads yet, recreate it with %s and %s.",
           mainstay("reset"), mainstay("apply"));
 
   private final ClusterSpec spec;

@@ -190,7 +190,8 @@ public final class Changes {
                 "--only %s: step %s depends on %s, which would be skipped"
                     .formatted(String.join(", ", phases), step.id(), first),
                 Message.of(
-                    "Nothing was changed. Add `--only %s` to include the skipped step, or omit `--only`. Run %s to see all phases.",
+                    "Nothing was changed. Add `--only %s` to include the skipped step, or omit"
+                        + " `--only`. Run %s to see all phases.",
                     plan.phases().stream()
                         .filter(its -> its.steps().stream().anyMatch(one -> one.id().equals(first)))
                         .map(Phase::path)

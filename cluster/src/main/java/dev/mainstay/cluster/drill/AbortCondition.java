@@ -69,8 +69,8 @@ final class AbortCondition implements AutoCloseable {
                   answer.isEmpty()
                       ? "the API server on %s stopped responding, although it was not the target of the drill"
                           .formatted(master.name())
-                      : "etcd lost its quorum, which means that a master other than the drill's target has failed"
-                          + " too",
+                      : "etcd lost its quorum, which means that a master other than the drill's"
+                          + " target has failed too",
                   Message.of(
                       "The fault was reverted immediately. Run %s to see what is still down.",
                       mainstay("status"))));

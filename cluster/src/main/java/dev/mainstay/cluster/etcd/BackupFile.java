@@ -130,7 +130,8 @@ record BackupFile(
     }
     Checked checked = new Checked(size, HexFormat.of().formatHex(whole.digest()));
     if (!Arrays.equals(tail, body.digest())) {
-      throw broken("it is truncated or damaged (the checksum at the end of the file does not match)");
+      throw broken(
+          "it is truncated or damaged (the checksum at the end of the file does not match)");
     }
     record.ifPresent(said -> {
       if (!said.sha256().equals(checked.sha256()) || said.size() != checked.size()) {

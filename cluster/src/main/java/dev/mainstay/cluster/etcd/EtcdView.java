@@ -121,7 +121,8 @@ public record EtcdView(
             (member.name().isEmpty() ? "member " + member.id() : member.name())
                 + " is an etcd member but is not a master in the cluster file",
             Message.of(
-                "Nothing was changed. Add this master back to the cluster file. If etcd has a quorum, you can instead remove the master from the cluster with %s.",
+                "Nothing was changed. Add this master back to the cluster file. If etcd has a"
+                    + " quorum, you can instead remove the master from the cluster with %s.",
                 mainstay(
                     "apply --remove "
                         + (member.name().isEmpty() ? "NAME" : member.name().split("[.]")[0]))));

@@ -101,7 +101,8 @@ public final class MastersLeft {
         "Nothing was changed. Bring a master back. If all masters are permanently lost, Mainstay"
             + " can rebuild the cluster from the backup. "
             + (others.isEmpty()
-                ? "To do that, edit the cluster file: for each master, set the address of a new machine or delete the entry."
+                ? "To do that, edit the cluster file: for each master, set the address of a new"
+                    + " machine or delete the entry."
                 : "If the machines that now respond at these addresses are the new masters, add `%s` to the command."
                     .formatted(others.strip())));
   }

@@ -327,7 +327,8 @@ public final class PlanRestore {
                   Message.of(
                       one.isRecovery()
                           ? "Finish that recovery first with %s, or roll it back with %s."
-                          : "Finish that restore first by running %s with the earlier snapshot, or roll the restore back with %s.",
+                          : "Finish that restore first by running %s with the earlier snapshot, or"
+                              + " roll the restore back with %s.",
                       mainstay(one.isRecovery() ? "etcd recover" : "etcd restore FILE"),
                       mainstay("etcd undo")));
             }

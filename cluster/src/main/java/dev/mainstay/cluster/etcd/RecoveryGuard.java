@@ -106,7 +106,8 @@ final class RecoveryGuard {
           "a recovery is not needed yet: %s of %s members are reachable and still have their data (%s), and a quorum needs only %s"
               .formatted(survivors.size(), view.voters(), names(survivors), view.quorum()),
           "Nothing was changed, because etcd can regain its quorum. Check `systemctl status"
-              + " kubelet` and `crictl ps -a --name etcd` on each of these masters. If a master's data is permanently lost, pass `--lost NAME` for that master.");
+              + " kubelet` and `crictl ps -a --name etcd` on each of these masters. If a master's"
+              + " data is permanently lost, pass `--lost NAME` for that master.");
     }
   }
 

@@ -196,7 +196,8 @@ public final class VerifyBackup {
           throw new Failure.Failed(
               EtcdError.SNAPSHOT_TRANSFER_FAILED,
               master.name()
-                  + ": the snapshot was corrupted in transfer (the copy on the master has a different SHA-256)",
+                  + ": the snapshot was corrupted in transfer (the copy on the master has a"
+                  + " different SHA-256)",
               "Run the same command again.");
         }
         String clusters = said.path("clusters").asString("");

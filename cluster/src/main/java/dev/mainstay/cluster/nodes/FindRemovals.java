@@ -269,7 +269,8 @@ public final class FindRemovals {
                 + " cannot be removed, because its machine responds but Mainstay cannot access it: "
                 + failure.getMessage(),
             Message.of(
-                "Nothing was changed. %s If the address now belongs to a different machine, power off or disconnect that machine first.",
+                "Nothing was changed. %s If the address now belongs to a different machine, power"
+                    + " off or disconnect that machine first.",
                 failure.remedy()),
             false);
       }

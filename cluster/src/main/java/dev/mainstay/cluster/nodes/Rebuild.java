@@ -66,8 +66,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
                 "%s belongs to a different cluster (ID %s) than the backup (ID %s)"
                     .formatted(host.node(), id, backup.clusterId()),
                 Message.of(
-                    "Nothing was changed. If the cluster on this host is no longer needed, run %s. Then run the"
-                        + " same command again.",
+                    "Nothing was changed. If the cluster on this host is no longer needed, run %s."
+                        + " Then run the same command again.",
                     mainstay("reset")));
           });
     }

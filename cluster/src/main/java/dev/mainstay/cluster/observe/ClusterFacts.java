@@ -38,8 +38,9 @@ public record ClusterFacts(
 
   public static final Message ESTRANGED_ADVICE =
       Message.of(
-          "If %s was interrupted, run it again. Otherwise run %s and compare the revisions. The masters with the lower revision have old data. Power them off immediately, or reinstall"
-              + " each of them with %s.",
+          "If %s was interrupted, run it again. Otherwise run %s and compare the revisions. The"
+              + " masters with the lower revision have old data. Power them off immediately, or"
+              + " reinstall each of them with %s.",
           mainstay("etcd recover"), mainstay("etcd members"), mainstay("apply --replace NAME"));
 
   /** What is said of those of them that have the newer data. */

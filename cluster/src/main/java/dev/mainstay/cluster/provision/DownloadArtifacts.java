@@ -86,7 +86,8 @@ final class DownloadArtifacts {
 
   private Message advice(Artifact artifact) {
     return Message.of(
-        "Fix the mirror, or set `delivery: auto` to send missing artifacts from this machine. To export the files that the mirror must serve, run %s.",
+        "Fix the mirror, or set `delivery: auto` to send missing artifacts from this machine. To"
+            + " export the files that the mirror must serve, run %s.",
         mainstay(
             "bundle export DIR --kubernetes "
                 + bundle.manifest().kubernetes()

@@ -111,9 +111,9 @@ final class HostHazards {
                         ProvisionError.DISK_NEAR_EVICTION,
                         where,
                         "only %s%% of the disk that holds /var/lib is free".formatted(at),
-                        "When less than 15% is free, the kubelet rejects new pods and may evict running ones. Free"
-                            + " disk space, or set `kubelet: {evictionHard: ...}` in the cluster"
-                            + " file."));
+                        "When less than 15% is free, the kubelet rejects new pods and may evict"
+                            + " running ones. Free disk space, or set `kubelet: {evictionHard:"
+                            + " ...}` in the cluster file."));
             case "kubelet-flags" ->
                 problems.add(
                     Problem.warning(
@@ -217,7 +217,9 @@ final class HostHazards {
                         ProvisionError.OTHER_CNI_CONFIGURED,
                         where,
                         "another CNI network is already configured: " + at,
-                        "containerd uses only the first file in /etc/cni/net.d, in alphabetical order. Remove the file named above if it sorts before the configuration file of your pod network."));
+                        "containerd uses only the first file in /etc/cni/net.d, in alphabetical"
+                            + " order. Remove the file named above if it sorts before the"
+                            + " configuration file of your pod network."));
               }
             }
             case "no-default-route", "no-ipv6-default-route" -> {
@@ -248,7 +250,8 @@ final class HostHazards {
                         ProvisionError.ZFS_VERSION_REQUIRED,
                         where,
                         at + " is on ZFS, and containers need ZFS 2.2 or later",
-                        "If the host has an older ZFS version, format a zvol with ext4 or XFS and mount it at that path."));
+                        "If the host has an older ZFS version, format a zvol with ext4 or XFS and"
+                            + " mount it at that path."));
             case "reboots-itself" ->
                 problems.add(
                     Problem.warning(

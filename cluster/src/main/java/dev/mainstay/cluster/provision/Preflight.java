@@ -341,7 +341,9 @@ public final class Preflight {
                     where,
                     "%s does not exist, but the kube-apiserver flag %s refers to it"
                         .formatted(file, flag),
-                    "Put the file on every master. Alternatively, set the flag in the cluster file to a file on the machine where you run Mainstay. Mainstay then copies that file to the masters."));
+                    "Put the file on every master. Alternatively, set the flag in the cluster file"
+                        + " to a file on the machine where you run Mainstay. Mainstay then copies"
+                        + " that file to the masters."));
           }
         });
   }
@@ -359,7 +361,8 @@ public final class Preflight {
                   + ", although other hosts have a usable one",
               "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
-                  + ", or list that nameserver in a separate file and set `kubelet: {resolvConf: FILE}`."));
+                  + ", or list that nameserver in a separate file and set `kubelet: {resolvConf:"
+                  + " FILE}`."));
     } else if (own.isPresent() && seen.network().nameservers() == 0) {
       problems.add(
           Problem.warning(

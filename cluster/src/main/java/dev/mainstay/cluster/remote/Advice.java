@@ -37,13 +37,14 @@ final class Advice {
               "Run the same command again. If the network drops large packets, %s reports the"
                   + " largest size that gets through.",
               mainstay("check"));
-      case ARTIFACT_NOT_ON_HOST -> Message.of("Run the same command again to copy the missing data to the host.");
+      case ARTIFACT_NOT_ON_HOST ->
+          Message.of("Run the same command again to copy the missing data to the host.");
       case CONTAINERD_DROP_IN_INVALID ->
           Message.of("Correct or remove the drop-in file, then run the same command again.");
       case VOLUME_STILL_MOUNTED ->
           Message.of(
-              "Unmount that path. If /etc/fstab has an entry for it, remove the entry. Then run the same"
-                  + " command again.");
+              "Unmount that path. If /etc/fstab has an entry for it, remove the entry. Then run the"
+                  + " same command again.");
       case KUBELET_UNHEALTHY ->
           Message.of(
               "Run `journalctl -u kubelet -n 50` on the host and fix the cause, then run the same"

@@ -40,7 +40,8 @@ final class ApiOutage {
             "no API server responds: only %s of %s masters can be reached, and etcd needs %s for a quorum"
                 .formatted(there, masters, Quorum.of(masters)),
             Message.of(
-                "Bring the unreachable masters back. If they are permanently lost, check the remaining members with %s, then run %s.",
+                "Bring the unreachable masters back. If they are permanently lost, check the"
+                    + " remaining members with %s, then run %s.",
                 mainstay("etcd members"), mainstay("etcd recover")));
       }
       if (facts.hosts().values().stream()

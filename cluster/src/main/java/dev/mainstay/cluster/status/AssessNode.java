@@ -211,6 +211,8 @@ final class AssessNode {
                 node,
                 "pod %s has the address %s, which is outside the pod network %s, so pods on other nodes cannot reach it"
                     .formatted(pod.getValue(), pod.getKey(), spec.network().pods()),
-                "This usually happens when another file in /etc/cni/net.d on this node takes precedence over the configuration of the pod network. Move that file out of the directory, then delete the pod."));
+                "This usually happens when another file in /etc/cni/net.d on this node takes"
+                    + " precedence over the configuration of the pod network. Move that file out of"
+                    + " the directory, then delete the pod."));
   }
 }

@@ -96,7 +96,9 @@ public final class RecallDescription {
                       ? "none was found in the ConfigMap kube-system/mainstay"
                       : output.tail(2)),
           Message.of(
-              "Try another master. If etcd has lost its quorum, run %s to create a template of the cluster file, and fill it in yourself. This master's /etc/hosts lists these nodes: %s.",
+              "Try another master. If etcd has lost its quorum, run %s to create a template of the"
+                  + " cluster file, and fill it in yourself. This master's /etc/hosts lists these"
+                  + " nodes: %s.",
               mainstay("init"), listedNodes(parts)));
     }
     Map<String, String> files = new LinkedHashMap<>();

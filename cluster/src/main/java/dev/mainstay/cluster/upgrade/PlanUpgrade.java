@@ -160,7 +160,8 @@ public final class PlanUpgrade {
           UpgradeError.UPGRADE_DURING_REPLACEMENT,
           "%s is being replaced, so etcd would lose its quorum while the upgrade restarts the other two masters"
               .formatted(replaced),
-          "Nothing was changed. In the cluster file, set `kubernetes` back to the version that the cluster runs, and replace the master first. Then upgrade.");
+          "Nothing was changed. In the cluster file, set `kubernetes` back to the version that the"
+              + " cluster runs, and replace the master first. Then upgrade.");
     }
   }
 

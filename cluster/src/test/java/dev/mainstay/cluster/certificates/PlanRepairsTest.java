@@ -99,6 +99,8 @@ final class PlanRepairsTest {
     damage("w1", Set.of(PKI + "ca.crt"), PKI + "ca.crt");
     assertThat(steps()).extracting(Step::node).containsExactly("w1");
     assertThat(renewal().problems().toString())
-        .contains("ca.crt is empty, and no reachable node has a copy", "the apiserver certificate is damaged");
+        .contains(
+            "ca.crt is empty, and no reachable node has a copy",
+            "the apiserver certificate is damaged");
   }
 }

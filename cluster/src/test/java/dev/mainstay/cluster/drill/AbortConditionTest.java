@@ -50,7 +50,9 @@ final class AbortConditionTest {
     assertThat(lookout.danger()).isEmpty();
     saw(Optional.of(Fixture.unhealthy(well, "m2", "m3")));
     assertThat(lookout.danger().map(Failure::getMessage))
-        .contains("etcd lost its quorum, which means that a master other than the drill's target has failed too");
+        .contains(
+            "etcd lost its quorum, which means that a master other than the drill's target has"
+                + " failed too");
   }
 
   @Test

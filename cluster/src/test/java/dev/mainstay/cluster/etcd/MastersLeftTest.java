@@ -79,7 +79,8 @@ final class MastersLeftTest {
   void whoeverMayBeOneIsNamed() {
     at("");
     lost("m2", false);
-    refuses("m2 is silent", "for each master, set the address of a new machine or delete the entry");
+    refuses(
+        "m2 is silent", "for each master, set the address of a new machine or delete the entry");
     lost("m1", true);
     lost("m3", true);
     refuses("another key", "add `--replace m1 --replace m3` to the command");

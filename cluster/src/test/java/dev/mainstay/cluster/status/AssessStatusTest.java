@@ -294,8 +294,9 @@ final class AssessStatusTest {
                 "demo",
                 "no API server responds: only 1 of 3 masters can be reached, and etcd needs 2 for a"
                     + " quorum",
-                "Bring the unreachable masters back. If they are permanently lost, check the remaining members with `mainstay etcd"
-                    + " members`, then run `mainstay etcd recover`."));
+                "Bring the unreachable masters back. If they are permanently lost, check the"
+                    + " remaining members with `mainstay etcd members`, then run `mainstay etcd"
+                    + " recover`."));
   }
 
   @Test

@@ -102,8 +102,8 @@ final class ClusterKeys {
           key(
                   "domain",
                   Type.STRING,
-                  "The DNS domain of the node names. The domain must contain at least one dot. Node `m1`"
-                      + " in the domain `demo.internal` has the Kubernetes name"
+                  "The DNS domain of the node names. The domain must contain at least one dot. Node"
+                      + " `m1` in the domain `demo.internal` has the Kubernetes name"
                       + " `m1.demo.internal`.")
               .defaultRule("`NAME.internal`, where NAME is the name of the cluster.")
               .example("domain: k8s.example.com")

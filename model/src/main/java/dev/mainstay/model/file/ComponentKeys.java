@@ -133,7 +133,8 @@ final class ComponentKeys {
             FLAGS,
             "Flags of "
                 + controller.component()
-                + ", without the leading dashes. The setting in the example lets Prometheus scrape the component's metrics.")
+                + ", without the leading dashes. The setting in the example lets Prometheus scrape"
+                + " the component's metrics.")
         .example(controller.key() + ": {bind-address: 0.0.0.0}")
         .onChange("The component restarts on one master at a time. The API stays available.")
         .storedAs(spec -> new TreeMap<>(spec.settings().of(controller)));

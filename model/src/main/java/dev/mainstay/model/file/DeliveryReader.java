@@ -47,7 +47,8 @@ final class DeliveryReader {
           delivery.orElseThrow(),
           "pull requires an artifact mirror",
           Message.of(
-              "Run %s, publish the exported directory on a web server, and set artifactMirror to the URL of that directory.",
+              "Run %s, publish the exported directory on a web server, and set artifactMirror to"
+                  + " the URL of that directory.",
               mainstay("bundle export")));
     }
     return new DeliverySpec(

@@ -71,7 +71,8 @@ final class NodesReader {
               ClusterFileError.INVALID_NAME,
               value,
               "a node name must not contain dots",
-              "Use a short name, such as m1. Mainstay appends the value of the `domain` key to form the node's Kubernetes name.");
+              "Use a short name, such as m1. Mainstay appends the value of the `domain` key to form"
+                  + " the node's Kubernetes name.");
           return;
         }
         if (!NodeName.isValid(name)) {

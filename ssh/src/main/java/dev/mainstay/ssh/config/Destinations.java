@@ -108,7 +108,10 @@ public final class Destinations {
     String alias = request.alias();
     if (depth > MAX_JUMPS) {
       throw invalid(
-          alias, "ProxyJump forms a loop", "This usually happens when a `Host *` block with ProxyJump also matches the jump host. Set `ProxyJump none` for the jump host in a block above that one.");
+          alias,
+          "ProxyJump forms a loop",
+          "This usually happens when a `Host *` block with ProxyJump also matches the jump host."
+              + " Set `ProxyJump none` for the jump host in a block above that one.");
     }
     Options options = config.options(alias, request.user(), request.port());
     String written = options.hostName(alias);
