@@ -26,5 +26,5 @@ others_or_die() {
       {last = name; line = name " (" $0}
       END {if (last != "") print line ")"}' | paste -sd ' '
   )
-  [ -z "$alive" ] || fail master-still-running "a master is still running, although Mainstay cannot reach it: $alive" 6
+  [ -z "$alive" ] || fail master-still-running "masters that Mainstay cannot reach still respond to this host: $alive" 6
 }

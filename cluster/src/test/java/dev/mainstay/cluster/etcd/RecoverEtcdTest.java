@@ -58,7 +58,7 @@ final class RecoverEtcdTest {
             "",
             """
             mainstay-error: master-still-running
-            a master is still running, although Mainstay cannot reach it: m2 (port 2379)
+            masters that Mainstay cannot reach still respond to this host: m2 (port 2379)
             """));
     assertThatThrownBy(this::plan)
         .isInstanceOfSatisfying(
@@ -68,8 +68,7 @@ final class RecoverEtcdTest {
                     .contains("Restore access to that master", "--lost NAME"))
         .hasMessageContaining("m1 (10.77.0.11): ")
         .hasMessageContaining(
-            "stopped while checking whether other masters are running: a master is still running,"
-                + " although Mainstay cannot reach it: m2 (port 2379)");
+            "stopped while checking whether other masters are running: masters that Mainstay cannot reach still respond to this host: m2 (port 2379)");
     assertThat(hosts.scripts()).doesNotContain("m1 etcd/rebuild");
   }
 

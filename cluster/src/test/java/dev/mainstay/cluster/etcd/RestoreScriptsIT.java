@@ -256,7 +256,7 @@ final class RestoreScriptsIT extends ScriptSandbox {
       " m4.demo.internal 192.0.2.4 m5.demo.internal 192.0.2.5 m6.demo.internal 192.0.2.6";
   private static final String ALIVE =
       "mainstay-error: master-still-running\n"
-          + "a master is still running, although Mainstay cannot reach it: ";
+          + "masters that Mainstay cannot reach still respond to this host: ";
 
   @Test
   void findsALiveMasterByAnyOfItsPortsAndAddresses() throws Exception {
