@@ -363,7 +363,7 @@ final class ClusterFileTest {
       assertThat(decode(mirrors.formatted("docker.io", url)).problems())
           .extracting(Problem::what)
           .singleElement(STRING)
-          .endsWith(": \"" + url + "\" is not the URL of a mirror");
+          .endsWith(": is not the URL of a mirror");
     }
   }
 

@@ -174,7 +174,7 @@ final class ComponentSettingsTest {
                 network: {dnsDomain: my_lab}
                 """))
         .containsExactlyInAnyOrder(
-            "containerd.proxy.url: \"proxy:3128\" is not the URL of a proxy",
+            "containerd.proxy.url: is not the URL of a proxy",
             "certificates.certSANs[0]: \"https://k8s.example.com\" is not a DNS name or an IP"
                 + " address",
             "network.dnsDomain: \"my_lab\" is not a lower-case DNS name");

@@ -52,6 +52,14 @@ final class RealClusterFilesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {
+        "containerd: {proxy: {url: 'ann:sesame@proxy:3128'}}",
+        "containerd: {registryMirrors: {docker.io: ['ann:sesame@mirror']}}"})
+  void doesNotRepeatThePasswordOfAMalformedUrl(String line) throws IOException {
+    assertThat(onlyError(BASE + line)).contains("is not the URL").doesNotContain("sesame");
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =

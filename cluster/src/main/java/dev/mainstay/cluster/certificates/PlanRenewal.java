@@ -341,8 +341,7 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : "; the other masters are not checked first, because etcd has already lost its"
-                        + " quorum due to expired certificates"),
+                    : "; etcd has already lost its quorum to expired certificates, so Mainstay skips its usual health check of the other masters"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(

@@ -121,7 +121,8 @@ final class SettingsReader {
       yaml.error(
           url.isEmpty() ? ClusterFileError.MISSING_KEY : ClusterFileError.INVALID_URL,
           its.get("url").orElse(value),
-          url.map(text -> "\"" + text + "\" is not the URL of a proxy").orElse("url is missing"),
+          // the URL may contain a password
+ url.isEmpty() ? "url is missing" : "is not the URL of a proxy",
           "Set url to a value such as http://proxy.example.com:3128.");
       return Optional.empty();
     }
@@ -158,11 +159,7 @@ final class SettingsReader {
     for (Value url : yaml.items(urls)) {
       Optional<String> text = yaml.text(url);
       text.filter(ComponentKeys.MIRROR.asMatchPredicate().negate())
-          .ifPresent(wrong ->
-              yaml.error(
-                  ClusterFileError.INVALID_URL,
-                  url,
-                  "\"" + wrong + "\" is not the URL of a mirror",
+          .ifPresent(_ -> yaml.error(ClusterFileError.INVALID_URL, url, "is not the URL of a mirror",
                   "Use a URL such as https://mirror.example.com."));
       text.ifPresent(mirrors::add);
     }
