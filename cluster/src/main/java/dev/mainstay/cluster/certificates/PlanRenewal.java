@@ -341,7 +341,7 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : "; etcd has already lost its quorum to expired certificates, so Mainstay skips its usual health check of the other masters"),
+                    : "; etcd has already lost its quorum due to expired certificates, so Mainstay skips its usual health check of the other masters"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(
@@ -400,7 +400,7 @@ public final class PlanRenewal {
               where,
               "certificates are due for renewal, but the CA key %s is not on this master (external CA)"
                   .formatted(authority.key()),
-              "Renew the %s certificate on the machine that has the CA key, and copy it to this master. Mainstay signs only with keys that are on the masters."
+              "Renew the %s certificate on the machine that has the CA key, and copy the renewed certificate to this master. Mainstay signs only with keys that are on the masters."
                   .formatted(name.word())));
       return false;
     }

@@ -114,7 +114,7 @@ final class FaultInjection {
         if (stopwatch.now().compareTo(due) > 0) {
           throw new Failure.Failed(
               DrillError.FAULT_NOT_REVERTED,
-              "%s: the fault %s could not be reverted from this machine: %s"
+              "%s: the fault %s could not be reverted from the control machine: %s"
                   .formatted(target.name(), drill.fault().word(), lost.getMessage()),
               Message.of(
                   "A timer on the host keeps trying to revert it (see `systemctl list-timers"

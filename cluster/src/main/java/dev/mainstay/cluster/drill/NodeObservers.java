@@ -109,7 +109,7 @@ final class NodeObservers implements AutoCloseable {
       log.close();
       throw new Failure.Failed(
           AccessError.LOCAL_PORT_UNAVAILABLE,
-          "cannot open a local port on this machine: " + noPort.getMessage(),
+          "cannot open a local port on the control machine: " + noPort.getMessage(),
           "");
     }
   }

@@ -49,8 +49,8 @@ final class RecoveryGuard {
                   + " is running and may have the newest data, but Mainstay cannot inspect it: "
                   + one.getValue().getMessage(),
               Message.of(
-                  "Nothing was changed. %s If its data is permanently lost, pass `--lost %s`.",
-                  one.getValue().remedy(), one.getKey()));
+                  "Nothing was changed. %s If the etcd data on %s is permanently lost, pass `--lost %s`.",
+                  one.getValue().remedy(), one.getKey(), one.getKey()));
         });
   }
 
@@ -96,9 +96,9 @@ final class RecoveryGuard {
     if (!answering.isEmpty()) {
       throw new Failure.Refused(
           EtcdError.QUORUM_EXISTS_ELSEWHERE,
-          "%s can still reach a ready API server, so etcd has a quorum on masters that this machine cannot reach%s"
+          "%s can still reach a ready API server, so etcd has a quorum on masters that the control machine cannot reach%s"
               .formatted(names(answering), unreachable()),
-          "Nothing was changed. Find out why the masters are unreachable from this machine.");
+          "Nothing was changed. Find out why the masters are unreachable from the control machine.");
     }
     if (survivors.size() >= view.quorum()) {
       throw new Failure.Refused(
@@ -142,7 +142,7 @@ final class RecoveryGuard {
     if (!started && !answering.isEmpty()) {
       throw new Failure.Refused(
           EtcdError.QUORUM_EXISTS_ELSEWHERE,
-          "%s can still reach a ready API server, so etcd has a quorum on masters that this machine cannot reach%s"
+          "%s can still reach a ready API server, so etcd has a quorum on masters that the control machine cannot reach%s"
               .formatted(names(answering), unreachable()),
           Message.of(
               "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins the"
@@ -162,8 +162,11 @@ final class RecoveryGuard {
           EtcdError.SURVIVOR_DATA_UNKNOWN,
           "the revision of the data on %s is unknown: etcd does not respond, and its database cannot be read"
               .formatted(names(unknown)),
-          "Nothing was changed. etcd may be starting, so run the same command again in a minute. If"
-              + " the data is permanently lost, pass `--lost NAME`.");
+          "Nothing was changed. etcd may be starting, so run the same command again in a minute. If the data is permanently lost, pass %s."
+              .formatted(
+                  unknown.size() == 1
+                      ? "`--lost " + names(unknown) + "`"
+                      : "`--lost NAME` for each master that has lost its data"));
     }
   }
 

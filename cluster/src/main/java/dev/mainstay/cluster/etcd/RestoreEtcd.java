@@ -160,8 +160,10 @@ public final class RestoreEtcd {
               ? path + " has no metadata file, and the snapshot does not contain a cluster ID"
               : "%s is a snapshot of another cluster (id %s, not %s)"
                   .formatted(path, String.join(", ", clusters), ours),
-          "Nothing was changed. The Nodes, certificates and tokens in the snapshot would not match"
-              + " this cluster. Use a backup of this cluster.");
+          clusters.isEmpty()
+              ? "Nothing was changed. Mainstay cannot tell whether the snapshot belongs to this cluster. Copy the backup's metadata file to %s, or use another backup of this cluster."
+                  .formatted(BackupFile.recordOf(path))
+              : "Nothing was changed. The Nodes, certificates and tokens in the snapshot would not match this cluster. Use a backup of this cluster.");
     }
   }
 

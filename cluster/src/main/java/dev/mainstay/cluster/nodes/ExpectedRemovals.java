@@ -124,7 +124,7 @@ public final class ExpectedRemovals {
           Problem.warning(
               NodeError.REPLACEMENT_SKIPPED,
               now.name().value(),
-              "the node will not be replaced: it is healthy, and %s is still its original machine"
+              "the node will not be replaced: it is healthy and still runs on its original machine at %s"
                   .formatted(now.address()),
               Message.of(
                   "To move the node to another machine, put that machine's address in the cluster"

@@ -263,7 +263,7 @@ final class DrillTurnTest {
     assertThat(reasons(round))
         .singleElement()
         .asString()
-        .contains("could not be reverted from this machine", "the connection is gone");
+        .contains("could not be reverted from the control machine", "the connection is gone");
     assertThat(round.moments().healed()).isEmpty();
     assertThat(round.recovery()).isEmpty();
   }
