@@ -107,7 +107,7 @@ public final class ApplyOperation implements Operation {
             + MAX_PLANS_PER_VERSION
             + " attempts, the cluster still needs repairs or its API is still down",
         Message.of(
-            "Run %s to find the cause and correct it. Then run %s again.",
+            "Run %s to find the cause. Correct the problem, then run %s again.",
             mainstay("status"), mainstay("apply")));
   }
 
@@ -197,7 +197,7 @@ public final class ApplyOperation implements Operation {
     if (!allReached) {
       return Message.of(
           "Nothing to do on the reachable hosts. The state of the other hosts is unknown.\n"
-              + "    If a machine is permanently lost, set its node's address to a new machine and"
+              + "    If a machine is permanently lost, set its node's address to that of a new machine and"
               + " run %s.",
           mainstay("apply --replace NAME"));
     }

@@ -50,8 +50,7 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
         throw new Failure.Usage(
             GeneralError.USAGE,
             "--only: there is no phase \"" + phase + "\"",
-            "Use one of these phases, or only the part before the slash to select a group of"
-                + " phases: "
+            "To select a group of phases, use only the part before the slash. The phases are: "
                 + String.join(", ", new TreeSet<>(PlanChanges.PHASES))
                 + ".");
       }

@@ -14,7 +14,7 @@ import java.util.List;
 public final class DrainNode {
   /** What to do about pods that stay. */
   public static final String ADVICE =
-      "Make room for those pods on other nodes, add replicas, relax their PodDisruptionBudget, or"
+      "Make room for the remaining pods on other nodes, add replicas, relax their PodDisruptionBudget, or"
           + " delete the pods yourself. Then run the same command again. To wait longer, pass"
           + " `--drain-timeout`.";
 

@@ -69,8 +69,7 @@ public final class FindLonePods {
                 PlanError.PODS_WITHOUT_CONTROLLER,
                 drained.getOrDefault(entry.getKey(), entry.getKey()),
                 "the drain will be blocked by pods that have no controller: " + entry.getValue(),
-                "Delete these pods, or run them in a Deployment. Nothing would recreate them on"
-                    + " another node."))
+                "Without a controller, nothing would recreate these pods on another node. Delete them, or run them in a Deployment."))
         .toList();
   }
 }

@@ -203,7 +203,7 @@ public final class CheckPorts {
             Problem.warning(
                 ProvisionError.PORT_BLOCKED,
                 target.name() + " (" + target.address() + ")",
-                "%s cannot reach UDP port %d on this host at %s, which the pod network needs"
+                "%s cannot reach UDP port %d on this host at %s; the pod network needs that port"
                     .formatted(sources, PODS.number(), address),
                 "Allow this traffic in the host's firewall and in any firewall of your provider."));
   }

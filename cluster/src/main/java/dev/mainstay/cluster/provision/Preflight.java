@@ -192,7 +192,7 @@ public final class Preflight {
               ProvisionError.HOST_IN_OTHER_CLUSTER,
               where,
               "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
-              "Use a free host. To reuse this one, drain and delete its node in the other cluster,"
+              "Use a host that is not in a cluster. To reuse this one, drain and delete its node in the other cluster,"
                   + " then stop Kubernetes on it."));
     } else if (!seen.traces().conflictingWith(node).isEmpty()) {
       problems.add(
@@ -236,12 +236,11 @@ public final class Preflight {
           Problem.error(
               ProvisionError.CLOCK_SKEW,
               where,
-              "the host's clock is %s s %s this machine's clock"
+              "the host's clock is %s s %s the control machine's clock"
                   .formatted(
                       seen.machine().clockAhead().abs().toSeconds(),
                       seen.machine().clockAhead().isNegative() ? "behind" : "ahead of"),
-              "Set up time synchronization (systemd-timesyncd or chrony) on the host and on this"
-                  + " machine."));
+              "Set up time synchronization (systemd-timesyncd or chrony) on the host and on the control machine."));
     }
     if (node.isMaster() && seen.machine().cpus() < MASTER_CPUS) {
       problems.add(
@@ -284,7 +283,7 @@ public final class Preflight {
               where,
               "swap is off, but %s enable%s it at the next boot"
                   .formatted(String.join(" and ", by), by.size() > 1 ? "" : "s"),
-              "The kubelet does not start while swap is enabled. To keep it off, %s."
+              "The kubelet does not start while swap is enabled. To keep swap off, %s."
                   .formatted(String.join(" and ", keepSwapOff(seen)))));
     }
   }
@@ -379,8 +378,7 @@ public final class Preflight {
               where,
               "one of the nameservers is the host itself (%s), which pods cannot reach"
                   .formatted(own.get()),
-              "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that"
-                  + " line from "
+              "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that nameserver from "
                   + seen.settings().resolvConf()
                   + ", or put the other nameservers in a file and set `kubelet: {resolvConf:"
                   + " FILE}`."));
@@ -398,7 +396,7 @@ public final class Preflight {
               ProvisionError.HIGH_LATENCY,
               where,
               what,
-              "Place the host closer to the masters. Above %s ms, its local proxy may mark healthy masters as down."
+              "Place the host closer to the masters. Above %s ms, the host's local proxy may mark healthy masters as down."
                   .formatted(most.toMillis())));
     }
     if (node.isMaster() && farthest.compareTo(BETWEEN_MEMBERS) > 0) {
@@ -442,7 +440,7 @@ public final class Preflight {
                 where,
                 "%s is mounted read-only, but %s must be writable"
                     .formatted(mount.point(), mount.folder()),
-                "Run `mount -o remount,rw %s`, and change the option in /etc/fstab."
+                "Run `mount -o remount,rw %s`, and remove the `ro` option from its entry in /etc/fstab."
                     .formatted(mount.point())));
       }
       if (mount.noexec() && PROGRAMS.contains(mount.folder())) {
@@ -452,7 +450,7 @@ public final class Preflight {
                 where,
                 "%s is mounted noexec, but the binaries in %s must be executable"
                     .formatted(mount.point(), mount.folder()),
-                "Run `mount -o remount,exec %s`, and change the option in /etc/fstab."
+                "Run `mount -o remount,exec %s`, and remove the `noexec` option from its entry in /etc/fstab."
                     .formatted(mount.point())));
       }
     }

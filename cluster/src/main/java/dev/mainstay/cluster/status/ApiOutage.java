@@ -74,6 +74,6 @@ final class ApiOutage {
         cluster,
         "%d of %d hosts are unreachable, so Mainstay cannot tell whether the cluster exists"
             .formatted(facts.unreachable().size(), spec.nodes().size()),
-        "Check that this machine can reach the network of the hosts.");
+        "Check that the control machine can reach the network of the hosts.");
   }
 }

@@ -121,7 +121,8 @@ final class AssessNode {
                         what.equals("disk")
                             ? "Free disk space under /var/lib. The kubelet needs 15% of the disk to"
                                 + " be free."
-                            : "Run `kubectl describe node` to see when the pressure began."))));
+                            : "Run `kubectl describe node %s` to see when the pressure began."
+                                .formatted(spec.kubernetesName(node))))));
     stray(spec, where, health).ifPresent(problems::add);
     host.filter(seen -> seen.isProvisioned() && !inDrill)
         .ifPresent(seen -> problems.addAll(NodeDriftProblems.of(spec, node, seen, block, facts)));

@@ -40,7 +40,7 @@ public final class StoredFormat {
               "kube-system/mainstay",
               "a newer version of Mainstay manages this cluster: the stored configuration has format %d, but this version reads only format %d"
                   .formatted(format, CURRENT),
-              "Upgrade Mainstay on this machine. This version cannot change the cluster."));
+              "Upgrade Mainstay on the control machine. This version cannot change the cluster."));
     }
     if (!stored.isBlank() && ClusterApi.recordedIn(stored).isEmpty()) {
       return Optional.of(

@@ -112,8 +112,7 @@ public final class UpgradePath {
                 host.node().value(),
                 "/var/lib has %d MiB free, but the upgrade needs %d MiB"
                     .formatted(host.machine().diskFreeMib(), needed),
-                "Free disk space on the host. Backups from earlier changes are in"
-                    + " /var/lib/mainstay/backup."))
+                "Free disk space on the host. For example, check /var/lib/mainstay/backup for backups from earlier changes that you no longer need."))
         .toList();
   }
 
@@ -253,7 +252,7 @@ public final class UpgradePath {
             UpgradeError.VERSION_SKEW_TOO_LARGE,
             "%s runs Kubernetes %s, which is too old for a control plane that runs %s"
                 .formatted(name, version, next),
-            "Nothing was changed. Set `kubernetes: %s` in the cluster file and apply that first."
+            "Nothing was changed. Set `kubernetes: %s` in the cluster file and apply it first, so that the workers are upgraded to that version."
                 .formatted(now.get()));
       }
     });

@@ -48,7 +48,7 @@ if [ -x /usr/local/bin/ctr ] && namespaces=$(timeout 20 ctr namespaces ls -q 2>/
   ctr -n k8s.io images ls -q 2>/dev/null | xargs -r ctr -n k8s.io images rm --sync > /dev/null 2>&1 || true
 elif [ -x /usr/local/bin/ctr ] && [ -d /var/lib/containerd ]; then
   shared=yes
-  echo "/var/lib/containerd was kept, because containerd does not respond and may hold other data" >&2
+  echo "/var/lib/containerd was kept, because containerd does not respond and the directory may contain data from other software" >&2
 fi
 if [ -n "$shared" ]; then
   # of a host that only has its artifacts yet the folder is not there

@@ -101,14 +101,14 @@ if has_changed /etc/systemd/network/00-mainstay.network; then
   # it takes up whatever else was written since: when that counts is for its owner to say
   since=$(systemctl show -p ActiveEnterTimestamp --value systemd-networkd.service)
   if [ -n "$(find -L /etc/systemd/network /run/systemd/network -type f -newermt "$since" ! -name 00-mainstay.network 2> /dev/null)" ]; then
-    echo "systemd-networkd will ignore pod interfaces after its next reload (networkctl reload)"
+    echo "the setting that makes systemd-networkd ignore pod interfaces takes effect at its next reload (networkctl reload)"
   else
     networkctl reload 2> /dev/null || true # on a busy host it may answer too late, and yet do it
   fi
 fi
 if has_changed /etc/NetworkManager/conf.d/99-mainstay.conf; then
   # its connections stay as they are
-  systemctl reload NetworkManager.service || echo "NetworkManager will ignore pod interfaces after its next restart"
+  systemctl reload NetworkManager.service || echo "the setting that makes NetworkManager ignore pod interfaces takes effect at its next restart"
 fi
 if has_changed /etc/modules-load.d/mainstay.conf; then
   for module in overlay br_netfilter nf_conntrack; do

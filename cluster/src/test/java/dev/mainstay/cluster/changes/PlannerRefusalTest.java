@@ -64,7 +64,7 @@ final class PlannerRefusalTest extends PlannerCase {
         .as("as those see it who were away")
         .isInstanceOf(Failure.Refused.class)
         .hasMessageStartingWith("m1: this master has newer etcd data")
-        .hasMessageContaining("they missed a recovery or restore");
+        .hasMessageContaining("those masters missed a recovery or restore");
     assertThat(plan(SPEC, Optional.of(api), allFinished()).isEmpty()).isTrue();
     ClusterFacts facts =
         Fixture.facts(

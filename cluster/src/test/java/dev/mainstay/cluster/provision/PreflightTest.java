@@ -112,9 +112,9 @@ final class PreflightTest {
     assertThat(master(host -> host.clockAhead = Duration.ofSeconds(5))).isEmpty();
     assertThat(master(host -> host.clockAhead = Duration.ofSeconds(-5))).isEmpty();
     assertThat(master(host -> host.clockAhead = Duration.ofMillis(6100)))
-        .containsExactly("the host's clock is 6 s ahead of this machine's clock");
+        .containsExactly("the host's clock is 6 s ahead of the control machine's clock");
     assertThat(master(host -> host.clockAhead = Duration.ofSeconds(-90)))
-        .containsExactly("the host's clock is 90 s behind this machine's clock");
+        .containsExactly("the host's clock is 90 s behind the control machine's clock");
   }
 
   @Test
@@ -298,7 +298,7 @@ final class PreflightTest {
             "the only nameserver is the host itself (127.0.0.1), which pods cannot reach");
     assertThat(check(m1).getFirst().advice())
         .isEqualTo(
-            "The kubelet does not start while swap is enabled. To keep it off, remove the swap"
+            "The kubelet does not start while swap is enabled. To keep swap off, remove the swap"
                 + " entry from /etc/fstab and run `systemctl mask 'dev-vg\\x2d0.swap'`.");
   }
 

@@ -374,7 +374,7 @@ final class AssessStatusTest {
                 StatusError.CLUSTER_STATE_UNKNOWN,
                 name,
                 "1 of 2 hosts are unreachable, so Mainstay cannot tell whether the cluster exists",
-                "Check that this machine can reach the network of the hosts."));
+                "Check that the control machine can reach the network of the hosts."));
     assertThat(
             AssessStatus.status(
                     SPEC,

@@ -443,7 +443,7 @@ public final class PlaygroundCommand {
       if (playground.nodes().stream().anyMatch(node -> node.name().equals(its.name()))) {
         throw new Failure.Refused(
             CliError.PLAYGROUND_HOST_IN_USE,
-            "%s was not removed, because %s has a node at its address %s"
+            "%s was not removed, because %s has a node at that host's address, %s"
                 .formatted(host, playground.clusterFile(), its.address()),
             Message.of(
                 "First remove that node from the cluster file and run %s.", mainstay("apply")));
