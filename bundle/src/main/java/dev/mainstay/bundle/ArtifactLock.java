@@ -56,7 +56,7 @@ public final class ArtifactLock {
    */
   public void verify(Bundle bundle) {
     if (bundle.manifest().source() == Source.FETCH) {
-      String advice = "Delete the cached bundle " + bundle.directory() + " to download it again.";
+      String advice = "Delete the cached bundle " + bundle.directory() + " so that the next run downloads it again.";
       bundle.manifest().artifacts().forEach(artifact -> verify(artifact, advice));
     }
   }
@@ -113,7 +113,7 @@ public final class ArtifactLock {
     try {
       JsonNode root = JsonMapper.shared().readTree(Files.readAllBytes(file));
       if (root.path("format").asInt(0) != FORMAT || !root.path("digests").isObject()) {
-        throw unreadable(file, "it is not a lock file of format " + FORMAT);
+        throw unreadable(file, "it is not a Mainstay lock file with format version " + FORMAT);
       }
       root.path("digests").forEachEntry((name, digest) -> digests.put(name, digest.asString()));
       return digests;
@@ -131,6 +131,6 @@ public final class ArtifactLock {
         BundleError.LOCK_FILE_UNREADABLE,
         file.toString(),
         "cannot read the lock file: " + reason,
-        "Restore it from version control, or delete it to trust the next download.");
+        "Restore the file from version control, or delete it. Without a lock file, Mainstay trusts the next download and records its digests.");
   }
 }

@@ -106,7 +106,7 @@ final class ManifestJson {
           where,
           "the file is not a valid bundle manifest: " + String.valueOf(e.getMessage()),
           Message.of(
-              "Delete the directory, then run %s to recreate the bundle.",
+              "Delete the bundle's directory, then run %s to recreate the bundle.",
               mainstay("bundle build")),
           e);
     }

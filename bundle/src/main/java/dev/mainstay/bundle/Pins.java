@@ -105,7 +105,7 @@ public record Pins(
                 BundleError.BUNDLE_VERSION_UNSUPPORTED,
                 "Kubernetes " + version,
                 "this Mainstay release does not support that minor version",
-                "Choose a patch release of 1."
+                "Choose a version from 1."
                     + versions().getFirst().minor()
                     + " to 1."
                     + versions().getLast().minor()

@@ -104,7 +104,7 @@ class PinsTest {
         .isInstanceOf(BundleException.class)
         .hasMessageContaining(
             "Kubernetes 1.2.3: this Mainstay release does not support that minor version")
-        .hasMessageContaining("Choose a patch release of 1.34 to 1.37");
+        .hasMessageContaining("Choose a version from 1.34 to 1.37");
   }
 
   @Test

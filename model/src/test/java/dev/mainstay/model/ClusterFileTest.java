@@ -313,7 +313,7 @@ final class ClusterFileTest {
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
           assertThat(problem.what())
-              .contains("2 masters tolerates the loss of 0, the same as a cluster with 1");
+              .contains("2 masters tolerates the loss of 0 of them, which is no more than a cluster with 1 tolerates");
         });
   }
 

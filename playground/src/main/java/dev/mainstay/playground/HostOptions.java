@@ -50,8 +50,7 @@ public record HostOptions(
         throw new PlaygroundException(
             PlaygroundError.PLAYGROUND_OPTION_INVALID,
             "\"" + name + "\" is not a valid account name",
-            "Use a name other than root, with at most 31 lower-case letters, digits and hyphens,"
-                + " that starts with a letter.");
+            "Use at most 31 lower-case letters, digits and hyphens, and start with a letter. The name root is not allowed.");
       }
     }
   }

@@ -200,7 +200,7 @@ public final class Playground {
       } else {
         progress.note(
             Message.of(
-                "%s stays stopped, because %s has no node at %s. Run %s to start it, or %s to"
+                "%s stays stopped, because %s has no node at %s. Run %s to start the host, or %s to"
                     + " delete it.",
                 host.name(),
                 clusterFile(),

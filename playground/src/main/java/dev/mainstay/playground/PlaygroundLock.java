@@ -43,7 +43,7 @@ final class PlaygroundLock implements AutoCloseable {
     Path file = folder.resolve("mainstay-playground-" + name);
     if (!Await.until(patience, () -> attempt(file))) {
       throw new PlaygroundException.Busy(
-          "process %s is working on %s (lock file: %s)"
+          "process %s holds the lock on %s (lock file: %s)"
               .formatted(owner(file).map(owner -> "" + owner.pid()).orElse("?"), what, file));
     }
     return new PlaygroundLock(file);

@@ -45,7 +45,7 @@ final class Preflight {
     if (!id.stdout().strip().equals("0")) {
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_REQUIRES_ROOT,
-          "playground hosts require root to create namespaces and mounts",
+          "root privileges are required to create the namespaces and mounts of playground hosts",
           "Run the command with `sudo -E`.");
     }
   }
@@ -68,7 +68,7 @@ final class Preflight {
     if (Tools.find("apt-get").isEmpty()) {
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_TOOLS_MISSING,
-          "programs that playground hosts need are not installed on this machine",
+          "this machine is missing programs that are required to run playground hosts",
           "Install your distribution's equivalents of these Debian packages: " + names + ".");
     }
     progress.note("installing packages with apt-get: " + names);
@@ -117,7 +117,7 @@ final class Preflight {
     }
     if (free < hosts * (2L << 30)) {
       progress.note(
-          "%s has only %d MB free, and each host needs about 2 GB with Kubernetes"
+          "%s has only %d MB free, and each host needs about 2 GB to run Kubernetes"
               .formatted(directory, free >> 20));
     }
   }

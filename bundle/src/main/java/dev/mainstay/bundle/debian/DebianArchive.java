@@ -148,7 +148,7 @@ public final class DebianArchive {
       throw new BundleException(
           BundleError.UNEXPECTED_SERVER_RESPONSE,
           address.toString(),
-          "this release file is for Debian \"%s\", but Mainstay needs Debian %s"
+          "this Release file is for Debian \"%s\", but Mainstay needs Debian %s"
               .formatted(release.field("Codename"), suite),
           "Check the URL of the mirror.");
     }

@@ -44,7 +44,7 @@ final class SignedRelease {
       throw new BundleException.Unreachable(
           BundleError.UNEXPECTED_SERVER_RESPONSE,
           source.toString(),
-          "this is not a signed Debian release file",
+          "this is not a signed Debian Release file",
           "Check the URL of the mirror. A proxy may have responded with its own page.");
     }
     this.source = source;
@@ -94,8 +94,7 @@ final class SignedRelease {
         BundleError.DEBIAN_SIGNATURE_INVALID,
         source.toString(),
         reason,
-        "Use a mirror that serves Debian's archive unchanged, or install Mainstay from a package,"
-            + " which already contains the host tools that this download provides.");
+        "Use a mirror that serves Debian's archive unchanged. Alternatively, install a packaged release of Mainstay, which includes the host tools and does not need this download.");
   }
 
   private boolean isSignedBy(PGPPublicKey key) throws IOException, PGPException {

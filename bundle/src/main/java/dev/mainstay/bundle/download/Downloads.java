@@ -378,13 +378,13 @@ public final class Downloads implements AutoCloseable {
   private String advice(URI uri, IOException last) {
     if (last instanceof SSLHandshakeException) {
       return "If a private CA or a proxy issued the server's certificate, add that CA to the"
-          + " system's trust store or set SSL_CERT_FILE.";
+          + " system's trust store, or set SSL_CERT_FILE to the path of the CA certificate.";
     }
     String mirror =
         upstream
             .mirrorName(uri)
             .map(name -> "check " + name)
-            .orElse("set upstream.mirrors in the cluster file");
+            .orElse("download from a mirror by setting upstream.mirrors in the cluster file");
     return (last instanceof Retries.RateLimited
             ? "Wait until the rate limit resets"
             : "Check the network and your proxy settings (HTTPS_PROXY)")

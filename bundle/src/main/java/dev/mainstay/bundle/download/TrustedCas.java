@@ -81,7 +81,7 @@ final class TrustedCas {
           BundleError.CA_FILE_INVALID,
           "SSL_CERT_FILE",
           file + " cannot be read or contains no PEM certificate",
-          "Set the variable to a file of CA certificates, or unset it.");
+          "Set the variable to the path of a PEM file that contains CA certificates, or unset it.");
     }
     for (String directory :
         environment.getOrDefault("SSL_CERT_DIR", "").split(File.pathSeparator, -1)) {

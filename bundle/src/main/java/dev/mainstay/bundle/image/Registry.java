@@ -70,7 +70,7 @@ public final class Registry {
         throw new BundleException(
             BundleError.DOWNLOAD_CHECKSUM_MISMATCH,
             source.toString(),
-            "the downloaded manifest has the wrong digest " + actual,
+            "the downloaded manifest has the wrong digest " + actual + " (expected " + digest + ")",
             "A proxy or mirror is modifying files. Check its configuration.");
       }
       root = json(bytes, source);

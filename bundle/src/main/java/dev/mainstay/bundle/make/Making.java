@@ -180,7 +180,7 @@ final class Making {
   static Runnable waiting(BundleProgress progress) {
     return () ->
         progress.part(
-            "waiting for another Mainstay process to finish a bundle",
+            "waiting for another Mainstay process to finish creating a bundle",
             0,
             BundleProgress.UNKNOWN,
             Duration.ZERO);

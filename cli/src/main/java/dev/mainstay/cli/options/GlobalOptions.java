@@ -50,7 +50,7 @@ public final class GlobalOptions {
   @Option(
       names = "--playground",
       paramLabel = "NAME",
-      description = "Use the cluster file of this playground instead.")
+      description = "Use the playground's cluster file instead of -f.")
   public @Nullable String playground;
 
   @Option(

@@ -20,13 +20,13 @@ public final class MergeOptions {
   @Option(
       names = "--into",
       paramLabel = "FILE",
-      description = "With --merge: merge into this file instead.")
+      description = "With --merge: merge into FILE instead of the kubeconfig that kubectl uses.")
   @Nullable Path into;
 
   @Option(
       names = "--switch",
       description =
-          "With --merge: switch the current context to this cluster, even if one is already set.")
+          "With --merge: switch the current context to this cluster, even if another context is current.")
   boolean switchContext;
 
   @Option(

@@ -94,7 +94,7 @@ public final class RunView implements RunObserver {
         () ->
             progress.say(
                 Message.of(
-                    "Stopping after the running steps, which can take minutes. To continue later,"
+                    "Stopping after the running steps finish. This can take minutes. To continue later,"
                         + " run %s.",
                     proposal.wording().resume()));
     if (interrupt.isEmpty()) {

@@ -49,7 +49,7 @@ public final class DrillText {
     NodeReport slowest =
         Collections.max(nodes, Comparator.comparing(node -> node.figures().silence()));
     Duration silence = slowest.figures().silence();
-    return "%s: %d of %d requests failed, and the longest gap between API responses was %s, on %s."
+    return "%s: %d of %d requests failed, and the longest gap between API responses was %s (measured on %s)."
         .formatted(
             silence.compareTo(UNNOTICED) < 0
                 ? "The cluster stayed available"
@@ -64,7 +64,7 @@ public final class DrillText {
   static String summary(DrillReport report) {
     return ("%s, Kubernetes %s, %s and %s. The fault: %s%s. A client on each node used that node's"
             + " local proxy, from one second before the fault until the cluster was healthy"
-            + " again. It sent a request every 100 ms on a persistent connection and every 250"
+            + " again. Each client sent a request every 100 ms on a persistent connection and every 250"
             + " ms on a new connection. It also watched an object that changes every 200 ms."
             + " Times include the latency from the control machine to the node.")
         .formatted(

@@ -55,7 +55,8 @@ public final class EtcdText {
     if (members.hasQuorum()) {
       return members.healthy() < members.quorum()
           ? "etcd has quorum, but too few of its members are reachable from this machine."
-          : "etcd can tolerate the loss of %d more.".formatted(members.canLose());
+          : "etcd can tolerate the loss of %d more %s."
+              .formatted(members.canLose(), members.canLose() == 1 ? "member" : "members");
     }
     int lacking = -members.canLose();
     return lacking == members.quorum()

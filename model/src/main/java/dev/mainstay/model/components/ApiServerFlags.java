@@ -139,7 +139,7 @@ public final class ApiServerFlags {
                 ClusterFileError.ANONYMOUS_AUTH_REQUIRED,
                 entry,
                 "anonymous requests cannot be disabled, because the kubelet probes kube-apiserver"
-                    + " without credentials and would keep restarting it",
+                    + " without credentials and would keep restarting it when the probes fail",
                 "To limit anonymous requests to the health endpoints, set authentication-config to"
                     + " a file that contains \"anonymous: {enabled: true, conditions: [{path:"
                     + " /livez}, {path: /readyz}, {path: /healthz}]}\".");
@@ -221,7 +221,7 @@ public final class ApiServerFlags {
                     named.group(1),
                     further),
             named.group(1).equals("path")
-                ? "Put the content of %s under \"configuration:\" instead.".formatted(further)
+                ? "Put the content of %s under \"configuration:\", and remove \"path:\".".formatted(further)
                 : "Copy %s to /etc/kubernetes/pki/ on every master, and set %s to the path of the copy."
                     .formatted(further, named.group(1)));
       }

@@ -60,13 +60,13 @@ public final class EtcdMetricsUrls {
         yaml.error(
             ClusterFileError.INVALID_LISTEN_ADDRESS,
             at,
-            "port " + port + " is already in use on masters",
+            "port " + port + " is reserved for another component on the masters",
             "Choose another port.");
       } else if (port == HEALTH_PORT && url.group(1).equals("https")) {
         yaml.error(
             ClusterFileError.INVALID_LISTEN_ADDRESS,
             at,
-            "health checks use plain HTTP on port 2381",
+            "port 2381 cannot serve HTTPS, because health checks use plain HTTP on that port",
             "Choose another port for HTTPS.");
       } else if (host.equals("0.0.0.0") || !byPort.containsKey(port)) {
         byPort.put(port, url.group(1) + "://" + host + ":" + port);

@@ -86,7 +86,7 @@ final class ComponentKeys {
                   "except",
                   Type.listOf("list of hosts, domains and networks", Type.STRING),
                   "Destinations that bypass the proxy. List every mirror that the proxy cannot"
-                      + " reach. The cluster's own names and networks always bypass it.")
+                      + " reach. The cluster's own names and networks always bypass the proxy.")
               .storedAs(ComponentSettings.Proxy::except));
 
   static final Key<ClusterSpec> CONTAINERD =
@@ -108,8 +108,7 @@ final class ComponentKeys {
                               Type.listOf(
                                   "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
                           "The mirrors of each registry. `_default` applies to all other"
-                              + " registries. There are no separate keys for a user name and"
-                              + " password.")
+                              + " registries. Mainstay has no settings for a mirror's user name and password.")
                       .example(
                           "containerd:\n"
                               + "  registryMirrors: {docker.io: [https://mirror.example.com]}")

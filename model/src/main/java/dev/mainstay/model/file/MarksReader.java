@@ -20,7 +20,7 @@ final class MarksReader {
       Pattern.compile(
           "(?=.{1,253}$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
   private static final String KEY_ADVICE =
-      "Use a key such as gpu or example.com/gpu. The name has at most 63 letters, digits, dots,"
+      "Use a key such as gpu or example.com/gpu. The part after the optional prefix and slash has at most 63 letters, digits, dots,"
           + " underscores and hyphens, and starts and ends with a letter or digit.";
 
   private static final String VALUE_ADVICE =
@@ -66,7 +66,7 @@ final class MarksReader {
       yaml.error(
           ClusterFileError.INVALID_LABEL_OR_TAINT,
           at,
-          "the kubelet sets this label to the node name",
+          "this label cannot be set, because the kubelet sets it to the node name",
           "Remove the label.");
     }
     if (at.node() instanceof ScalarNode scalar && !isLabelValue(scalar.getValue())) {

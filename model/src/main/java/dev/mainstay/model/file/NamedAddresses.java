@@ -69,7 +69,7 @@ record NamedAddresses(Map<NodeName, Answer> answers, boolean mustResolve) {
     if (usable.isEmpty()) {
       String what =
           !answer.addresses().isEmpty()
-              ? "%s has no %s address, and the cluster's nodes use that IP family"
+              ? "%s has no %s address, but the cluster's nodes use that IP family"
                   .formatted(name, ipv6 ? "IPv6" : "IPv4")
               : answer.problem().isEmpty() ? name + " cannot be resolved" : answer.problem();
       String advice =

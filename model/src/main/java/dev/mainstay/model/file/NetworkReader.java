@@ -233,7 +233,7 @@ final class NetworkReader {
             "The remaining nodes get no podCIDR. Make sure that your pod network assigns addresses"
                 + " itself.");
       } else if (entries.has("network")) {
-        yaml.error(ClusterFileError.POD_NETWORK_TOO_SMALL, at, what, "Choose a wider network.");
+        yaml.error(ClusterFileError.POD_NETWORK_TOO_SMALL, at, what, "Choose a larger network.");
       } else {
         // files without the key have always been accepted
         yaml.warning(

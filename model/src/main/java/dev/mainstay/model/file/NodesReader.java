@@ -135,7 +135,7 @@ final class NodesReader {
         yaml.warning(
             ClusterFileError.EVEN_MASTER_COUNT,
             group.get(),
-            "a cluster with %s masters tolerates the loss of %s, the same as a cluster with %s"
+            "a cluster with %s masters tolerates the loss of %s of them, which is no more than a cluster with %s tolerates"
                 .formatted(members.size(), (members.size() - 1) / 2, members.size() - 1),
             "Use an odd number of masters.");
       }

@@ -33,7 +33,7 @@ final class SecretReader {
       yaml.error(
           ClusterFileError.INVALID_SECRET_REFERENCE,
           value,
-          "must have exactly one of the keys env and file",
+          "must have exactly one key, either \"env\" or \"file\"",
           FORMS);
       return Optional.empty();
     }

@@ -111,10 +111,10 @@ final class SshReader {
 
   private static String advice(String text) {
     if (text.contains("@")) {
-      return "Specify the user in ssh.user.";
+      return "Remove the user from the address, and specify it in ssh.user.";
     }
     if (text.matches("[^:]+:[0-9]+")) {
-      return "Specify the port in ssh.port.";
+      return "Remove the port from the address, and specify it in ssh.port.";
     }
     return text.matches(".*/[0-9]+")
         ? "Remove the prefix length."

@@ -29,9 +29,9 @@ public final class FileLimits implements Parser {
   public static final int MAX_VALUES = 1_000_000;
 
   public static final String TOO_LARGE =
-      "the file is larger than 4 MiB, which is the limit for a cluster file";
+      "the file exceeds the size limit of 4 MiB for a cluster file";
   static final String TOO_MANY_NODES =
-      "the file has more than " + MAX_NODES + " nodes, which is the limit for a cluster";
+      "the file exceeds the limit of " + MAX_NODES + " nodes for a cluster";
 
   /** A limit was exceeded at {@code mark}. */
   static final class Exceeded extends RuntimeException {
@@ -83,7 +83,7 @@ public final class FileLimits implements Parser {
         open.push(new Open(start.getAnchor(), values, holdsNodes));
         require(
             open.size() <= MAX_DEPTH,
-            "the file is nested more than " + MAX_DEPTH + " levels deep, which is the limit",
+            "the file exceeds the limit of " + MAX_DEPTH + " levels of nesting",
             event);
       }
       case AliasEvent alias -> count(event, anchorSizes.getOrDefault(alias.getAlias(), 1L));
@@ -102,9 +102,9 @@ public final class FileLimits implements Parser {
     values += size;
     require(
         values <= MAX_VALUES,
-        "the file has more than "
+        "the file exceeds the limit of "
             + MAX_VALUES
-            + " values after its YAML aliases are expanded, which is the limit",
+            + " values when its YAML aliases are expanded",
         event);
     Open parent = open.peek();
     if (parent != null && parent.children++ % 2 == 0 && parent.holdsNodes) {

@@ -109,7 +109,7 @@ final class UpstreamReaderTest {
           mirrors: {ghcr.io: 'https://ann:sesame@a.example'}                        | must not contain credentials
           mirrors: {ghcr.io: {username: a, password: sesame}}                       | url is missing
           mirrors: {ghcr.io: {url: 'https://a.example', password: sesame}}          | needs both username and password
-          mirrors: {ghcr.io: {url: 'https://a', username: a, password: {sesame}}}   | exactly one of the keys env and file
+          mirrors: {ghcr.io: {url: 'https://a', username: a, password: {sesame}}}   | exactly one key, either "env" or "file"
           mirrors: {ghcr.io: {url: 'https://a', username: a, password: {env: $X}}}  | not the name of an environment variable
           """)
   void refusesBadInputWithoutQuotingSecrets(String value, String message) {

@@ -85,7 +85,9 @@ final class HostKeys {
                   "Nothing was changed. If the address is wrong, correct it in the cluster file. If"
                       + " the host was reinstalled or replaced, run %s. If only its host key"
                       + " changed, remove the line that starts with \"%s \" from %s.",
-                  mainstay("apply --replace NAME"), node.name(), knownHosts.file()));
+                  mainstay("apply --replace " + (login.isJumpHost() ? "NAME" : node.name())),
+                  node.name(),
+                  knownHosts.file()));
       return false;
     }
     if (login.trusted.vouchFor(presented)) {
@@ -118,8 +120,7 @@ final class HostKeys {
           label,
           "its SSH host key " + shown + " is not trusted yet" + conflict,
           "Compare the fingerprint with the output of `ssh-keygen -lf"
-              + " /etc/ssh/ssh_host_ed25519_key.pub` on the host. If they match, confirm the key in"
-              + " a terminal, pass `--accept-new-host-keys`, or "
+              + " /etc/ssh/ssh_host_ed25519_key.pub` on the host. If they match, trust the key in one of these ways: run the command in a terminal and confirm the prompt, pass `--accept-new-host-keys`, or "
               + (login.isJumpHost()
                   ? "log in once with `ssh` to add the key to your known_hosts."
                   : "set hostKey in the cluster file to the content of that .pub file."),

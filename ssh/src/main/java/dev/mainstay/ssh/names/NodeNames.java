@@ -133,7 +133,7 @@ public final class NodeNames implements NameResolver {
           ? answer
           : new Answer(
               last,
-              answer.problem() + "; using its last known address " + last.getFirst(),
+              answer.problem() + "; using the node's last known address " + last.getFirst(),
               answer.advice());
     }
     List<Address> ordered = new ArrayList<>(last);

@@ -370,7 +370,7 @@ final class UserSetupIT {
     configure(stopped, "ProxyCommand false");
     assertThat(resolved()).isEqualTo("192.0.2.12");
     assertThat(readClusterFile().problems().toString())
-        .contains("its last known address 192.0.2.12");
+        .contains("the node's last known address 192.0.2.12");
   }
 
   @Test
