@@ -56,7 +56,10 @@ public final class ArtifactLock {
    */
   public void verify(Bundle bundle) {
     if (bundle.manifest().source() == Source.FETCH) {
-      String advice = "Delete the cached bundle " + bundle.directory() + " so that the next run downloads it again.";
+      String advice =
+          "Delete the cached bundle "
+              + bundle.directory()
+              + " so that the next run downloads it again.";
       bundle.manifest().artifacts().forEach(artifact -> verify(artifact, advice));
     }
   }
@@ -131,6 +134,7 @@ public final class ArtifactLock {
         BundleError.LOCK_FILE_UNREADABLE,
         file.toString(),
         "cannot read the lock file: " + reason,
-        "Restore the file from version control, or delete it. Without a lock file, Mainstay trusts the next download and records its digests.");
+        "Restore the file from version control, or delete it. Without a lock file, Mainstay trusts"
+            + " the next download and records its digests.");
   }
 }

@@ -218,7 +218,8 @@ final class CertsE2E {
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.out())
         .contains(
-            "m1: renew the kubelet's client certificate", "skips its usual health check of the other masters")
+            "m1: renew the kubelet's client certificate",
+            "skips its usual health check of the other masters")
         .doesNotContain("NETWORK_DIFFERS");
     List<String> containers = containers();
     Result recovered = CLUSTER.mainstay("apply", "--yes", "-o", "json");

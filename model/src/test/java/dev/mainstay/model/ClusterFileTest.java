@@ -313,7 +313,9 @@ final class ClusterFileTest {
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
           assertThat(problem.what())
-              .contains("2 masters tolerates the loss of 0 of them, which is no more than a cluster with 1 tolerates");
+              .contains(
+                  "2 masters tolerates the loss of 0 of them, which is no more than a cluster with"
+                      + " 1 tolerates");
         });
   }
 

@@ -52,9 +52,11 @@ final class RealClusterFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {
+  @ValueSource(
+      strings = {
         "containerd: {proxy: {url: 'ann:sesame@proxy:3128'}}",
-        "containerd: {registryMirrors: {docker.io: ['ann:sesame@mirror']}}"})
+        "containerd: {registryMirrors: {docker.io: ['ann:sesame@mirror']}}"
+      })
   void doesNotRepeatThePasswordOfAMalformedUrl(String line) throws IOException {
     assertThat(onlyError(BASE + line)).contains("is not the URL").doesNotContain("sesame");
   }
@@ -113,14 +115,18 @@ final class RealClusterFilesTest {
         "controlPlane: {} | did you mean \"masters\"?",
         "workers: [192.0.2.1, 192.0.2.2] | `workers: {w1: 192.0.2.1, w2: 192.0.2.2}`",
         "workers: [{name: a, address: 192.0.2.1}] | `workers: {a: 192.0.2.1}`",
-        "workers: {w1: ops@w1.example.com} | Remove the user from the address, and specify it in ssh.user.",
-        "workers: {w1: 'w1.example.com:22'} | Remove the port from the address, and specify it in ssh.port.",
+        "workers: {w1: ops@w1.example.com} | Remove the user from the address, and specify it in"
+            + " ssh.user.",
+        "workers: {w1: 'w1.example.com:22'} | Remove the port from the address, and specify it in"
+            + " ssh.port.",
         "workers: {w1: '$(reboot)'} | is not an IP address or a host name",
         "ssh: {address: 192.0.2.1} | can only be set on an individual node",
         "ssh: {key: \"a\\0b\"} | contains a NUL character",
         "etcd: {flags: {listen-metrics-urls: 'http://192.0.2.11:2381'}} | that every master has",
-        "etcd: {flags: {listen-metrics-urls: 'https://0.0.0.0:2381'}} | port 2381 cannot serve HTTPS, because health checks use plain HTTP",
-        "etcd: {flags: {listen-metrics-urls: 'http://0.0.0.0:2379'}} | is reserved for another component"
+        "etcd: {flags: {listen-metrics-urls: 'https://0.0.0.0:2381'}} | port 2381 cannot serve"
+            + " HTTPS, because health checks use plain HTTP",
+        "etcd: {flags: {listen-metrics-urls: 'http://0.0.0.0:2379'}} | is reserved for another"
+            + " component"
       })
   void refuses(String line, String message) throws IOException {
     assertThat(onlyError(BASE + line)).contains(message);
@@ -180,9 +186,15 @@ final class RealClusterFilesTest {
 
   @Test
   void refusesAFilePastALimitInOneLine() throws IOException {
-    assertThat(onlyError(BASE + workers(5000, "{}"))).hasLineCount(1).contains("limit of 5000 nodes");
-    assertThat(onlyError("{".repeat(20_000))).hasLineCount(1).contains("exceeds the limit of 32 levels");
-    assertThat(onlyError("- ".repeat(20_000))).hasLineCount(1).contains("exceeds the limit of 32 levels");
+    assertThat(onlyError(BASE + workers(5000, "{}")))
+        .hasLineCount(1)
+        .contains("limit of 5000 nodes");
+    assertThat(onlyError("{".repeat(20_000)))
+        .hasLineCount(1)
+        .contains("exceeds the limit of 32 levels");
+    assertThat(onlyError("- ".repeat(20_000)))
+        .hasLineCount(1)
+        .contains("exceeds the limit of 32 levels");
     StringBuilder laughs = new StringBuilder("a0: &a0 [x, x]\n");
     for (int i = 1; i < 40; i++) {
       laughs.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));

@@ -50,7 +50,8 @@ public record HostOptions(
         throw new PlaygroundException(
             PlaygroundError.PLAYGROUND_OPTION_INVALID,
             "\"" + name + "\" is not a valid account name",
-            "Use at most 31 lower-case letters, digits and hyphens, and start with a letter. The name root is not allowed.");
+            "Use at most 31 lower-case letters, digits and hyphens, and start with a letter. The"
+                + " name root is not allowed.");
       }
     }
   }

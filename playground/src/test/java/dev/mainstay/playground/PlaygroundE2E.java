@@ -134,7 +134,7 @@ class PlaygroundE2E {
     assertThat(traces()).noneMatch(trace -> trace.contains("selftest-w1"));
     assertThatThrownBy(() -> PLAYGROUND.capture(W1, List.of("true")))
         .isInstanceOf(PlaygroundException.class)
-        .hasMessageContaining("start w1");
+        .hasMessageContaining("start --name selftest w1");
     PLAYGROUND.start(W1);
     assertThat(on(W1, "cat /root/file /var/lib/etcd/file")).isEqualTo("kept\nkept");
   }

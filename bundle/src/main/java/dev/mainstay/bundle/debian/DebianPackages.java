@@ -208,7 +208,9 @@ public final class DebianPackages {
                 BundleError.BUILD_TOOL_MISSING,
                 "this machine",
                 program
-                    + " is not installed, but Mainstay needs it to download and verify the Debian packages for the hosts",
-                "Create the bundle on a Debian or Ubuntu machine, then copy the bundle's directory into this machine's cache."));
+                    + " is not installed, but Mainstay needs it to download and verify the Debian"
+                    + " packages for the hosts",
+                "Create the bundle on a Debian or Ubuntu machine, then copy the bundle's directory"
+                    + " into this machine's cache."));
   }
 }

@@ -94,7 +94,9 @@ final class SignedRelease {
         BundleError.DEBIAN_SIGNATURE_INVALID,
         source.toString(),
         reason,
-        "Use a mirror that serves Debian's archive unchanged. Alternatively, install a packaged release of Mainstay, which includes the host tools and does not need this download.");
+        "Use a mirror that serves Debian's archive unchanged. Alternatively, install a packaged"
+            + " release of Mainstay, which includes the host tools and does not need this"
+            + " download.");
   }
 
   private boolean isSignedBy(PGPPublicKey key) throws IOException, PGPException {

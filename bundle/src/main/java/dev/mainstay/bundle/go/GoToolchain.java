@@ -123,7 +123,9 @@ public final class GoToolchain {
           "the installed Go version is %s, but Kubernetes %s requires go%s"
               .formatted(version, pins.kubernetes(), required),
           Message.of(
-              "%s You can also set GOTOOLCHAIN=auto, so that Go downloads the newer toolchain itself.", GET_GO));
+              "%s You can also set GOTOOLCHAIN=auto, so that Go downloads the newer toolchain"
+                  + " itself.",
+              GET_GO));
     }
     // From here on the user's own "go env -w" settings do not count, only what was read of them.
     environment.put("GOENV", "off");
@@ -258,7 +260,9 @@ public final class GoToolchain {
                 source.toString()),
             program.toAbsolutePath().resolveSibling("."),
             environment)
-        .lines("The build requires the static C library. If it is missing, run `apt-get install libc6-dev`.");
+        .lines(
+            "The build requires the static C library. If it is missing, run `apt-get install"
+                + " libc6-dev`.");
   }
 
   private Map<String, String> with(String cgo) {

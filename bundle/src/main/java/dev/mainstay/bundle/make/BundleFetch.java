@@ -180,7 +180,8 @@ public final class BundleFetch {
       }
       List<Contents.Image> assumed = KubeadmImages.assumedFor(making.file(kubeadm.file()), pins);
       parts.note(
-          "kubeadm cannot run on this machine to list its images; using the image tags of the nearest release that Mainstay knows (the kubeadm binary contains the same tags)");
+          "kubeadm cannot run on this machine to list its images; using the image tags of the"
+              + " nearest release that Mainstay knows (the kubeadm binary contains the same tags)");
       return assumed;
     }
 

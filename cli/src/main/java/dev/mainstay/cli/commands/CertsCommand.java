@@ -56,8 +56,8 @@ public final class CertsCommand {
         names = "--prometheus",
         paramLabel = "FILE",
         description =
-            "Write metrics for the node_exporter textfile collector to this file instead of printing the list. Use - for"
-                + " standard output.")
+            "Write metrics for the node_exporter textfile collector to this file instead of"
+                + " printing the list. Use - for standard output.")
     @Nullable Path metrics;
 
     private final Session session;

@@ -72,7 +72,9 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--ssh-jump",
       paramLabel = "[USER@]ADDRESS[:PORT]",
-      description = "The jump host through which to reach the master given with --from-cluster. Mainstay uses the same SSH key for both.")
+      description =
+          "The jump host through which to reach the master given with --from-cluster. Mainstay uses"
+              + " the same SSH key for both.")
   @Nullable String sshJump;
 
   private final Session session;

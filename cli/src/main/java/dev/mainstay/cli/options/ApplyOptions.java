@@ -15,7 +15,9 @@ public final class ApplyOptions {
       names = "--replace",
       paramLabel = "NAME",
       description =
-          "Reinstall node NAME on the machine at the address that the cluster file specifies. This can be a new machine or the same one. The old node is removed from the cluster first.")
+          "Reinstall node NAME on the machine at the address that the cluster file specifies. This"
+              + " can be a new machine or the same one. The old node is removed from the cluster"
+              + " first.")
   List<String> replace = List.of();
 
   @Option(
@@ -29,7 +31,8 @@ public final class ApplyOptions {
   @Option(
       names = "--reboot-required",
       description =
-          "Reboot every host that needs a reboot after package updates, in the same way as --reboot.")
+          "Reboot every host that needs a reboot after package updates, in the same way as"
+              + " --reboot.")
   boolean rebootRequired;
 
   @Option(
@@ -45,9 +48,9 @@ public final class ApplyOptions {
       names = "--only",
       paramLabel = "PHASE",
       description =
-          "Run only this phase of the plan (such as masters/join), or all phases of a group (such as masters). Can"
-              + " be repeated. The run is refused if a selected step depends on a step that is not"
-              + " selected.")
+          "Run only this phase of the plan (such as masters/join), or all phases of a group (such"
+              + " as masters). Can be repeated. The run is refused if a selected step depends on a"
+              + " step that is not selected.")
   List<String> only = List.of();
 
   /**

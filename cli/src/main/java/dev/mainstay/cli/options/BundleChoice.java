@@ -78,7 +78,8 @@ public final class BundleChoice {
               Problem.warning(
                       CliError.CLUSTER_FILE_IGNORED,
                       file.toString(),
-                      "the file is not valid, so its Kubernetes version, its mirrors and its lock file are ignored",
+                      "the file is not valid, so its Kubernetes version, its mirrors and its lock"
+                          + " file are ignored",
                       Message.of("Run %s to list its errors.", mainstay("check --file-only")))
                   .report());
     }

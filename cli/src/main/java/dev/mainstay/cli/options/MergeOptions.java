@@ -26,7 +26,8 @@ public final class MergeOptions {
   @Option(
       names = "--switch",
       description =
-          "With --merge: switch the current context to this cluster, even if another context is current.")
+          "With --merge: switch the current context to this cluster, even if another context is"
+              + " current.")
   boolean switchContext;
 
   @Option(

@@ -27,8 +27,9 @@ public final class UserOptions {
       names = "--user",
       paramLabel = "NAME",
       description =
-          "Issue a short-lived client certificate for this user instead of using the administrator's certificate. The private key is generated on this machine and is stored only"
-              + " in the kubeconfig.")
+          "Issue a short-lived client certificate for this user instead of using the"
+              + " administrator's certificate. The private key is generated on this machine and is"
+              + " stored only in the kubeconfig.")
   @Nullable String user;
 
   @Option(

@@ -94,8 +94,8 @@ public final class RunView implements RunObserver {
         () ->
             progress.say(
                 Message.of(
-                    "Stopping after the running steps finish. This can take minutes. To continue later,"
-                        + " run %s.",
+                    "Stopping after the running steps finish. This can take minutes. To continue"
+                        + " later, run %s.",
                     proposal.wording().resume()));
     if (interrupt.isEmpty()) {
       interrupt = Optional.of(new OnInterrupt(stop, () -> announceStop.run(), LONGEST_STEP));

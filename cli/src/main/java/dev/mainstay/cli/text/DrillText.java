@@ -64,9 +64,9 @@ public final class DrillText {
   static String summary(DrillReport report) {
     return ("%s, Kubernetes %s, %s and %s. The fault: %s%s. A client on each node used that node's"
             + " local proxy, from one second before the fault until the cluster was healthy"
-            + " again. Each client sent a request every 100 ms on a persistent connection and every 250"
-            + " ms on a new connection. It also watched an object that changes every 200 ms."
-            + " Times include the latency from the control machine to the node.")
+            + " again. Each client sent a request every 100 ms on a persistent connection and"
+            + " every 250 ms on a new connection. It also watched an object that changes every"
+            + " 200 ms. Times include the latency from the control machine to the node.")
         .formatted(
             report.began().truncatedTo(ChronoUnit.SECONDS),
             report.drill().spec().kubernetes().tag(),

@@ -104,7 +104,9 @@ final class MergeKubeconfig {
       throw new Failure.Refused(
           AccessError.KUBECONFIG_NAME_TAKEN,
           String.join("\n", foreign),
-          "Nothing was written. Choose another file with `--into`, or rename the existing entry. To rename a context, use `kubectl config rename-context`. To rename a cluster or user, edit the file.");
+          "Nothing was written. Choose another file with `--into`, or rename the existing entry. To"
+              + " rename a context, use `kubectl config rename-context`. To rename a cluster or"
+              + " user, edit the file.");
     }
     if (!namesakes.isEmpty()) {
       throw new Failure.Refused(

@@ -341,7 +341,8 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : "; etcd has already lost its quorum due to expired certificates, so Mainstay skips its usual health check of the other masters"),
+                    : "; etcd has already lost its quorum due to expired certificates, so Mainstay"
+                        + " skips its usual health check of the other masters"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(

@@ -92,7 +92,8 @@ final class PlanRepairs {
                 node.name().value(),
                 "the %s certificate is damaged, and this master cannot reissue it without an intact CA certificate and CA key (%s)"
                     .formatted(name.word(), name.authority().key()),
-                "Issue a new certificate on the machine that has the CA key, and copy the new certificate to this master."));
+                "Issue a new certificate on the machine that has the CA key, and copy the new"
+                    + " certificate to this master."));
       }
     }
     String ca = KubeadmCertificate.Authority.CLUSTER.certificate();

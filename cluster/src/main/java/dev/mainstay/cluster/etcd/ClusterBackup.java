@@ -89,7 +89,8 @@ public final class ClusterBackup {
       throw new Failure.Refused(
           EtcdError.BACKUP_KEYS_INVALID,
           keys + " cannot be read: " + FileErrors.reason(broken),
-          "Check that this file was created together with the backup. Mainstay needs the keys in this file to rebuild a cluster that has lost all its masters.");
+          "Check that this file was created together with the backup. Mainstay needs the keys in"
+              + " this file to rebuild a cluster that has lost all its masters.");
     }
     if (!lines.contains("cluster " + record.clusterId())) {
       throw new Failure.Refused(

@@ -225,7 +225,8 @@ final class PlanRecovery {
           step(
               SET_ASIDE + "/" + other.name(),
               other.name().value(),
-              "stop the master, archive its old etcd data and run kubeadm reset so that the master can rejoin",
+              "stop the master, archive its old etcd data and run kubeadm reset so that the master"
+                  + " can rejoin",
               Disruption.NODE,
               asideFirst ? Set.of() : Set.of(rebuilding),
               new EtcdAction.SetAside(other, id)));

@@ -49,7 +49,8 @@ public final class PlanRestore {
   public static final Message GO_ON =
       Message.of(
           "If the restore or recovery is still running, wait for it. If it was interrupted, run its"
-              + " command again to resume it, or run %s to roll it back. If it finished but skipped a master, rejoin that master with %s.",
+              + " command again to resume it, or run %s to roll it back. If it finished but skipped"
+              + " a master, rejoin that master with %s.",
           mainstay("etcd undo"), mainstay("apply --replace NAME"));
 
   static final String KEEP = "etcd/keep";

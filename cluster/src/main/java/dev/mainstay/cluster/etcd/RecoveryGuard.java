@@ -49,7 +49,8 @@ final class RecoveryGuard {
                   + " is running and may have the newest data, but Mainstay cannot inspect it: "
                   + one.getValue().getMessage(),
               Message.of(
-                  "Nothing was changed. %s If the etcd data on %s is permanently lost, pass `--lost %s`.",
+                  "Nothing was changed. %s If the etcd data on %s is permanently lost, pass `--lost"
+                      + " %s`.",
                   one.getValue().remedy(), one.getKey(), one.getKey()));
         });
   }
@@ -98,7 +99,8 @@ final class RecoveryGuard {
           EtcdError.QUORUM_EXISTS_ELSEWHERE,
           "%s can still reach a ready API server, so etcd has a quorum on masters that the control machine cannot reach%s"
               .formatted(names(answering), unreachable()),
-          "Nothing was changed. Find out why the masters are unreachable from the control machine.");
+          "Nothing was changed. Find out why the masters are unreachable from the control"
+              + " machine.");
     }
     if (survivors.size() >= view.quorum()) {
       throw new Failure.Refused(

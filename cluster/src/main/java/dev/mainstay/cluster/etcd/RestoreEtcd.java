@@ -163,7 +163,8 @@ public final class RestoreEtcd {
           clusters.isEmpty()
               ? "Nothing was changed. Mainstay cannot tell whether the snapshot belongs to this cluster. Copy the backup's metadata file to %s, or use another backup of this cluster."
                   .formatted(BackupFile.recordOf(path))
-              : "Nothing was changed. The Nodes, certificates and tokens in the snapshot would not match this cluster. Use a backup of this cluster.");
+              : "Nothing was changed. The Nodes, certificates and tokens in the snapshot would not"
+                  + " match this cluster. Use a backup of this cluster.");
     }
   }
 

@@ -342,7 +342,8 @@ public final class PlanRemovals {
                 + " cannot return to service, because an interrupted run has already removed its"
                 + " etcd member",
             Message.of(
-                "Nothing was changed. To rejoin the node as a master, run %s. To finish the removal, delete the node from the cluster file and run %s.",
+                "Nothing was changed. To rejoin the node as a master, run %s. To finish the"
+                    + " removal, delete the node from the cluster file and run %s.",
                 mainstay("apply --replace " + master.name()),
                 mainstay("apply --remove " + master.name())));
       }

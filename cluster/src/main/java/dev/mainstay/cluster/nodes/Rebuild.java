@@ -52,7 +52,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             master.name()
                 + ": the cluster cannot be rebuilt on this host, because it is unreachable or is"
                 + " already a master",
-            "Nothing was changed. Make sure that this host is running, reachable and not yet part of a cluster, then run the same command again.");
+            "Nothing was changed. Make sure that this host is running, reachable and not yet part"
+                + " of a cluster, then run the same command again.");
       }
     }
     for (HostFacts host : seen.hosts().values()) {
@@ -65,8 +66,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
                 "%s belongs to a different cluster (ID %s) than the backup (ID %s)"
                     .formatted(host.node(), id, backup.clusterId()),
                 Message.of(
-                    "Nothing was changed. If the cluster that this host belongs to is no longer needed, delete that cluster with %s."
-                        + " Then run the same command again.",
+                    "Nothing was changed. If the cluster that this host belongs to is no longer"
+                        + " needed, delete that cluster with %s. Then run the same command again.",
                     mainstay("reset")));
           });
     }

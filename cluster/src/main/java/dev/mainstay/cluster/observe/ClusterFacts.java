@@ -45,13 +45,14 @@ public record ClusterFacts(
 
   /** What is said of those of them that have the newer data. */
   public static final String NEWER =
-      "this master has newer etcd data than the masters that serve the API (split brain); those masters missed a recovery or restore";
+      "this master has newer etcd data than the masters that serve the API (split brain); those"
+          + " masters missed a recovery or restore";
 
   public static final Message NEWER_ADVICE =
       Message.of(
           "Keep this master. Run %s to find the masters with the lower revision. Power off and wipe"
-              + " those masters immediately, because they are serving old data to the nodes. Then make"
-              + " sure that the API server on this master responds.",
+              + " those masters immediately, because they are serving old data to the nodes. Then"
+              + " make sure that the API server on this master responds.",
           mainstay("etcd members"));
 
   /** What to do where {@link #doubled} says something. */

@@ -14,9 +14,9 @@ import java.util.List;
 public final class DrainNode {
   /** What to do about pods that stay. */
   public static final String ADVICE =
-      "Make room for the remaining pods on other nodes, add replicas, relax their PodDisruptionBudget, or"
-          + " delete the pods yourself. Then run the same command again. To wait longer, pass"
-          + " `--drain-timeout`.";
+      "Make room for the remaining pods on other nodes, add replicas, relax their"
+          + " PodDisruptionBudget, or delete the pods yourself. Then run the same command again. To"
+          + " wait longer, pass `--drain-timeout`.";
 
   /** How long kubectl is let to drain before it is asked anew. */
   private static final Duration ONE_DRAIN = Duration.ofSeconds(15);

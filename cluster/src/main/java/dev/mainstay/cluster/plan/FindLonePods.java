@@ -69,7 +69,8 @@ public final class FindLonePods {
                 PlanError.PODS_WITHOUT_CONTROLLER,
                 drained.getOrDefault(entry.getKey(), entry.getKey()),
                 "the drain will be blocked by pods that have no controller: " + entry.getValue(),
-                "Without a controller, nothing would recreate these pods on another node. Delete them, or run them in a Deployment."))
+                "Without a controller, nothing would recreate these pods on another node. Delete"
+                    + " them, or run them in a Deployment."))
         .toList();
   }
 }

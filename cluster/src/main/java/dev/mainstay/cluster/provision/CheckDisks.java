@@ -65,7 +65,7 @@ final class CheckDisks {
             master.name() + " (" + master.address() + ")",
             "the disk is too slow for etcd: syncing a write takes %d ms"
                 .formatted(Long.parseLong(synced.group(1)) / 1000),
-            "Put /var/lib/etcd on an SSD. If syncing takes more than 10 ms, etcd may hold leader elections under"
-                + " load."));
+            "Put /var/lib/etcd on an SSD. If syncing takes more than 10 ms, etcd may hold leader"
+                + " elections under load."));
   }
 }

@@ -247,7 +247,8 @@ final class DeliverArtifacts {
             List.of(from.address().value()),
             FETCHING);
       } catch (Failure.Failed notReached) {
-        progress.warn(notReached.getMessage() + "; sending the artifacts from the control machine instead");
+        progress.warn(
+            notReached.getMessage() + "; sending the artifacts from the control machine instead");
       }
     }
   }

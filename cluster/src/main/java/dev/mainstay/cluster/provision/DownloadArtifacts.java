@@ -70,7 +70,8 @@ final class DownloadArtifacts {
         }
         if (++failures == 1) {
           progress.warn(
-              failed.getMessage() + "; sending the missing artifacts from the control machine instead");
+              failed.getMessage()
+                  + "; sending the missing artifacts from the control machine instead");
         }
         if (failures == MOST_FAILURES) {
           break;
@@ -86,8 +87,8 @@ final class DownloadArtifacts {
 
   private Message advice(Artifact artifact) {
     return Message.of(
-        "Fix the mirror, or set `delivery: auto` to send missing artifacts from the control machine. To"
-            + " export the files that the mirror must serve, run %s.",
+        "Fix the mirror, or set `delivery: auto` to send missing artifacts from the control"
+            + " machine. To export the files that the mirror must serve, run %s.",
         mainstay(
             "bundle export DIR --kubernetes "
                 + bundle.manifest().kubernetes()

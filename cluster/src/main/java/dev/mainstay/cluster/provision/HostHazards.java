@@ -130,7 +130,9 @@ final class HostHazards {
                             + " (net.ipv4.ip_local_port_range is "
                             + at
                             + ")",
-                        "A component cannot restart while its port is occupied. Raise the lower limit of that range to 32768, or set `net.ipv4.ip_local_reserved_ports ="
+                        "A component cannot restart while its port is occupied. Raise the lower"
+                            + " limit of that range to 32768, or set"
+                            + " `net.ipv4.ip_local_reserved_ports ="
                             + " 2379-2381,6443,7443-7446,10248-10259,30000-32767`."));
             case "nameservers-unreached" -> {
               if (!seen.hasOwnResolvConf(spec)) {
@@ -205,8 +207,8 @@ final class HostHazards {
                         ProvisionError.HOSTS_FILE_NOT_USED,
                         where,
                         at
-                            + " makes the host query DNS before it reads /etc/hosts, which contains the"
-                            + " cluster's names",
+                            + " makes the host query DNS before it reads /etc/hosts, which contains"
+                            + " the cluster's names",
                         "In the `hosts:` line of that file, put `files` before `dns`."));
             case "other-network" -> {
               // flannel's own comes first

@@ -192,8 +192,8 @@ public final class Preflight {
               ProvisionError.HOST_IN_OTHER_CLUSTER,
               where,
               "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
-              "Use a host that is not in a cluster. To reuse this one, drain and delete its node in the other cluster,"
-                  + " then stop Kubernetes on it."));
+              "Use a host that is not in a cluster. To reuse this one, drain and delete its node in"
+                  + " the other cluster, then stop Kubernetes on it."));
     } else if (!seen.traces().conflictingWith(node).isEmpty()) {
       problems.add(
           Problem.error(
@@ -240,7 +240,8 @@ public final class Preflight {
                   .formatted(
                       seen.machine().clockAhead().abs().toSeconds(),
                       seen.machine().clockAhead().isNegative() ? "behind" : "ahead of"),
-              "Set up time synchronization (systemd-timesyncd or chrony) on the host and on the control machine."));
+              "Set up time synchronization (systemd-timesyncd or chrony) on the host and on the"
+                  + " control machine."));
     }
     if (node.isMaster() && seen.machine().cpus() < MASTER_CPUS) {
       problems.add(
@@ -378,7 +379,8 @@ public final class Preflight {
               where,
               "one of the nameservers is the host itself (%s), which pods cannot reach"
                   .formatted(own.get()),
-              "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that nameserver from "
+              "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that"
+                  + " nameserver from "
                   + seen.settings().resolvConf()
                   + ", or put the other nameservers in a file and set `kubelet: {resolvConf:"
                   + " FILE}`."));

@@ -120,8 +120,8 @@ final class Advice {
           Message.of("Finish that restore or recovery first by running its command again.");
       case MASTER_STILL_RUNNING ->
           Message.of(
-              "Restore access to that master from the control machine, or power it off permanently and"
-                  + " pass `--lost NAME`. If an earlier recovery stopped masters that you still"
+              "Restore access to that master from the control machine, or power it off permanently"
+                  + " and pass `--lost NAME`. If an earlier recovery stopped masters that you still"
                   + " need, run %s to restart them with their old data.",
               mainstay("etcd undo"));
     };

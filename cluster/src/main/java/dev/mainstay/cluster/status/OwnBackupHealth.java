@@ -41,7 +41,8 @@ final class OwnBackupHealth {
       return Optional.of("the scheduled etcd backup failed; " + last);
     }
     if (isToCome) {
-      return Optional.of(last + ", so the host's clock was wrong during that backup or is wrong now");
+      return Optional.of(
+          last + ", so the host's clock was wrong during that backup or is wrong now");
     }
     return backup
         .age()

@@ -94,7 +94,8 @@ final class FaultInjectionTest {
     strike.strike();
     assertThatThrownBy(() -> strike.heal(Duration.ZERO))
         .isInstanceOf(Failure.Failed.class)
-        .hasMessageContaining("m2: the fault master-down could not be reverted from the control machine")
+        .hasMessageContaining(
+            "m2: the fault master-down could not be reverted from the control machine")
         .hasMessageContaining("no way");
     // 50 s and what the timer takes, at a second each
     assertThat(heals()).isBetween(60L, 70L);

@@ -68,7 +68,8 @@ final class RecoverEtcdTest {
                     .contains("Restore access to that master", "--lost NAME"))
         .hasMessageContaining("m1 (10.77.0.11): ")
         .hasMessageContaining(
-            "stopped while checking whether other masters are running: masters that Mainstay cannot reach still respond to this host: m2 (port 2379)");
+            "stopped while checking whether other masters are running: masters that Mainstay cannot"
+                + " reach still respond to this host: m2 (port 2379)");
     assertThat(hosts.scripts()).doesNotContain("m1 etcd/rebuild");
   }
 

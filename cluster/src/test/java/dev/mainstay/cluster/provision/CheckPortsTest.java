@@ -106,7 +106,8 @@ final class CheckPortsTest {
             new CheckPorts.Said(node("m2"), "unreached udp/2001:db8::22/8472\n"));
     assertThat(CheckPorts.closedToSecondFamily(facts, node("w1"), said).map(Problem::what))
         .hasValue(
-            "m1 cannot reach UDP port 8472 on this host at 2001:db8::21; the pod network needs that port");
+            "m1 cannot reach UDP port 8472 on this host at 2001:db8::21; the pod network needs that"
+                + " port");
     assertThat(CheckPorts.closedToSecondFamily(facts, node("w1"), said.subList(1, 2))).isEmpty();
     assertThat(CheckPorts.closedToSecondFamily(facts, node("w2"), said)).isEmpty();
   }

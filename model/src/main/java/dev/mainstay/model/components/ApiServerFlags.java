@@ -221,7 +221,8 @@ public final class ApiServerFlags {
                     named.group(1),
                     further),
             named.group(1).equals("path")
-                ? "Put the content of %s under \"configuration:\", and remove \"path:\".".formatted(further)
+                ? "Put the content of %s under \"configuration:\", and remove \"path:\"."
+                    .formatted(further)
                 : "Copy %s to /etc/kubernetes/pki/ on every master, and set %s to the path of the copy."
                     .formatted(further, named.group(1)));
       }

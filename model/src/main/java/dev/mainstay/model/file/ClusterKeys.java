@@ -67,8 +67,9 @@ final class ClusterKeys {
                           Type.json("number or percentage", "integer", "string")
                               .with("pattern", "^(" + UpgradeSpec.FORM + ")$"),
                           "How many workers may be unavailable at the same time while Mainstay"
-                              + " upgrades, reboots or reconfigures them. A percentage is rounded down, but the result is at least one worker. Masters always change one at a"
-                              + " time.")
+                              + " upgrades, reboots or reconfigures them. A percentage is rounded"
+                              + " down, but the result is at least one worker. Masters always"
+                              + " change one at a time.")
                       .byDefault(UpgradeSpec.DEFAULT.maxUnavailable())
                       .example("upgrade: {maxUnavailable: 25%}")
                       .onChange("The change takes effect immediately.")

@@ -256,7 +256,8 @@ public final class ClusterReader {
       yaml.warning(
           ClusterFileError.DOMAIN_CONFLICTS_WITH_SERVICES,
           value,
-          "cluster.local is the DNS domain of Kubernetes Services, so pods cannot resolve node names in that domain",
+          "cluster.local is the DNS domain of Kubernetes Services, so pods cannot resolve node"
+              + " names in that domain",
           "For a new cluster, choose another domain, such as demo.internal.");
     }
     return text.map(Domain::new);

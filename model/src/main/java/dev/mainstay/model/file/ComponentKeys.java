@@ -108,7 +108,8 @@ final class ComponentKeys {
                               Type.listOf(
                                   "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
                           "The mirrors of each registry. `_default` applies to all other"
-                              + " registries. Mainstay has no settings for a mirror's user name and password.")
+                              + " registries. Mainstay has no settings for a mirror's user name and"
+                              + " password.")
                       .example(
                           "containerd:\n"
                               + "  registryMirrors: {docker.io: [https://mirror.example.com]}")

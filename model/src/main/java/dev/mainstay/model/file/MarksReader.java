@@ -20,8 +20,9 @@ final class MarksReader {
       Pattern.compile(
           "(?=.{1,253}$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
   private static final String KEY_ADVICE =
-      "Use a key such as gpu or example.com/gpu. The part after the optional prefix and slash has at most 63 letters, digits, dots,"
-          + " underscores and hyphens, and starts and ends with a letter or digit.";
+      "Use a key such as gpu or example.com/gpu. The part after the optional prefix and slash has"
+          + " at most 63 letters, digits, dots, underscores and hyphens, and starts and ends with a"
+          + " letter or digit.";
 
   private static final String VALUE_ADVICE =
       "Use at most 63 letters, digits, dots, underscores and hyphens. Start and end with a letter"

@@ -91,8 +91,8 @@ final class NetworkKeys {
                   key(
                           "manifests",
                           Type.listOf("list of paths", Type.PATH),
-                          "The manifests of your own pod network. Mainstay applies them in order. This"
-                              + " key requires `plugin: none`.")
+                          "The manifests of your own pod network. Mainstay applies them in order."
+                              + " This key requires `plugin: none`.")
                       .example("network: {plugin: none, manifests: [calico.yaml]}")
                       .onChange("Mainstay applies the changed manifests.")
                       .storedAs(
@@ -101,7 +101,8 @@ final class NetworkKeys {
                           "mtu",
                           Type.integer(576, 65_535),
                           "The largest IP packet that passes between nodes, in bytes. Pods get a"
-                              + " smaller MTU, to leave room for flannel's headers. With IPv6, this key must be at least 1350.")
+                              + " smaller MTU, to leave room for flannel's headers. With IPv6, this"
+                              + " key must be at least 1350.")
                       .defaultRule("The MTU of the nodes' interfaces.")
                       .example("network: {mtu: 1400}")
                       .onChange("flannel restarts. Running pods get the new MTU without a restart.")

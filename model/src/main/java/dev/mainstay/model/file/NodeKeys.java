@@ -17,7 +17,8 @@ final class NodeKeys {
   static final List<String> EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
 
   private static final String UPDATES_NODE =
-      "Mainstay updates the Node. An entry that you remove from the cluster file is removed from the Node. Entries that were added in other ways, such as with `kubectl`, are kept.";
+      "Mainstay updates the Node. An entry that you remove from the cluster file is removed from"
+          + " the Node. Entries that were added in other ways, such as with `kubectl`, are kept.";
   private static final String JOIN_OR_LEAVE =
       "An added node joins the cluster, a removed node leaves it, and a node with a new address is"
           + " reconfigured for that address. A master cannot become a worker in place, or the"

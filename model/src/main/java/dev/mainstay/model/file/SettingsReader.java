@@ -122,7 +122,7 @@ final class SettingsReader {
           url.isEmpty() ? ClusterFileError.MISSING_KEY : ClusterFileError.INVALID_URL,
           its.get("url").orElse(value),
           // the URL may contain a password
- url.isEmpty() ? "url is missing" : "is not the URL of a proxy",
+          url.isEmpty() ? "url is missing" : "is not the URL of a proxy",
           "Set url to a value such as http://proxy.example.com:3128.");
       return Optional.empty();
     }
@@ -159,7 +159,11 @@ final class SettingsReader {
     for (Value url : yaml.items(urls)) {
       Optional<String> text = yaml.text(url);
       text.filter(ComponentKeys.MIRROR.asMatchPredicate().negate())
-          .ifPresent(_ -> yaml.error(ClusterFileError.INVALID_URL, url, "is not the URL of a mirror",
+          .ifPresent(_ ->
+              yaml.error(
+                  ClusterFileError.INVALID_URL,
+                  url,
+                  "is not the URL of a mirror",
                   "Use a URL such as https://mirror.example.com."));
       text.ifPresent(mirrors::add);
     }

@@ -111,7 +111,8 @@ final class UpstreamReader {
           mirror.login().isPresent()
               ? "the password is sent without TLS"
               : "files and their checksums are downloaded without TLS",
-          "Use an https:// URL. If a private CA issued the mirror's certificate, set SSL_CERT_FILE to the path of the CA certificate.");
+          "Use an https:// URL. If a private CA issued the mirror's certificate, set SSL_CERT_FILE"
+              + " to the path of the CA certificate.");
     }
     return mirror;
   }

@@ -61,7 +61,8 @@ final class MarksReaderTest {
             "masters.m1.labels.-x: \"-x\" is not a valid key for a label, annotation or taint",
             "masters.m1.labels.a/b/c: \"a/b/c\" is not a valid key for a label, annotation or"
                 + " taint",
-            "masters.m1.labels.kubernetes.io/hostname: this label cannot be set, because the kubelet sets it to the node name");
+            "masters.m1.labels.kubernetes.io/hostname: this label cannot be set, because the"
+                + " kubelet sets it to the node name");
     assertThat(problems("taints: [gpu=yes, 'gpu:Never', {key: a, effect: no}]"))
         .containsExactly(
             "masters.m1.taints[0]: the taint does not specify an effect",

@@ -96,7 +96,8 @@ public final class PlanRunner {
         answered.ifPresent(_ ->
             observer.note(
                 Message.from(
-                    "The plan changed while Mainstay was waiting for your answer, so the plan was not run.")));
+                    "The plan changed while Mainstay was waiting for your answer, so the plan was"
+                        + " not run.")));
         observer.planned(proposal);
         if (proposal.plan().isEmpty()) {
           return PlanResult.withoutSteps(proposal, PlanResult.Outcome.DONE);

@@ -120,7 +120,9 @@ final class HostKeys {
           label,
           "its SSH host key " + shown + " is not trusted yet" + conflict,
           "Compare the fingerprint with the output of `ssh-keygen -lf"
-              + " /etc/ssh/ssh_host_ed25519_key.pub` on the host. If they match, trust the key in one of these ways: run the command in a terminal and confirm the prompt, pass `--accept-new-host-keys`, or "
+              + " /etc/ssh/ssh_host_ed25519_key.pub` on the host. If they match, trust the key in"
+              + " one of these ways: run the command in a terminal and confirm the prompt, pass"
+              + " `--accept-new-host-keys`, or "
               + (login.isJumpHost()
                   ? "log in once with `ssh` to add the key to your known_hosts."
                   : "set hostKey in the cluster file to the content of that .pub file."),

@@ -33,7 +33,8 @@ final class LoginFailure {
         login.node.label(),
         "the SSH agent did not respond within " + waited.toSeconds() + " s",
         "Check whether the agent is waiting for a confirmation or for you to touch a security key."
-            + " If it is not, set ssh.key to a key file, or unset SSH_AUTH_SOCK to bypass the agent.",
+            + " If it is not, set ssh.key to a key file, or unset SSH_AUTH_SOCK to bypass the"
+            + " agent.",
         true);
   }
 
@@ -75,7 +76,8 @@ final class LoginFailure {
               + login.user
               + "/.ssh/authorized_keys on the host, or specify the right key in "
               + (login.isJumpHost()
-                  ? "ssh.jump.key or ssh_config. The settings ssh.user and ssh.key do not apply to a jump host."
+                  ? "ssh.jump.key or ssh_config. The settings ssh.user and ssh.key do not apply to"
+                      + " a jump host."
                   : "ssh.key.")
               + (login.user.equals("root") && !login.isJumpHost()
                   ? " If root logins are disabled, set ssh.user to an account with sudo."
@@ -123,8 +125,9 @@ final class LoginFailure {
           label,
           "its SSH server closed the connection immediately"
               + (login.greeting.isBlank() ? "" : ": " + login.greeting.strip()),
-          "Wait a few minutes, then try again. After failed logins, the host may block the control machine"
-              + " for a while (PerSourcePenalties or MaxStartups in sshd_config, or fail2ban).",
+          "Wait a few minutes, then try again. After failed logins, the host may block the control"
+              + " machine for a while (PerSourcePenalties or MaxStartups in sshd_config, or"
+              + " fail2ban).",
           true);
     }
     return new Failure.Unreachable(

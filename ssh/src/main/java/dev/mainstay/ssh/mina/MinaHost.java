@@ -422,8 +422,8 @@ final class MinaHost implements Host {
             SshError.UPLOAD_SOURCE_UNREADABLE,
             label(),
             "cannot read the data to send to the host: " + LoginFailure.reason(unread),
-            "The host may have received part of the data. Check the disk of the control machine, then run"
-                + " the same command again.");
+            "The host may have received part of the data. Check the disk of the control machine,"
+                + " then run the same command again.");
     failure.initCause(unread);
     return failure;
   }

@@ -223,8 +223,8 @@ final class PrivateKeys {
           "the key file "
               + key
               + (Files.isDirectory(key) ? " is a directory" : " does not exist or cannot be read"),
-          "Set ssh.key (ssh.jump.key for a jump host) to your private key file, or remove the setting to use the SSH agent and the"
-              + " keys in ~/.ssh.",
+          "Set ssh.key (ssh.jump.key for a jump host) to your private key file, or remove the"
+              + " setting to use the SSH agent and the keys in ~/.ssh.",
           false);
     }
     if (key.toString().endsWith(".pub")) {
