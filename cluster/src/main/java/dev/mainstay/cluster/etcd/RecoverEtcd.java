@@ -183,7 +183,7 @@ public final class RecoverEtcd {
     text.add(
         planned.givenUp().isEmpty()
             ? "No master is abandoned."
-            : "These masters are abandoned permanently: %s. Any writes that had not yet been replicated to %s will be lost. That is usually less than one second of writes, but it can be more if %s was disconnected earlier."
+            : "These masters will be abandoned permanently: %s. Any writes that had not yet been replicated to %s will be lost. That is usually less than one second of writes, but it can be more if %s lost contact with the other masters before they failed."
                 .formatted(gone, survivor.name(), survivor.name()));
     if (planned.fromFile()) {
       text.add(

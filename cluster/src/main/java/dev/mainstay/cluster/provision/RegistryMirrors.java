@@ -23,6 +23,8 @@ public final class RegistryMirrors {
   // https://harbor.example.com/v2/dockerhub; of one that ends with /v2 containerd knows it
   private static final Pattern API_ROOT = Pattern.compile("https?://[^/]+/(.*/)?v2/+[^/?#].*");
 
+  private static final Pattern CREDENTIALS = Pattern.compile("^https?://[^/]*@");
+
   private RegistryMirrors() {}
 
   /**
@@ -51,6 +53,7 @@ public final class RegistryMirrors {
         toml.append("  override_path = true\n");
       }
     }
-    return new HostFile(path, "644", toml.toString());
+    boolean hasCredentials = mirrors.stream().anyMatch(CREDENTIALS.asPredicate());
+    return new HostFile(path, hasCredentials ? "600" : "644", toml.toString());
   }
 }

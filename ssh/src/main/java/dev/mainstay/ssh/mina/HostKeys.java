@@ -1,5 +1,6 @@
 package dev.mainstay.ssh.mina;
 
+import dev.mainstay.model.NodeName;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Failure;
@@ -81,13 +82,7 @@ final class HostKeys {
                       login.pinned.stream()
                           .map(KeyUtils::getFingerPrint)
                           .collect(Collectors.joining(" or "))),
-              Message.of(
-                  "Nothing was changed. If the address is wrong, correct it in the cluster file. If"
-                      + " the host was reinstalled or replaced, run %s. If only its host key"
-                      + " changed, remove the line that starts with \"%s \" from %s.",
-                  mainstay("apply --replace " + (login.isJumpHost() ? "NAME" : node.name())),
-                  node.name(),
-                  knownHosts.file()));
+              adviceForChangedKey(login));
       return false;
     }
     if (login.trusted.vouchFor(presented)) {
@@ -184,5 +179,16 @@ final class HostKeys {
         .anyMatch(type ->
             algorithm.equals(type)
                 || (type.equals("ssh-rsa") && algorithm.startsWith("rsa-sha2-")));
+  }
+
+  private Message adviceForChangedKey(Login login) {
+    NodeName name = login.node.name();
+    Message reinstalled =
+        login.isJumpHost()
+            ? Message.from("If the jump host was reinstalled or its host key changed,")
+            : Message.of("If the host was reinstalled or replaced, run %s. If only its host key changed,", mainstay("apply --replace " + name));
+    return Message.of(
+        "Nothing was changed. If the address is wrong, correct it in the cluster file. %s remove the line that starts with \"%s \" from %s.",
+        reinstalled, name, knownHosts.file());
   }
 }

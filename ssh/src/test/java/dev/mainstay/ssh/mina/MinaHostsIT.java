@@ -760,6 +760,15 @@ final class MinaHostsIT {
   }
 
   @Test
+  void aJumpHostWithAnotherKeyIsNotANodeToReplace() throws Exception {
+    TestServer jump = server(TestServer.key(ED25519));
+    String name = "jump-127-0-0-1-" + jump.port();
+    known.pin(new NodeName(name), PublicKeyEntry.toString(hostKey.getPublic()));
+    Failure failure = refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(through(jump(jump.port()), server().port())));
+    assertThat(failure.advice()).contains("starts with \"" + name).doesNotContain("--replace");
+  }
+
+  @Test
   void saysThatAJumpHostDoesNotForward() throws Exception {
     TestServer target = server();
     TestServer jump = server();
