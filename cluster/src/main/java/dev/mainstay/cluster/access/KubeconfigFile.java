@@ -365,7 +365,7 @@ public final class KubeconfigFile {
   private Failure cannot(String what, IOException broken) {
     return new Failure.Failed(
         GeneralError.LOCAL_IO,
-        "cannot %s %s: %s".formatted(what, file, broken),
+        "cannot %s %s: %s".formatted(what, file, FileErrors.reason(broken)),
         "Check the path and its permissions, or choose another file.");
   }
 }

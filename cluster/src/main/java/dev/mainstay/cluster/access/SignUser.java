@@ -122,7 +122,7 @@ public final class SignUser {
     if (!key.isCertified(Base64.getDecoder().decode(certificate), person)) {
       throw new Failure.Failed(
           AccessError.SIGNER_RESPONSE_INVALID,
-          "%s (%s) returned a certificate for a different key or name"
+          "%s (%s) returned a certificate that does not match the requested key or user name"
               .formatted(master.name(), master.address()),
           "Check whether a custom signer issues client certificates in this cluster.");
     }
@@ -145,7 +145,7 @@ public final class SignUser {
             new Failure.Failed(
                 AccessError.SIGNER_RESPONSE_INVALID,
                 "%s (%s) returned a response without the %s"
-                    .formatted(master.name(), master.address(), word),
+                    .formatted(master.name(), master.address(), word.equals("authority") ? "CA certificate" : word),
                 "Run the same command again."));
   }
 }

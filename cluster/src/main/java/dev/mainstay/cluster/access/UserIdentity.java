@@ -35,7 +35,7 @@ public record UserIdentity(String user, List<String> groups) {
     if (user.startsWith(COMPONENTS)) {
       throw new Failure.Usage(
           AccessError.IDENTITY_RESERVED,
-          "--user \"%s\": names that start with %s are reserved for Kubernetes components"
+          "--user \"%s\": names that start with \"%s\" are reserved for Kubernetes components"
               .formatted(user, COMPONENTS),
           "Use the person's own name, and grant permissions with `--group` or a role binding.");
     }
@@ -67,7 +67,7 @@ public record UserIdentity(String user, List<String> groups) {
       throw new Failure.Usage(
           AccessError.IDENTITY_INVALID,
           "%s \"%s\" %s".formatted(option, name, wrong),
-          "Pass a plain name, for example `%s alice`.".formatted(option));
+          "Pass a plain name, for example `%s %s`.".formatted(option, option.equals("--group") ? "developers" : "alice"));
     }
   }
 }

@@ -273,7 +273,7 @@ public final class PlanAddons {
       add(
           "dns",
           StepReason.NO_NAMESERVER,
-          "limit CoreDNS to cluster names, because no host has a nameserver",
+          "disable forwarding of external names in CoreDNS, because no host has a nameserver",
           around.founded(),
           new AddonAction.StopForwardingDns());
     }

@@ -245,9 +245,9 @@ public final class PlanRenewal {
           Problem.error(
               CertificateError.CA_KEY_MISSING,
               node.name().value(),
-              "the kubelet's certificate is due for renewal, but no master has the CA key",
-              "On the machine that has the CA key, issue a new certificate with the subject `CN=system:node:%s, O=system:nodes`."
-                  .formatted(spec.kubernetesName(node))));
+              "the kubelet's client certificate is due for renewal, but no master has the CA key",
+              "On the machine that has the CA key, issue a new certificate with the subject `CN=system:node:%s, O=system:nodes`. Save the certificate and its private key in %s on this node, then restart the kubelet."
+                  .formatted(spec.kubernetesName(node), HostCertificates.KUBELET_CLIENT)));
       if (overdue.isEmpty()) {
         return Optional.empty();
       }
@@ -261,7 +261,8 @@ public final class PlanRenewal {
                 : ended ? StepReason.CERTIFICATE_ENDED : StepReason.CERTIFICATE_DUE,
             "renew the kubelet's "
                 + String.join(" and ", overdue.stream().map(KubeletCertificate::word).toList())
-                + " certificate and restart the kubelet"
+                + (overdue.size() == 1 ? " certificate" : " certificates")
+                + " and restart the kubelet"
                 + (damaged.isEmpty() ? "" : ", because " + damaged),
             Disruption.NODE,
             Set.of(),
@@ -341,8 +342,7 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : "; etcd has already lost its quorum due to expired certificates, so Mainstay"
-                        + " skips its usual health check of the other masters"),
+                    : "; expired certificates have already broken the etcd quorum, so Mainstay skips its usual health check of the other masters"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(

@@ -91,8 +91,7 @@ final class RenewMaster {
           master.name()
               + ": the renewed certificates failed verification:\n"
               + String.join("\n", wrong),
-          "The previous files are in /var/lib/mainstay/backup on the host. The run stopped before"
-              + " it changed another master.");
+          "The previous files are in /var/lib/mainstay/backup on the host. The run stopped and did not continue with the next master.");
     }
     return true;
   }

@@ -134,7 +134,7 @@ final class ChangeGuard {
             node.name()
                 + " is a node that Mainstay did not create: its name is not in the domain "
                 + spec.domain().value(),
-            "Nothing was changed. If the machine no longer exists, run `kubectl delete node %s`."
+            "Nothing was changed. Mainstay cannot apply changes while this node is in the cluster. If the machine no longer exists, run `kubectl delete node %s`."
                 .formatted(node.name()));
       }
     }

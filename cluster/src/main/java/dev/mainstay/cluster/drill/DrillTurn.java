@@ -218,7 +218,7 @@ final class DrillTurn {
         DrillError.DRILL_RECOVERY_INCOMPLETE,
         target.name() + ": some local proxies still do not forward to this master after one minute",
         Message.of(
-            "Run %s to find those nodes, and check `journalctl -u mainstay-proxy` on them.",
+            "Run %s to find the affected proxies, and check `journalctl -u mainstay-proxy` on their nodes.",
             mainstay("status")));
   }
 

@@ -141,7 +141,7 @@ public record EtcdView(
           "the masters belong to different clusters: "
               + facts.entrySet().stream()
                   .filter(one -> !one.getValue().clusterId().isEmpty())
-                  .map(one -> one.getKey() + " is in " + one.getValue().clusterId())
+                  .map(one -> one.getKey() + " is in cluster " + one.getValue().clusterId())
                   .sorted()
                   .collect(Collectors.joining(", ")),
           "Nothing was changed. Check the addresses in the cluster file.");

@@ -133,7 +133,7 @@ public final class RecoverEtcd {
         .filter(master -> PlanRecovery.isRebuilt(view, master))
         .forEach(master ->
             text.add(
-                "An earlier recovery rebuilt etcd on %s. This recovery abandons that master, so everything written to it since then will be lost. Mainstay stops %s first. If that fails, power off the machine permanently and run the same command again. %s and %s must never run at the same time."
+                "An earlier recovery rebuilt etcd on %s. This recovery does not use that master's data, so everything written there since the earlier recovery will be lost. Mainstay stops %s first. If that fails, power off the machine permanently and run the same command again. The separate etcd clusters on %s and %s must never run at the same time."
                     .formatted(master.name(), master.name(), master.name(), survivor.name())));
     if (!planned.givenUp().isEmpty()) {
       text.add(
@@ -142,7 +142,7 @@ public final class RecoverEtcd {
     }
     if (!isRebuilt) {
       text.add(
-          "A copy of the current data of %s is kept in /var/lib/mainstay/backup on that master."
+          "A copy of the current data of %s will be kept in /var/lib/mainstay/backup on that master."
               .formatted(survivor.name()));
     }
     return text.stream().map(Message::from).toList();
@@ -182,7 +182,7 @@ public final class RecoverEtcd {
     }
     text.add(
         planned.givenUp().isEmpty()
-            ? "No master is abandoned."
+            ? "No master will be abandoned."
             : "These masters will be abandoned permanently: %s. Any writes that had not yet been replicated to %s will be lost. That is usually less than one second of writes, but it can be more if %s lost contact with the other masters before they failed."
                 .formatted(gone, survivor.name(), survivor.name()));
     if (planned.fromFile()) {

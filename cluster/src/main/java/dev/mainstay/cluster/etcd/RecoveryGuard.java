@@ -129,16 +129,15 @@ final class RecoveryGuard {
     if (!alive.isEmpty()) {
       throw new Failure.Refused(
           EtcdError.QUORUM_RETURNED,
-          "%s came back and %s a quorum while the recovery on %s was unfinished"
-              .formatted(names(alive), alive.size() == 1 ? "has" : "have", begun.name()),
+          "%s came back and regained a quorum while the recovery on %s was unfinished"
+              .formatted(names(alive), begun.name()),
           started
               ? "Nothing was changed. There are now two etcd clusters: the original cluster on %1$s and the recovered cluster on %2$s. To keep the recovered cluster, power off %1$s immediately. To keep the original cluster, wipe %2$s; everything written to the recovered cluster is then lost."
                   .formatted(
                       names(alive),
                       names(Stream.concat(Stream.of(begun), rebuilt.stream()).distinct().toList()))
               : Message.of(
-                  "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins"
-                      + " the other masters.",
+                  "Nothing was changed. Run %s to roll back the recovery on %s so that this master rejoins the others.",
                   mainstay("etcd undo"), begun.name()));
     }
     if (!started && !answering.isEmpty()) {
@@ -147,8 +146,7 @@ final class RecoveryGuard {
           "%s can still reach a ready API server, so etcd has a quorum on masters that the control machine cannot reach%s"
               .formatted(names(answering), unreachable()),
           Message.of(
-              "Nothing was changed. Run %s to roll back the recovery on %s so that it rejoins the"
-                  + " other masters.",
+              "Nothing was changed. Run %s to roll back the recovery on %s so that this master rejoins the others.",
               mainstay("etcd undo"), begun.name()));
     }
   }
@@ -193,8 +191,7 @@ final class RecoveryGuard {
         EtcdError.RESTORE_CONFLICT,
         "%s: an earlier restore (%s) has not finished".formatted(master.name(), restore.id()),
         Message.of(
-            "Finish the restore with %s, or roll it back with %s. Pass `--lost NAME` for each"
-                + " master that is permanently lost. If too few masters are left for either"
+            "Finish the restore with %s, or roll it back with %s. When you roll back, pass `--lost NAME` for each master that is permanently lost. If too few masters are left for either"
                 + " command, run this recovery again with `--lost %s`.",
             mainstay("etcd restore FILE"), mainstay("etcd undo"), master.name()));
   }
@@ -206,7 +203,7 @@ final class RecoveryGuard {
           EtcdError.RESTORE_CONFLICT,
           "several masters have an unfinished recovery: " + names(begun),
           "Nothing was changed. Choose the master to keep, and pass `--lost NAME` for each of the"
-              + " others. Mainstay stops those masters permanently before it continues.");
+              + " others. The recovery then stops and resets those other masters.");
     }
   }
 

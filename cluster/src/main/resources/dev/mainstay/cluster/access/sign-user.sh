@@ -15,7 +15,7 @@ while :; do
     refused*) die "the cluster refused to sign the certificate: ${answer#refused }" ;;
     certificate*) break ;;
   esac
-  [ $SECONDS -lt $deadline ] || die "the request was not signed within 30 s: kube-controller-manager has no leader, or does not have the CA key"
+  [ $SECONDS -lt $deadline ] || die "the request was not signed within 30 s; this usually means that kube-controller-manager has no leader or does not have the CA key"
   sleep 0.1
 done
 printf 'authority %s\n%s\n' "$(base64 -w0 < /etc/kubernetes/pki/ca.crt)" "$answer"

@@ -187,7 +187,7 @@ final class SignUserTest {
                                 .request(ALICE)
                                 .getBytes(StandardCharsets.US_ASCII)))));
     hosts.answer("access/sign-user", other);
-    assertThatThrownBy(() -> sign.sign(SPEC, WISH)).hasMessageContaining("for a different key");
+    assertThatThrownBy(() -> sign.sign(SPEC, WISH)).hasMessageContaining("that does not match the requested key");
   }
 
   @Test
@@ -195,7 +195,7 @@ final class SignUserTest {
     for (String other : List.of("CN=bob", "CN=alice,O=developers", "CN=alice,CN=bob")) {
       hosts.answer("access/sign-user", ran -> signed(ran, _ -> new X500Name(other)));
       assertThatThrownBy(() -> sign.sign(SPEC, WISH))
-          .hasMessageContaining("for a different key or name");
+          .hasMessageContaining("that does not match the requested key or user name");
     }
   }
 

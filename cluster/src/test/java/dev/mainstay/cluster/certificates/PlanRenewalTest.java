@@ -167,7 +167,7 @@ final class PlanRenewalTest {
     assertThat(renewal(due, "m1").afterwards())
         .isEqualTo(RenewCertificates.Afterwards.WAITS_FOR_QUORUM);
     assertThat(steps(due).getFirst().what())
-        .contains("has already lost its quorum due to expired certificates");
+        .contains("expired certificates have already broken the etcd quorum");
     assertThat(gate(due, "m2")).isEmpty();
     assertThat(renewal(due, "m2").afterwards()).isEqualTo(RenewCertificates.Afterwards.SERVES);
     assertThat(gate(due, "m3")).containsExactly("m1", "m2");

@@ -100,7 +100,7 @@ final class PlanRepairsTest {
     assertThat(steps()).extracting(Step::node).containsExactly("w1");
     assertThat(renewal().problems().toString())
         .contains(
-            "ca.crt is empty, and no reachable node has a copy",
+            "ca.crt is empty, and no reachable node has an intact copy",
             "the apiserver certificate is damaged");
   }
 }

@@ -191,11 +191,11 @@ final class PlanRecoveryTest {
   void refusesToContinueOnceOtherMastersHaveAQuorumAgain() {
     refused(new FakeEtcd(3).silent("m3", 1234).recovering("m3", "recover-old", Step.STOPPED))
         .hasMessageContaining(
-            "m1, m2 came back and have a quorum while the recovery on m3 was unfinished");
+            "m1, m2 came back and regained a quorum while the recovery on m3 was unfinished");
     // two clusters are told from one by etcd's own id
     refused(new FakeEtcd(3).inAnotherCluster("m3").recovering("m3", "recover-old", Step.STARTED))
         .hasMessageContaining(
-            "m1, m2 came back and have a quorum while the recovery on m3 was unfinished");
+            "m1, m2 came back and regained a quorum while the recovery on m3 was unfinished");
   }
 
   @Test
@@ -262,7 +262,7 @@ final class PlanRecoveryTest {
     assertThat(planned.plan().steps().get(1).after()).containsExactly("etcd/set-aside/m3");
     assertThat(String.join("\n", RecoverEtcd.explain(etcd.view(), planned)))
         .contains(
-            "An earlier recovery rebuilt etcd on m3. This recovery abandons that master",
+            "An earlier recovery rebuilt etcd on m3. This recovery does not use that master's data",
             "power off the machine permanently",
             "m3 and m2 must never run at the same time");
     // and of two that were begun the other one goes on
