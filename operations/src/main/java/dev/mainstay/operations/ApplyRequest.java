@@ -50,9 +50,9 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
         throw new Failure.Usage(
             GeneralError.USAGE,
             "--only: there is no phase \"" + phase + "\"",
-            "To select a group of phases, use only the part before the slash. The phases are: "
+            "The phases are: "
                 + String.join(", ", new TreeSet<>(PlanChanges.PHASES))
-                + ".");
+                + ". To select a group of phases, use only the part before the slash.");
       }
     }
   }

@@ -178,7 +178,7 @@ public final class ConnectOperation {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
           "cannot remove " + file + ": " + FileErrors.reason(broken),
-          "Delete the file yourself, because it contains a private key.");
+          "Delete the file yourself, because it may contain a private key.");
     }
   }
 }

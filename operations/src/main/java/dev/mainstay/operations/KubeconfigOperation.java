@@ -62,7 +62,7 @@ public final class KubeconfigOperation {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
           "cannot write " + file + ": its directory does not exist or is not writable",
-          "Create the directory, or choose another file with `--out`.");
+          "Create the directory or make it writable, or choose another file with `--out`.");
     }
     Issued issued = issue();
     write(file, issued.kubeconfig());

@@ -46,7 +46,7 @@ public final class RenewOperation extends SinglePlanOperation {
                 renewal.unreachable().isEmpty() ? "" : " on the reachable hosts"),
             Message.of(
                 "The certificates are renewed and in use. Kubeconfigs that you exported earlier"
-                    + " still contain the old certificate. Run %s to export a new one.",
+                    + " still contain the old certificate. Run %s to export a new kubeconfig.",
                 mainstay("kubeconfig --out FILE")),
             mainstay(
                 "certs renew"

@@ -230,8 +230,7 @@ public final class RestoreOperation implements Operation {
     } else {
       notes.add(
           Message.of(
-              "The backup%s has revision %d, and the current revision is %s. Everything written in"
-                  + " between will be lost. The API is unavailable for about 30 seconds, and"
+              "The backup%s has revision %d, and the current revision is %s. Everything written since the backup will be lost. The API is unavailable for about 30 seconds, and"
                   + " workloads keep running.",
               planned.at().map(at -> " from " + at).orElse(""),
               planned.revision(),
@@ -249,7 +248,7 @@ public final class RestoreOperation implements Operation {
 
   private static Message success(RestoreEtcd.Restore planned) {
     return Message.of(
-        "%s The previous data is kept in /var/lib/mainstay/backup on the masters. Delete it when"
+        "%s The data from before the restore is kept in /var/lib/mainstay/backup on the masters. Delete it when"
             + " you no longer need it.\n"
             + "%s",
         planned.endsOnly() ? planned.id() + " is complete. " + LATER_WRITES : "etcd is restored.",

@@ -74,7 +74,7 @@ public record EtcdCrash(String error) {
         "etcd exits with: " + error,
         isDataCorrupt()
             ? Message.of("The data in /var/lib/etcd is corrupt. %s", recovery)
-            : "Fix the cause, and the kubelet restarts etcd automatically. The full log is in"
+            : "After you fix the cause, the kubelet restarts etcd automatically. The full log is in"
                 + " /var/log/pods/kube-system_etcd-* on this master.");
   }
 }

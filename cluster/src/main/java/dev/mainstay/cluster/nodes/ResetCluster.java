@@ -120,7 +120,7 @@ public final class ResetCluster {
                   nodes.size(),
                   nodes.values().stream()
                       .map(names -> String.join(", ", names))
-                      .collect(Collectors.joining("; "))),
+                      .collect(Collectors.joining(") and (", "(", ")"))),
           "Nothing was changed. Check the addresses in the cluster file. If they are correct, keep"
               + " only the hosts of one cluster in the file and reset each cluster separately.");
     }

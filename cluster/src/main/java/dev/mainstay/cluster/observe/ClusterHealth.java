@@ -152,13 +152,13 @@ public final class ClusterHealth {
       lacks.add(
           new Lack(
               node.name().value(),
-              "the Node object reports a different address: " + seen.internalIp()));
+              "the Node object reports the address " + seen.internalIp() + " instead of " + address));
     }
     if (!seen.flannelIp().isEmpty() && !seen.flannelIp().equals(address)) {
       lacks.add(
           new Lack(
               node.name().value(),
-              "flannel uses a different address for this node: " + seen.flannelIp()));
+              "flannel uses the address " + seen.flannelIp() + " instead of " + address));
     }
   }
 

@@ -274,7 +274,7 @@ public final class CheckPorts {
     // pods of a master reach its own apiserver from their own addresses
     String pods =
         target.isMaster()
-            ? " On a master, also allow traffic from the pod network %s to TCP port 6443."
+            ? " Because this host is a master, also allow traffic from the pod network %s to TCP port 6443."
                 .formatted(spec.network().pods())
             : "";
     return Problem.error(

@@ -215,13 +215,13 @@ public record HostDrift(
     // a new hosts block says as much
     proxyElsewhere
         .filter(_ -> hosts.isEmpty())
-        .ifPresent(where -> phrases.add("the local proxy, which still forwards to " + where));
+        .ifPresent(where -> phrases.add("the local proxy (it still forwards to " + where + ")"));
     kernel.forEach(parameter -> phrases.add("the kernel parameter " + parameter));
     if (hasNewDropIns) {
-      phrases.add("containerd, which restarts to read the changes in " + DROP_INS);
+      phrases.add("containerd (restart it to load the changes in " + DROP_INS + ")");
     }
     if (unsettled) {
-      phrases.add("changes from an interrupted run that have not taken effect");
+      phrases.add("the configuration that an interrupted run wrote but did not activate");
     }
     return phrases;
   }

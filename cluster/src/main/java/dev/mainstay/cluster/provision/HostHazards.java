@@ -41,7 +41,7 @@ final class HostHazards {
                         isFirewalld
                             ? "This blocks traffic from pods to other hosts. Allow it with `%s`."
                                 .formatted(zone)
-                            : "This blocks traffic from pods to other hosts and to the API server. Allow forwarding from and to %s and %s."
+                            : "This blocks traffic from pods to other hosts and to the API server. Allow forwarded traffic to and from the pod network %s and the Service network %s."
                                 .formatted(pods, spec.network().services())));
             case "drops-incoming", "drops-incoming-ipv6" -> {
               List<Cidr> concerned = concerned(pods, at);
@@ -102,7 +102,7 @@ final class HostHazards {
                         ProvisionError.KMSG_MISSING,
                         where,
                         "/dev/kmsg is missing, and the kubelet does not start without it",
-                        "The host is a container, so pass the device through. On Proxmox and LXC,"
+                        "This usually happens when the host is a container. Pass the device through to the container. On Proxmox and LXC,"
                             + " add `lxc.mount.entry = /dev/kmsg dev/kmsg none"
                             + " bind,create=file`."));
             case "disk-nearly-full" ->
@@ -173,7 +173,7 @@ final class HostHazards {
                         "the modprobe configuration blocks kernel modules that pods need: "
                             + needed,
                         "Remove the entries that block these modules. To find the entries, run `grep -r %s /etc/modprobe.d`."
-                            .formatted(needed.split(" ", 2)[0])));
+                            .formatted(needed.contains(" ") ? "-e " + needed.replace(" ", " -e ") : needed)));
               }
             }
             case "memory-uncounted" ->
@@ -190,7 +190,7 @@ final class HostHazards {
                         ProvisionError.BINARIES_NOT_ALLOWED,
                         where,
                         at + " allows only trusted binaries to run",
-                        "Add `dir=` rules for /usr/local/bin, /usr/local/lib/mainstay, /opt/cni/bin"
+                        "It may block the binaries that Mainstay installs. To allow them, add `dir=` rules for /usr/local/bin, /usr/local/lib/mainstay, /opt/cni/bin"
                             + " and /var/lib/containerd in /etc/fapolicyd/rules.d."));
             case "hosts-unread" ->
                 problems.add(
@@ -200,7 +200,7 @@ final class HostHazards {
                         at
                             + " makes the host ignore /etc/hosts, which contains the cluster's"
                             + " names",
-                        "In the `hosts:` line of that file, put `files` before `dns`."));
+                        "In the `hosts:` line of /etc/nsswitch.conf, put `files` before `dns`."));
             case "dns-first" ->
                 problems.add(
                     Problem.warning(
@@ -209,7 +209,7 @@ final class HostHazards {
                         at
                             + " makes the host query DNS before it reads /etc/hosts, which contains"
                             + " the cluster's names",
-                        "In the `hosts:` line of that file, put `files` before `dns`."));
+                        "In the `hosts:` line of /etc/nsswitch.conf, put `files` before `dns`."));
             case "other-network" -> {
               // flannel's own comes first
               if (spec.network().plugin() == NetworkSpec.Plugin.NONE) {
@@ -219,8 +219,7 @@ final class HostHazards {
                         where,
                         "another CNI network is already configured: " + at,
                         "containerd uses only the first file in /etc/cni/net.d, in alphabetical"
-                            + " order. Remove the file named above if it sorts before the"
-                            + " configuration file of your pod network."));
+                            + " order. Remove " + at + " if it sorts before the configuration file of your pod network."));
               }
             }
             case "no-default-route", "no-ipv6-default-route" -> {

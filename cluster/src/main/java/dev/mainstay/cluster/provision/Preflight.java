@@ -80,8 +80,7 @@ public final class Preflight {
                 where,
                 "has the same machine ID as " + twin.name() + ": " + seen.machine().machineId(),
                 "If the host is a clone, run `rm /etc/machine-id /var/lib/dbus/machine-id` and"
-                    + " `systemd-machine-id-setup` on it, then reboot it. Otherwise two nodes in"
-                    + " the cluster file point to the same machine."));
+                    + " `systemd-machine-id-setup` on it, then reboot it. If it is not a clone, two nodes in the cluster file point to the same machine, so correct their addresses."));
       }
       NodeSpec namesake = hostnames.putIfAbsent(seen.machine().hostname(), node);
       if (namesake != null) {
@@ -193,7 +192,7 @@ public final class Preflight {
               where,
               "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
               "Use a host that is not in a cluster. To reuse this one, drain and delete its node in"
-                  + " the other cluster, then stop Kubernetes on it."));
+                  + " the other cluster, then stop Kubernetes on this host."));
     } else if (!seen.traces().conflictingWith(node).isEmpty()) {
       problems.add(
           Problem.error(
@@ -206,8 +205,7 @@ public final class Preflight {
                   + ": "
                   + String.join(
                       ", ", seen.traces().conflictingWith(node).stream().limit(3).toList()),
-              "If they are no longer needed, run `kubeadm reset -f` or the other tool's uninstaller"
-                  + " on the host. Then delete what remains of these paths."));
+              "If these files are no longer needed, run `kubeadm reset -f` on the host. If a tool other than kubeadm created them, run its uninstaller instead. Then delete what remains of these paths."));
     }
   }
 
@@ -361,7 +359,7 @@ public final class Preflight {
                   + ", although other hosts have a usable one",
               "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
-                  + ", or list that nameserver in a separate file and set `kubelet: {resolvConf:"
+                  + ", or list that nameserver in a separate file on every host and set `kubelet: {resolvConf:"
                   + " FILE}`."));
     } else if (own.isPresent() && seen.network().nameservers() == 0) {
       problems.add(
@@ -370,8 +368,7 @@ public final class Preflight {
               where,
               "the only nameserver is the host itself (%s), which pods cannot reach"
                   .formatted(own.get()),
-              "Pods on this host can resolve only cluster names. Put the upstream nameservers in a"
-                  + " file and set `kubelet: {resolvConf: FILE}`."));
+              "Pods on this host can resolve only cluster names. Put the upstream nameservers in a file on every host and set `kubelet: {resolvConf: FILE}`."));
     } else if (own.isPresent()) {
       problems.add(
           Problem.warning(
@@ -382,7 +379,7 @@ public final class Preflight {
               "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that"
                   + " nameserver from "
                   + seen.settings().resolvConf()
-                  + ", or put the other nameservers in a file and set `kubelet: {resolvConf:"
+                  + ", or put the other nameservers in a file on every host and set `kubelet: {resolvConf:"
                   + " FILE}`."));
     }
   }

@@ -27,7 +27,9 @@ final class ApiOutage {
             cluster,
             masters == 0
                 ? "none of the machines in the cluster file is a master of this cluster"
-                : "none of the %d masters is reachable".formatted(masters),
+                : masters == 1
+                    ? "the only master is unreachable"
+                    : "none of the %d masters is reachable".formatted(masters),
             Message.of(
                 "Bring the masters back. If all of them are permanently lost, rebuild the cluster"
                     + " from an encrypted backup with %s.",

@@ -105,7 +105,7 @@ final class AssessNode {
               StatusError.SERVICES_UNREACHABLE,
               where,
               "Service IP addresses are unreachable from this node",
-              "After a firewall reload, kube-proxy restores its rules within a minute. If the"
+              "This can happen after a firewall reload. In that case, kube-proxy restores its rules within a minute. If the"
                   + " problem persists, check `kubectl -n kube-system logs -l"
                   + " k8s-app=kube-proxy`."));
     }

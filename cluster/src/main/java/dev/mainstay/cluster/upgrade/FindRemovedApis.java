@@ -64,7 +64,7 @@ public final class FindRemovedApis {
             Problem.warning(
                 UpgradeError.REMOVED_API_IN_USE,
                 words[0].replaceFirst("^/", "") + " " + words[1],
-                "clients still use this API, which was removed in Kubernetes 1.%d or earlier"
+                "clients still use this API, which Kubernetes 1.%d no longer serves"
                     .formatted(version.minor()),
                 "Migrate the clients to the replacement API before you upgrade. See"
                     + " https://kubernetes.io/docs/reference/using-api/deprecation-guide/ for"

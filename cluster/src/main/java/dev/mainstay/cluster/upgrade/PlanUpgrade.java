@@ -134,9 +134,10 @@ public final class PlanUpgrade {
           "an upgrade needs all masters because it restarts them one at a time, but Mainstay cannot reach %s"
               .formatted(silent),
           Message.of(
-              "Nothing was changed. Bring the master back, or delete it from the cluster file and"
-                  + " run %s.",
-              mainstay("apply --remove NAME")));
+              "Nothing was changed. Bring %s back, or delete %s from the cluster file and run %s.",
+              silent,
+              silent,
+              mainstay("apply --remove " + silent.replace(", ", " --remove "))));
     }
   }
 

@@ -64,7 +64,7 @@ make_manifests() {
     KUBEADM_INIT_DRYRUN_DIR=$work/new kubeadm init phase $phase --config $work/config.yaml --dry-run > $log 2>&1 || kubeadm_error $log
   done
   for component in $components; do
-    [ -s $work/new/$component.yaml ] || die "kubeadm did not write a manifest for $component; nothing was stopped: $(ls -R $work/new | tr '\n' ' ')"
+    [ -s $work/new/$component.yaml ] || die "kubeadm did not write a manifest for $component; nothing was stopped; kubeadm's output directory contains: $(ls -R $work/new | tr '\n' ' ')"
     chmod 600 $work/new/$component.yaml
   done
 }

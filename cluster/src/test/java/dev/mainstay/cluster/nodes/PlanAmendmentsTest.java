@@ -407,7 +407,7 @@ final class PlanAmendmentsTest {
     Plan<Action> plan = alive(BEFORE);
     assertThat(ids(plan)).containsExactly("hosts/configure/w1", "cluster/verify");
     assertThat(step(plan, "hosts/configure/w1").what())
-        .isEqualTo("repair the local proxy, which still forwards to m1 at 10.77.0.99:6443");
+        .isEqualTo("repair the local proxy (it still forwards to m1 at 10.77.0.99:6443)");
     host("w2").backends.remove("m3");
     assertThat(ids(alive(BEFORE))).contains("hosts/configure/w2");
     // what serve.sh could not load: a finished master has to lead to itself

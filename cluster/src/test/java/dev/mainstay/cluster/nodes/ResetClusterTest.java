@@ -68,6 +68,6 @@ final class ResetClusterTest {
     other.identity = Optional.of(identity(Fixture.FRESH_ID, "demo", "w1"));
     assertThatThrownBy(() -> steps(finished("m1"), other))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessage("the hosts belong to 2 different clusters with the same name: m1; w1");
+        .hasMessage("the hosts belong to 2 different clusters with the same name: (m1) and (w1)");
   }
 }
