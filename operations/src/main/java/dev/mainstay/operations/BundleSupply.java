@@ -180,7 +180,8 @@ public final class BundleSupply {
                   "cannot write the lock file beside the cluster file: "
                       + FileErrors.reason(unwritable),
                   Message.of(
-                      "Copy the cluster file to a writable directory, run %s there, and commit the lock file.",
+                      "Copy the cluster file to a writable directory, run %s there, and commit the"
+                          + " lock file.",
                       mainstay("bundle fetch")))
               .report());
     }

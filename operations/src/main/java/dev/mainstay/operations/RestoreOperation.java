@@ -230,8 +230,9 @@ public final class RestoreOperation implements Operation {
     } else {
       notes.add(
           Message.of(
-              "The backup%s has revision %d, and the current revision is %s. Everything written since the backup will be lost. The API is unavailable for about 30 seconds, and"
-                  + " workloads keep running.",
+              "The backup%s has revision %d, and the current revision is %s. Everything written"
+                  + " since the backup will be lost. The API is unavailable for about 30 seconds,"
+                  + " and workloads keep running.",
               planned.at().map(at -> " from " + at).orElse(""),
               planned.revision(),
               planned.now() == 0 ? "unknown" : String.valueOf(planned.now())));
@@ -248,8 +249,8 @@ public final class RestoreOperation implements Operation {
 
   private static Message success(RestoreEtcd.Restore planned) {
     return Message.of(
-        "%s The data from before the restore is kept in /var/lib/mainstay/backup on the masters. Delete it when"
-            + " you no longer need it.\n"
+        "%s The data from before the restore is kept in /var/lib/mainstay/backup on the masters."
+            + " Delete it when you no longer need it.\n"
             + "%s",
         planned.endsOnly() ? planned.id() + " is complete. " + LATER_WRITES : "etcd is restored.",
         planned.without().isEmpty()

@@ -145,7 +145,10 @@ public final class SignUser {
             new Failure.Failed(
                 AccessError.SIGNER_RESPONSE_INVALID,
                 "%s (%s) returned a response without the %s"
-                    .formatted(master.name(), master.address(), word.equals("authority") ? "CA certificate" : word),
+                    .formatted(
+                        master.name(),
+                        master.address(),
+                        word.equals("authority") ? "CA certificate" : word),
                 "Run the same command again."));
   }
 }

@@ -67,7 +67,8 @@ public record UserIdentity(String user, List<String> groups) {
       throw new Failure.Usage(
           AccessError.IDENTITY_INVALID,
           "%s \"%s\" %s".formatted(option, name, wrong),
-          "Pass a plain name, for example `%s %s`.".formatted(option, option.equals("--group") ? "developers" : "alice"));
+          "Pass a plain name, for example `%s %s`."
+              .formatted(option, option.equals("--group") ? "developers" : "alice"));
     }
   }
 }

@@ -66,7 +66,8 @@ public final class FindLostEdits {
           Problem.warning(
               AddonError.MANUAL_EDITS_UNCHECKED,
               String.join(", ", new TreeSet<>(addons)),
-              "this plan overwrites any manual edits to these add-ons, and the check for such edits failed: "
+              "this plan overwrites any manual edits to these add-ons, and the check for such edits"
+                  + " failed: "
                   + failed.getMessage(),
               Message.of("Run %s to check again.", mainstay("plan"))));
     }

@@ -89,7 +89,9 @@ public final class CertificateHealth {
                 where,
                 "port %d presents a certificate (expires %s) that differs from the one in %s"
                     .formatted(port, served.notAfter(), file.get()),
-                "The new certificate is normally loaded within seconds. If it is not, restart %s on this node.".formatted(port == 6443 ? "kube-apiserver" : port == 10250 ? "the kubelet" : "etcd")));
+                "The new certificate is normally loaded within seconds. If it is not, restart %s on this node."
+                    .formatted(
+                        port == 6443 ? "kube-apiserver" : port == 10250 ? "the kubelet" : "etcd")));
       }
     }
     return problems;

@@ -342,7 +342,8 @@ public final class PlanRenewal {
                     : "")
                 + (quorumWithout
                     ? ""
-                    : "; expired certificates have already broken the etcd quorum, so Mainstay skips its usual health check of the other masters"),
+                    : "; expired certificates have already broken the etcd quorum, so Mainstay"
+                        + " skips its usual health check of the other masters"),
             Disruption.CONTROL_PLANE,
             after,
             new CertificateAction.RenewCertificates(

@@ -75,7 +75,8 @@ final class PlanRepairs {
                         Problem.error(
                             CertificateError.CA_FILE_LOST,
                             node.name().value(),
-                            damage.describe(file::equals) + ", and no reachable node has an intact copy",
+                            damage.describe(file::equals)
+                                + ", and no reachable node has an intact copy",
                             "Restore the file from a backup of /etc/kubernetes/pki. Generating a"
                                 + " new one would invalidate the cluster's certificates or"
                                 + " tokens.")));

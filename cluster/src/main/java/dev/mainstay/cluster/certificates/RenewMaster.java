@@ -91,7 +91,8 @@ final class RenewMaster {
           master.name()
               + ": the renewed certificates failed verification:\n"
               + String.join("\n", wrong),
-          "The previous files are in /var/lib/mainstay/backup on the host. The run stopped and did not continue with the next master.");
+          "The previous files are in /var/lib/mainstay/backup on the host. The run stopped and did"
+              + " not continue with the next master.");
     }
     return true;
   }

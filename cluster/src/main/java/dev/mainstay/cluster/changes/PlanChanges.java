@@ -346,7 +346,9 @@ public final class PlanChanges {
                   Problem.warning(
                       ChangeError.REMOVED_HOST_UNREACHABLE,
                       removal.node().name().value(),
-                      "the node will be removed without resetting its host, because Mainstay cannot inspect that host: " + why.getMessage(),
+                      "the node will be removed without resetting its host, because Mainstay cannot"
+                          + " inspect that host: "
+                          + why.getMessage(),
                       "The old machine still has the cluster's credentials. If it ever comes back,"
                           + " wipe it before it can reach the other nodes.")));
     }

@@ -218,7 +218,8 @@ final class DrillTurn {
         DrillError.DRILL_RECOVERY_INCOMPLETE,
         target.name() + ": some local proxies still do not forward to this master after one minute",
         Message.of(
-            "Run %s to find the affected proxies, and check `journalctl -u mainstay-proxy` on their nodes.",
+            "Run %s to find the affected proxies, and check `journalctl -u mainstay-proxy` on their"
+                + " nodes.",
             mainstay("status")));
   }
 

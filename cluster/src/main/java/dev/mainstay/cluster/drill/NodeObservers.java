@@ -84,9 +84,7 @@ final class NodeObservers implements AutoCloseable {
     } catch (IOException refused) {
       throw new Failure.Failed(
           DrillError.DRILL_SETUP_FAILED,
-          master.name()
-              + ": the API server rejected the drill's ConfigMap: "
-              + refused.getMessage(),
+          master.name() + ": the drill's ConfigMap could not be created: " + refused.getMessage(),
           Message.of("No fault was injected. Run %s to check the cluster.", mainstay("status")));
     }
   }

@@ -339,7 +339,10 @@ public final class PlanRestore {
           EtcdError.RESTORE_CONFLICT,
           "different restores are in progress on the masters: " + String.join(", ", ids),
           Message.of(
-              "Nothing was changed. Run %s to roll them back. A rollback is not possible if a master already runs with restored data. In that case, read /var/lib/mainstay/etcd-restore/state on each master to see the ID and the stage of its restore.",
+              "Nothing was changed. Run %s to roll them back. A rollback is not possible if a"
+                  + " master already runs with restored data. In that case, read"
+                  + " /var/lib/mainstay/etcd-restore/state on each master to see the ID and the"
+                  + " stage of its restore.",
               mainstay("etcd undo")));
     }
     ids.forEach(id -> refuseHalf(masters, id));

@@ -137,7 +137,8 @@ final class RecoveryGuard {
                       names(alive),
                       names(Stream.concat(Stream.of(begun), rebuilt.stream()).distinct().toList()))
               : Message.of(
-                  "Nothing was changed. Run %s to roll back the recovery on %s so that this master rejoins the others.",
+                  "Nothing was changed. Run %s to roll back the recovery on %s so that this master"
+                      + " rejoins the others.",
                   mainstay("etcd undo"), begun.name()));
     }
     if (!started && !answering.isEmpty()) {
@@ -146,7 +147,8 @@ final class RecoveryGuard {
           "%s can still reach a ready API server, so etcd has a quorum on masters that the control machine cannot reach%s"
               .formatted(names(answering), unreachable()),
           Message.of(
-              "Nothing was changed. Run %s to roll back the recovery on %s so that this master rejoins the others.",
+              "Nothing was changed. Run %s to roll back the recovery on %s so that this master"
+                  + " rejoins the others.",
               mainstay("etcd undo"), begun.name()));
     }
   }
@@ -191,8 +193,9 @@ final class RecoveryGuard {
         EtcdError.RESTORE_CONFLICT,
         "%s: an earlier restore (%s) has not finished".formatted(master.name(), restore.id()),
         Message.of(
-            "Finish the restore with %s, or roll it back with %s. When you roll back, pass `--lost NAME` for each master that is permanently lost. If too few masters are left for either"
-                + " command, run this recovery again with `--lost %s`.",
+            "Finish the restore with %s, or roll it back with %s. When you roll back, pass `--lost"
+                + " NAME` for each master that is permanently lost. If too few masters are left for"
+                + " either command, run this recovery again with `--lost %s`.",
             mainstay("etcd restore FILE"), mainstay("etcd undo"), master.name()));
   }
 

@@ -135,7 +135,9 @@ public final class UndoEtcd {
                       .collect(Collectors.joining(", ")),
                   restore.id()),
           Message.of(
-              "Nothing was changed. Bring these masters back, or finish the interrupted restore with %s. If some of them are permanently lost, run the rollback again with `--lost NAME` for each lost master.",
+              "Nothing was changed. Bring these masters back, or finish the interrupted restore"
+                  + " with %s. If some of them are permanently lost, run the rollback again with"
+                  + " `--lost NAME` for each lost master.",
               goOn));
     }
   }

@@ -138,19 +138,19 @@ public final class VerifyBackup {
         || record.keys() != seen.keys()) {
       throw new Failure.Failed(
           EtcdError.BACKUP_DAMAGED,
-          ("%s is not a usable backup: a test restore has revision %d, hash %d and %d keys, but its"
-                  + " metadata file specifies revision %d, hash %d and %d keys")
+          "%s is not a usable backup: a test restore has %s, but its metadata file specifies %s"
               .formatted(
                   file.path(),
-                  seen.revision(),
-                  seen.hash(),
-                  seen.keys(),
-                  record.revision(),
-                  record.hash(),
-                  record.keys()),
+                  describe(seen.revision(), seen.compacted(), seen.hash(), seen.keys()),
+                  describe(record.revision(), record.compacted(), record.hash(), record.keys())),
           "Do not rely on this file. Use another backup, or take a new one.");
     }
     proven.add("the revision, the hash and the number of keys match the metadata file");
+  }
+
+  private static String describe(long revision, long compacted, long hash, long keys) {
+    return "revision %d (compacted up to %d), hash %d and %d keys"
+        .formatted(revision, compacted, hash, keys);
   }
 
   /**

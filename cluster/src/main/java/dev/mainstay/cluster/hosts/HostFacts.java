@@ -191,8 +191,9 @@ public record HostFacts(
   public static Message madeAnew(NodeName master) {
     return Message.of(
         "If the etcd disk is only unmounted, mount it and restart the kubelet. If the data is lost"
-            + " and the other masters have a quorum, run %s. If they have no quorum, run %s. If no master has data, restore a backup with %s. The backup's .json metadata file must be in the same"
-            + " directory as the backup.",
+            + " and the other masters have a quorum, run %s. If they have no quorum, run %s. If no"
+            + " master has data, restore a backup with %s. The backup's .json metadata file must be"
+            + " in the same directory as the backup.",
         mainstay("apply --replace " + master),
         mainstay("etcd recover"),
         mainstay("etcd restore FILE"));

@@ -118,9 +118,9 @@ public final class FindRemovals {
           "no API server responds, so these nodes cannot be removed or replaced: "
               + String.join(", ", unwanted),
           Message.of(
-              "Nothing was changed. If you deleted or changed these nodes in the cluster file, revert that edit. Then run %s to find out"
-                  + " what is wrong with the masters, and %s to repair them. If a majority of the"
-                  + " masters is permanently lost, run %s.",
+              "Nothing was changed. If you deleted or changed these nodes in the cluster file,"
+                  + " revert that edit. Then run %s to find out what is wrong with the masters, and"
+                  + " %s to repair them. If a majority of the masters is permanently lost, run %s.",
               mainstay("status"), mainstay("apply"), mainstay("etcd recover")));
     }
   }
@@ -197,8 +197,8 @@ public final class FindRemovals {
           "--replace %s: the new machine is unreachable: %s"
               .formatted(name, String.valueOf(unreachable.getMessage())),
           Message.of(
-              "Make sure that the new machine is running and that the cluster file has its address. If there is no new machine,"
-                  + " delete the node from the file and run %s.",
+              "Make sure that the new machine is running and that the cluster file has its address."
+                  + " If there is no new machine, delete the node from the file and run %s.",
               mainstay("apply --remove " + name)),
           false);
     }

@@ -33,7 +33,8 @@ public record ClusterFacts(
     List<NodeRemoval> removals) {
   /** What is said of those whom {@link #estranged} names. */
   public static final String ESTRANGED =
-      "this master is in a different etcd cluster than the one that serves the API (split brain); either this master missed a recovery or restore, or a recovery was interrupted";
+      "this master is in a different etcd cluster than the one that serves the API (split brain);"
+          + " either this master missed a recovery or restore, or a recovery was interrupted";
 
   public static final Message ESTRANGED_ADVICE =
       Message.of(
@@ -57,7 +58,9 @@ public record ClusterFacts(
   /** What to do where {@link #doubled} says something. */
   public static final Message DOUBLED_ADVICE =
       Message.of(
-          "Both machines run the same pods. If the machine at the address in the cluster file is the right one, power off and wipe the other machine, then run %s. Otherwise correct the cluster file.",
+          "Both machines run the same pods. If the machine at the address in the cluster file is"
+              + " the right one, power off and wipe the other machine, then run %s. Otherwise"
+              + " correct the cluster file.",
           mainstay("apply"));
 
   public ClusterFacts {

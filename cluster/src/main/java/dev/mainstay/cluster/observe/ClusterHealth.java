@@ -152,7 +152,10 @@ public final class ClusterHealth {
       lacks.add(
           new Lack(
               node.name().value(),
-              "the Node object reports the address " + seen.internalIp() + " instead of " + address));
+              "the Node object reports the address "
+                  + seen.internalIp()
+                  + " instead of "
+                  + address));
     }
     if (!seen.flannelIp().isEmpty() && !seen.flannelIp().equals(address)) {
       lacks.add(

@@ -102,9 +102,9 @@ final class HostHazards {
                         ProvisionError.KMSG_MISSING,
                         where,
                         "/dev/kmsg is missing, and the kubelet does not start without it",
-                        "This usually happens when the host is a container. Pass the device through to the container. On Proxmox and LXC,"
-                            + " add `lxc.mount.entry = /dev/kmsg dev/kmsg none"
-                            + " bind,create=file`."));
+                        "This usually happens when the host is a container. Pass the device through"
+                            + " to the container. On Proxmox and LXC, add `lxc.mount.entry ="
+                            + " /dev/kmsg dev/kmsg none bind,create=file`."));
             case "disk-nearly-full" ->
                 problems.add(
                     Problem.warning(
@@ -173,7 +173,10 @@ final class HostHazards {
                         "the modprobe configuration blocks kernel modules that pods need: "
                             + needed,
                         "Remove the entries that block these modules. To find the entries, run `grep -r %s /etc/modprobe.d`."
-                            .formatted(needed.contains(" ") ? "-e " + needed.replace(" ", " -e ") : needed)));
+                            .formatted(
+                                needed.contains(" ")
+                                    ? "-e " + needed.replace(" ", " -e ")
+                                    : needed)));
               }
             }
             case "memory-uncounted" ->
@@ -190,8 +193,9 @@ final class HostHazards {
                         ProvisionError.BINARIES_NOT_ALLOWED,
                         where,
                         at + " allows only trusted binaries to run",
-                        "It may block the binaries that Mainstay installs. To allow them, add `dir=` rules for /usr/local/bin, /usr/local/lib/mainstay, /opt/cni/bin"
-                            + " and /var/lib/containerd in /etc/fapolicyd/rules.d."));
+                        "It may block the binaries that Mainstay installs. To allow them, add"
+                            + " `dir=` rules for /usr/local/bin, /usr/local/lib/mainstay,"
+                            + " /opt/cni/bin and /var/lib/containerd in /etc/fapolicyd/rules.d."));
             case "hosts-unread" ->
                 problems.add(
                     Problem.error(
@@ -219,7 +223,9 @@ final class HostHazards {
                         where,
                         "another CNI network is already configured: " + at,
                         "containerd uses only the first file in /etc/cni/net.d, in alphabetical"
-                            + " order. Remove " + at + " if it sorts before the configuration file of your pod network."));
+                            + " order. Remove "
+                            + at
+                            + " if it sorts before the configuration file of your pod network."));
               }
             }
             case "no-default-route", "no-ipv6-default-route" -> {

@@ -27,7 +27,8 @@ final class MissingPrograms {
           Problem.error(
               ProvisionError.REQUIRED_PROGRAM_MISSING,
               where,
-              "the host needs curl or wget to download from the mirror set in `artifactMirror`, but has neither",
+              "the host needs curl or wget to download from the mirror set in `artifactMirror`, but"
+                  + " has neither",
               "Install one of them on the host.");
       problems.add(delivery.mode() == DeliverySpec.Mode.PULL ? problem : problem.asWarning());
     }

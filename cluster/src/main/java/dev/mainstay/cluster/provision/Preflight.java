@@ -80,7 +80,9 @@ public final class Preflight {
                 where,
                 "has the same machine ID as " + twin.name() + ": " + seen.machine().machineId(),
                 "If the host is a clone, run `rm /etc/machine-id /var/lib/dbus/machine-id` and"
-                    + " `systemd-machine-id-setup` on it, then reboot it. If it is not a clone, two nodes in the cluster file point to the same machine, so correct their addresses."));
+                    + " `systemd-machine-id-setup` on it, then reboot it. If it is not a clone, two"
+                    + " nodes in the cluster file point to the same machine, so correct their"
+                    + " addresses."));
       }
       NodeSpec namesake = hostnames.putIfAbsent(seen.machine().hostname(), node);
       if (namesake != null) {
@@ -205,7 +207,9 @@ public final class Preflight {
                   + ": "
                   + String.join(
                       ", ", seen.traces().conflictingWith(node).stream().limit(3).toList()),
-              "If these files are no longer needed, run `kubeadm reset -f` on the host. If a tool other than kubeadm created them, run its uninstaller instead. Then delete what remains of these paths."));
+              "If these files are no longer needed, run `kubeadm reset -f` on the host. If a tool"
+                  + " other than kubeadm created them, run its uninstaller instead. Then delete"
+                  + " what remains of these paths."));
     }
   }
 
@@ -359,8 +363,8 @@ public final class Preflight {
                   + ", although other hosts have a usable one",
               "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
-                  + ", or list that nameserver in a separate file on every host and set `kubelet: {resolvConf:"
-                  + " FILE}`."));
+                  + ", or list that nameserver in a separate file on every host and set `kubelet:"
+                  + " {resolvConf: FILE}`."));
     } else if (own.isPresent() && seen.network().nameservers() == 0) {
       problems.add(
           Problem.warning(
@@ -368,7 +372,8 @@ public final class Preflight {
               where,
               "the only nameserver is the host itself (%s), which pods cannot reach"
                   .formatted(own.get()),
-              "Pods on this host can resolve only cluster names. Put the upstream nameservers in a file on every host and set `kubelet: {resolvConf: FILE}`."));
+              "Pods on this host can resolve only cluster names. Put the upstream nameservers in a"
+                  + " file on every host and set `kubelet: {resolvConf: FILE}`."));
     } else if (own.isPresent()) {
       problems.add(
           Problem.warning(
@@ -379,8 +384,8 @@ public final class Preflight {
               "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that"
                   + " nameserver from "
                   + seen.settings().resolvConf()
-                  + ", or put the other nameservers in a file on every host and set `kubelet: {resolvConf:"
-                  + " FILE}`."));
+                  + ", or put the other nameservers in a file on every host and set `kubelet:"
+                  + " {resolvConf: FILE}`."));
     }
   }
 

@@ -97,10 +97,12 @@ final class Advice {
       case ETCD_PEER_INACTIVE ->
           Message.of(
               "Restart etcd on this master: find its container with `crictl ps --name etcd` and"
-                  + " stop it with `crictl stop ID`. After the kubelet has restarted etcd, run the same command again.");
+                  + " stop it with `crictl stop ID`. After the kubelet has restarted etcd, run the"
+                  + " same command again.");
       case ETCD_MEMBER_NOT_REMOVED ->
           Message.of(
-              "This usually happens when other masters are down. Bring them back first. If one is permanently lost, remove it with %s.",
+              "This usually happens when other masters are down. Bring them back first. If one is"
+                  + " permanently lost, remove it with %s.",
               mainstay("apply --remove NAME"));
       case UNKNOWN_ETCD_DATA ->
           Message.of(
@@ -117,7 +119,9 @@ final class Advice {
                   + " %s.",
               mainstay("etcd members"));
       case OTHER_RESTORE_UNFINISHED ->
-          Message.of("Finish that restore or recovery first. To do so, repeat the command that started it.");
+          Message.of(
+              "Finish that restore or recovery first. To do so, repeat the command that started"
+                  + " it.");
       case MASTER_STILL_RUNNING ->
           Message.of(
               "Restore access to that master from the control machine, or power it off permanently"

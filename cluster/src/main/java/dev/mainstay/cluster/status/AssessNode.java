@@ -105,9 +105,9 @@ final class AssessNode {
               StatusError.SERVICES_UNREACHABLE,
               where,
               "Service IP addresses are unreachable from this node",
-              "This can happen after a firewall reload. In that case, kube-proxy restores its rules within a minute. If the"
-                  + " problem persists, check `kubectl -n kube-system logs -l"
-                  + " k8s-app=kube-proxy`."));
+              "This can happen after a firewall reload. In that case, kube-proxy restores its rules"
+                  + " within a minute. If the problem persists, check `kubectl -n kube-system logs"
+                  + " -l k8s-app=kube-proxy`."));
     }
     kube.ifPresent(seen ->
         seen.pressures()

@@ -135,9 +135,7 @@ public final class PlanUpgrade {
               .formatted(silent),
           Message.of(
               "Nothing was changed. Bring %s back, or delete %s from the cluster file and run %s.",
-              silent,
-              silent,
-              mainstay("apply --remove " + silent.replace(", ", " --remove "))));
+              silent, silent, mainstay("apply --remove " + silent.replace(", ", " --remove "))));
     }
   }
 

@@ -112,7 +112,8 @@ public final class UpgradePath {
                 host.node().value(),
                 "/var/lib has %d MiB free, but the upgrade needs %d MiB"
                     .formatted(host.machine().diskFreeMib(), needed),
-                "Free disk space on the host. For example, earlier changes may have left backups in /var/lib/mainstay/backup. Delete the backups that you no longer need."))
+                "Free disk space on the host. For example, earlier changes may have left backups in"
+                    + " /var/lib/mainstay/backup. Delete the backups that you no longer need."))
         .toList();
   }
 

@@ -187,7 +187,8 @@ final class SignUserTest {
                                 .request(ALICE)
                                 .getBytes(StandardCharsets.US_ASCII)))));
     hosts.answer("access/sign-user", other);
-    assertThatThrownBy(() -> sign.sign(SPEC, WISH)).hasMessageContaining("that does not match the requested key");
+    assertThatThrownBy(() -> sign.sign(SPEC, WISH))
+        .hasMessageContaining("that does not match the requested key");
   }
 
   @Test

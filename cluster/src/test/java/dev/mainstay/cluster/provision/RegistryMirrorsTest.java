@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.provision;
 
-import dev.mainstay.cluster.remote.HostFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import java.util.List;
@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class RegistryMirrorsTest {
   private static String file(String... mirrors) {
- return hostFile(mirrors).content();
- }
+    return hostFile(mirrors).content();
+  }
 
- private static HostFile hostFile(String... mirrors) {
+  private static HostFile hostFile(String... mirrors) {
     ContainerdSettings containerd = new ContainerdSettings(Map.of("docker.io", List.of(mirrors)));
     return RegistryMirrors.of(
             Fixture.spec(1, 0, new ComponentSettings(Map.of(), Map.of(), containerd)), Set.of())
@@ -27,7 +27,8 @@ final class RegistryMirrorsTest {
 
   @Test
   void onlyRootCanReadAFileWithCredentials() {
-    assertThat(hostFile("https://a.example.com", "https://ann:sesame@b.example.com").mode()).isEqualTo("600");
+    assertThat(hostFile("https://a.example.com", "https://ann:sesame@b.example.com").mode())
+        .isEqualTo("600");
     assertThat(hostFile("https://a.example.com/path@1").mode()).isEqualTo("644");
   }
 

@@ -229,8 +229,9 @@ final class AssessStatusTest {
                 "w1",
                 "a second machine is running as w1: the one at 10.77.0.99 has the machine ID old,"
                     + " and the one at 10.77.0.21 has id-of-w1",
-                "Both machines run the same pods. If the machine at the address in the cluster file is the right one, power off and wipe the other machine, then run `mainstay apply`. Otherwise"
-                    + " correct the cluster file."));
+                "Both machines run the same pods. If the machine at the address in the cluster file"
+                    + " is the right one, power off and wipe the other machine, then run `mainstay"
+                    + " apply`. Otherwise correct the cluster file."));
     ClusterFacts facts =
         Fixture.facts(List.of(master.facts(), worker.facts()), Optional.of(doubled));
     assertThatThrownBy(() -> Plans.planner(SPEC, facts, Fixture.bundle(folder)).plan())

@@ -1,10 +1,10 @@
 package dev.mainstay.ssh.mina;
 
-import dev.mainstay.model.NodeName;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.KnownHosts;
@@ -186,9 +186,12 @@ final class HostKeys {
     Message reinstalled =
         login.isJumpHost()
             ? Message.from("If the jump host was reinstalled or its host key changed,")
-            : Message.of("If the host was reinstalled or replaced, run %s. If only its host key changed,", mainstay("apply --replace " + name));
+            : Message.of(
+                "If the host was reinstalled or replaced, run %s. If only its host key changed,",
+                mainstay("apply --replace " + name));
     return Message.of(
-        "Nothing was changed. If the address is wrong, correct it in the cluster file. %s remove the line that starts with \"%s \" from %s.",
+        "Nothing was changed. If the address is wrong, correct it in the cluster file. %s remove"
+            + " the line that starts with \"%s \" from %s.",
         reinstalled, name, knownHosts.file());
   }
 }

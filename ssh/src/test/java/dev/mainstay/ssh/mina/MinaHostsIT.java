@@ -764,7 +764,8 @@ final class MinaHostsIT {
     TestServer jump = server(TestServer.key(ED25519));
     String name = "jump-127-0-0-1-" + jump.port();
     known.pin(new NodeName(name), PublicKeyEntry.toString(hostKey.getPublic()));
-    Failure failure = refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(through(jump(jump.port()), server().port())));
+    Failure failure =
+        refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(through(jump(jump.port()), server().port())));
     assertThat(failure.advice()).contains("starts with \"" + name).doesNotContain("--replace");
   }
 
