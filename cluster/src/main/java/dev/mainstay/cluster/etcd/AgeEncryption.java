@@ -93,8 +93,7 @@ final class AgeEncryption {
       throw new Failure.Failed(
           EtcdError.BACKUP_DECRYPTION_FAILED,
           "the backup cannot be decrypted with this identity: " + wrong.getMessage(),
-          "Pass `--identity FILE`, where FILE is the private key file from `age-keygen` that"
-              + " matches the backup's `--recipient`.");
+"Use a different key file with `--identity`. It must contain the private key for the `--recipient` that was used to create the backup.");
     }
   }
 

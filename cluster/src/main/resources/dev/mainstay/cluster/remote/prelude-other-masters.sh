@@ -11,20 +11,20 @@ others_or_die() {
       {
         answer=$(timeout 3 etcdctl --endpoints "https://$1:2379" --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt \
           --key /etc/kubernetes/pki/etcd/server.key --dial-timeout 2s --command-timeout 2s endpoint status -w json 2> /dev/null | number_of revision) || true
-        [ -z "$answer" ] || echo "$name etcd with data up to revision $answer"
+        [ -z "$answer" ] || echo "$name etcd is running at revision $answer"
       } &
       for address in $({ echo "$2"; awk -v name="$1" '{sub(/#.*/, "")} $1 != "::1" {for (i = 2; i <= NF; i++) if ($i == name) print $1}' /etc/hosts; } | sort -u); do
         for port in 2379 2380 6443 10250; do
-          { ! timeout 2 bash -c ': > "/dev/tcp/$0/$1"' "$address" $port 2> /dev/null || echo "$name port $port"; } &
+          { ! timeout 2 bash -c ': > "/dev/tcp/$0/$1"' "$address" $port 2> /dev/null || echo "$name port $port is open"; } &
         done
       done
       shift 2
     done | sort -u | awk '
       {name = $1; sub(/^[^ ]* /, "")}
       name == last {line = line ", " $0; next}
-      last != "" {print line ")"}
+      last != "" {print line "),"}
       {last = name; line = name " (" $0}
       END {if (last != "") print line ")"}' | paste -sd ' '
   )
-  [ -z "$alive" ] || fail master-still-running "masters that Mainstay cannot reach still respond to this host: $alive" 6
+  [ -z "$alive" ] || fail master-still-running "some masters are unreachable from the control machine, but this host can still reach them: $alive" 6
 }

@@ -256,14 +256,14 @@ final class RestoreScriptsIT extends ScriptSandbox {
       " m4.demo.internal 192.0.2.4 m5.demo.internal 192.0.2.5 m6.demo.internal 192.0.2.6";
   private static final String ALIVE =
       "mainstay-error: master-still-running\n"
-          + "masters that Mainstay cannot reach still respond to this host: ";
+          + "some masters are unreachable from the control machine, but this host can still reach them: ";
 
   @Test
   void findsALiveMasterByAnyOfItsPortsAndAddresses() throws Exception {
     Result result = amongOthers(script("etcd/others") + SILENT + M2 + M3 + "; echo \"exit $?\"");
     assertThat(result.out()).isEqualTo("exit 6\n");
     assertThat(result.err())
-        .isEqualTo(ALIVE + "m2 (port 10250) m3 (etcd with data up to revision 5000, port 2379)\n");
+        .isEqualTo(ALIVE + "m2 (port 10250 is open), m3 (etcd is running at revision 5000, port 2379 is open)\n");
   }
 
   @Test
@@ -286,7 +286,7 @@ final class RestoreScriptsIT extends ScriptSandbox {
     String look =
         "cat /run/calls /var/lib/etcd/member/data; ls /var/lib/etcd /var/lib/mainstay/etcd-restore";
     Result fresh = amongOthers(rebuild + look);
-    assertThat(fresh.err()).isEqualTo(ALIVE + "m2 (port 10250)\n");
+    assertThat(fresh.err()).isEqualTo(ALIVE + "m2 (port 10250 is open)\n");
     assertThat(fresh.out())
         .isEqualTo(
             """
@@ -306,7 +306,7 @@ final class RestoreScriptsIT extends ScriptSandbox {
                   + rebuild
                   + "cat /run/calls /var/lib/etcd/member/data "
                   + state);
-      assertThat(begun.err()).isEqualTo(ALIVE + "m2 (port 10250)\n");
+      assertThat(begun.err()).isEqualTo(ALIVE + "m2 (port 10250 is open)\n");
       assertThat(begun.out()).isEqualTo("exit 6\nold\nr1 recover " + stage + "\n");
     }
     // once the rebuilt member serves, a live master may be in its cluster
