@@ -140,7 +140,8 @@ final class HostToolsWithoutAptIT {
   void refusesTheReleaseFileOfAnotherSuite() throws IOException {
     replace(RELEASE, text("trixie-security_InRelease"));
 
-    assertThatThrownBy(this::fetch).hasMessageContaining("\"trixie-security\", not of trixie");
+    assertThatThrownBy(this::fetch)
+        .hasMessageContaining("\"trixie-security\", but Mainstay needs Debian trixie");
   }
 
   @Test

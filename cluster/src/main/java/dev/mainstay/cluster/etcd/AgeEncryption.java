@@ -93,7 +93,8 @@ final class AgeEncryption {
       throw new Failure.Failed(
           EtcdError.BACKUP_DECRYPTION_FAILED,
           "the backup cannot be decrypted with this identity: " + wrong.getMessage(),
-"Use a different key file with `--identity`. It must contain the private key for the `--recipient` that was used to create the backup.");
+          "Use a different key file with `--identity`. It must contain the private key for the"
+              + " `--recipient` that was used to create the backup.");
     }
   }
 

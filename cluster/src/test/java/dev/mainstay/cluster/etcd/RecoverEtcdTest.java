@@ -68,7 +68,9 @@ final class RecoverEtcdTest {
                     .contains("Restore access to that master", "--lost NAME"))
         .hasMessageContaining("m1 (10.77.0.11): ")
         .hasMessageContaining(
-            "stopped while checking whether other masters are running: some masters are unreachable from the control machine, but this host can still reach them: m2 (port 2379 is open)");
+            "stopped while checking whether other masters are running: some masters are unreachable"
+                + " from the control machine, but this host can still reach them: m2 (port 2379 is"
+                + " open)");
     assertThat(hosts.scripts()).doesNotContain("m1 etcd/rebuild");
   }
 

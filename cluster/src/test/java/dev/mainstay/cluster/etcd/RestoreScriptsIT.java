@@ -256,14 +256,18 @@ final class RestoreScriptsIT extends ScriptSandbox {
       " m4.demo.internal 192.0.2.4 m5.demo.internal 192.0.2.5 m6.demo.internal 192.0.2.6";
   private static final String ALIVE =
       "mainstay-error: master-still-running\n"
-          + "some masters are unreachable from the control machine, but this host can still reach them: ";
+          + "some masters are unreachable from the control machine, but this host can still reach"
+          + " them: ";
 
   @Test
   void findsALiveMasterByAnyOfItsPortsAndAddresses() throws Exception {
     Result result = amongOthers(script("etcd/others") + SILENT + M2 + M3 + "; echo \"exit $?\"");
     assertThat(result.out()).isEqualTo("exit 6\n");
     assertThat(result.err())
-        .isEqualTo(ALIVE + "m2 (port 10250 is open), m3 (etcd is running at revision 5000, port 2379 is open)\n");
+        .isEqualTo(
+            ALIVE
+                + "m2 (port 10250 is open), m3 (etcd is running at revision 5000, port 2379 is"
+                + " open)\n");
   }
 
   @Test

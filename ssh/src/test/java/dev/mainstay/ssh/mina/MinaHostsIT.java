@@ -764,9 +764,14 @@ final class MinaHostsIT {
     TestServer jump = server(TestServer.key(ED25519));
     String name = "jump-127-0-0-1-" + jump.port();
     known.pin(new NodeName(name), PublicKeyEntry.toString(hostKey.getPublic()));
-    Failure failure =
-        refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(through(jump(jump.port()), server().port())));
-    assertThat(failure.advice()).contains("starts with \"" + name).doesNotContain("--replace");
+    NodeSpec node = node(through(jump(jump.port()), server().port()));
+    assertThatThrownBy(() -> hosts(HostKeyPolicy.ACCEPT_NEW).login(node))
+        .isInstanceOfSatisfying(
+            Failure.class,
+            failure ->
+                assertThat(failure.advice())
+                    .contains("starts with \"" + name)
+                    .doesNotContain("--replace"));
   }
 
   @Test
