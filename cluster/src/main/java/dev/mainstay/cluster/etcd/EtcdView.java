@@ -7,6 +7,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.SuggestedCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -123,9 +124,7 @@ public record EtcdView(
             Message.of(
                 "Nothing was changed. Add this master back to the cluster file. If etcd has a"
                     + " quorum, you can instead remove the master from the cluster with %s.",
-                mainstay(
-                    "apply --remove "
-                        + (member.name().isEmpty() ? "NAME" : member.name().split("[.]")[0]))));
+                removalOf(member.name())));
       }
     }
   }
@@ -147,5 +146,12 @@ public record EtcdView(
           "Nothing was changed. Check the addresses in the cluster file.");
     }
     return ids.stream().findFirst().orElse("");
+  }
+
+  /**
+   * The command that removes the master of an etcd member. A member that never started has no name.
+   */
+  static SuggestedCommand removalOf(String member) {
+    return mainstay("apply --remove " + (member.isEmpty() ? "NAME" : member.split("[.]", 2)[0]));
   }
 }

@@ -103,10 +103,7 @@ public final class ListMembers {
                 Message.of(
                     "If you deleted it from the cluster file, run %s. If an interrupted join left"
                         + " it behind, run %s.",
-                    mainstay(
-                        "apply --remove "
-                            + (member.name().isEmpty() ? "NAME" : member.name().split("[.]")[0])),
-                    mainstay("apply"))));
+                    EtcdView.removalOf(member.name()), mainstay("apply"))));
       }
     }
     Set<String> healthy =
