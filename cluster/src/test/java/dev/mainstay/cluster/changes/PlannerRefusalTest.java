@@ -153,9 +153,11 @@ final class PlannerRefusalTest extends PlannerCase {
             SPEC.certificates());
     assertThatThrownBy(() -> plan(network, Optional.of(Fixture.api(SPEC, bundle)), allFinished()))
         .hasMessageEndingWith(
-            ":\n"
-                + "  network.pods: 10.100.0.0/16 instead of 10.244.0.0/16\n"
-                + "  network.plugin: none instead of flannel");
+            """
+            :
+              network.pods: 10.100.0.0/16 instead of 10.244.0.0/16
+              network.plugin: none instead of flannel\
+            """);
 
     FakeHost founder = host("m1", Stage.JOINED);
     founder.manifests.put(
