@@ -215,11 +215,13 @@ final class LifeE2E {
   @Tag("long")
   @Order(4)
   void aJoinWhoseHostDiesWhileItsMemberLearnsIsTakenOutByRemove() throws IOException {
-    String line = takeOut("m3");
+    takeOut("m3");
     Result removal = CLUSTER.mainstay("apply", "--yes", "--remove", "m3");
     assertThat(removal.exit()).as(removal.toString()).isZero();
     // that a host which was reset joins again is seen above
     CLUSTER.anotherMachine("m3");
+    // the new machine has another address than the old one if an earlier test moved the hosts
+    String line = "  " + CLUSTER.playground.line(new NodeName("m3")).strip();
     putIn("masters", line);
     Running apply = applyUntilMember("true$");
     CLUSTER.playground.stop(new NodeName("m3"));

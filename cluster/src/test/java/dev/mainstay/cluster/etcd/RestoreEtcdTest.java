@@ -128,7 +128,7 @@ final class RestoreEtcdTest {
             Failure.Refused.class,
             refused ->
                 assertThat(refused.advice())
-                    .contains("--identity FILE")
+                    .contains("a different key file with `--identity`")
                     .doesNotContain("another backup"))
         .hasMessageContaining("cannot be decrypted with this identity");
     // what is torn is another matter
