@@ -14,6 +14,8 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.Manifest;
@@ -48,6 +50,12 @@ final class PrepareJars {
       Files.write(
           Files.createDirectories(zip.getPath("groovy/lang")).resolve("Closure.class"),
           ClassFile.of().build(ClassDesc.of("groovy.lang.Closure"), _ -> {}));
+      // new entries get the current time, but a commit must always give the same packages
+      FileTime fixed = Files.getLastModifiedTime(zip.getPath("picocli/CommandLine.class"));
+      for (String entry : List.of("groovy", "groovy/lang", "groovy/lang/Closure.class")) {
+        Files.getFileAttributeView(zip.getPath(entry), BasicFileAttributeView.class)
+            .setTimes(fixed, fixed, fixed);
+      }
     }
   }
 
