@@ -17,6 +17,23 @@ find_tool() {
   return 1
 }
 
+# Sets PROMTOOL. Debian 12 has promtool only in the package of the Prometheus server, so that package is unpacked instead of installed.
+find_promtool() {
+  local cache=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/promtool package=prometheus
+  export PROMTOOL=$cache/usr/bin/promtool
+  [ ! -x "$PROMTOOL" ] || return 0
+  if command -v promtool > /dev/null; then
+    PROMTOOL=$(command -v promtool)
+    return 0
+  fi
+  echo "mainstay: downloading promtool to test the alert rules" >&2
+  apt-get update -qq
+  ! apt-cache show promtool 2> /dev/null | grep -q . || package=promtool
+  mkdir -p "$cache" && (cd "$cache" && apt-get download -qq $package 2> /dev/null && dpkg -x ./*.deb . && rm ./*.deb) && return 0
+  echo "mainstay: needs promtool to test the alert rules: sudo apt-get install $package" >&2
+  return 1
+}
+
 find_maven() { find_tool mvn maven "to build itself"; }
 
 # The commit that a build is of, as mainstay --version has it after the version: " (13bf7847a9)". Nothing where git does not know.

@@ -72,6 +72,7 @@ echo "last round:"
 grep " s  " "$out/renew-$rounds"
 
 echo "ended master out of rotation:"
+on m3 systemctl stop mainstay-renewal.timer mainstay-renewal.service
 on m3 'cp /root/renew.yaml /root/short.yaml; echo "certificateValidityPeriod: 15s" >> /root/short.yaml'
 for round in $(seq "$rounds"); do
   on m3 'kubeadm certs renew all --config /root/short.yaml > /dev/null'

@@ -29,7 +29,7 @@ done
 follow() {
   on "$1" "bash -s" <<END
 { sed '/^# BEGIN mainstay/,/^# END mainstay/d' /etc/hosts; printf '%s\n' '# BEGIN mainstay move generation 9' '$block' '# END mainstay move'; } > /run/hosts.new
-cat /run/hosts.new > /etc/hosts
+tee /var/lib/mainstay/hosts < /run/hosts.new > /etc/hosts
 for address in $gone; do ss -tK src \$address > /dev/null; ss -tK dst \$address > /dev/null; done
 systemctl reload mainstay-proxy
 END

@@ -124,6 +124,7 @@ final class ArchitectureTest {
           Map.entry("lock", List.of("remote")),
           Map.entry("observe", List.of("hosts", "remote")),
           Map.entry("proxy", List.of("hosts", "remote")),
+          Map.entry("upkeep", List.of("hosts", "remote")),
           Map.entry("plan", List.of("observe", "hosts", "remote")),
           Map.entry("etcd", List.of("plan", "observe", "hosts", "remote")),
           Map.entry("stored", List.of("observe", "hosts", "remote")),
@@ -132,7 +133,7 @@ final class ArchitectureTest {
               "certificates", List.of("etcd", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry(
               "provision",
-              List.of("etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
+              List.of("upkeep", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
           Map.entry(
               "nodes",
               List.of("stored", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
@@ -157,6 +158,7 @@ final class ArchitectureTest {
           Map.entry(
               "status",
               List.of(
+                  "upkeep",
                   "access",
                   "stored",
                   "upgrade",

@@ -75,7 +75,7 @@ final class AssembledScriptsTest {
               "addons/(dns-could-move|edits)",
               "certificates/(certificates|master-serves|serving-requests|shared-files)",
               "etcd/(authorities|backups|look|others)",
-              "nodes/(credentials|master-healthy)",
+              "nodes/master-healthy",
               "plan/(answers|budgets|lone-pods|members-healthy|ready)",
               "upgrade/(rebooted|removed-apis)"));
 

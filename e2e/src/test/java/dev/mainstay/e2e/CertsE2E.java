@@ -39,13 +39,6 @@ final class CertsE2E {
     return list.json();
   }
 
-  private static void validity(String validity) throws IOException {
-    Path file = CLUSTER.playground.clusterFile();
-    String text = Files.readString(file).replaceAll("(?m)^certificates: .*\n", "");
-    Files.writeString(
-        file, validity.isEmpty() ? text : text + "certificates: {validity: " + validity + "}\n");
-  }
-
   /** What must not be restarted, on every master. */
   private static List<String> containers() {
     List<String> ids = new ArrayList<>();
@@ -119,6 +112,13 @@ final class CertsE2E {
     nothingIsDue();
   }
 
+  private static void disableAutomaticRenewal() throws IOException {
+    CLUSTER.set("certificates", "{renewal: manual}");
+    Result apply = CLUSTER.mainstay("apply", "--yes");
+    assertThat(apply.exit()).as(apply.toString()).isZero();
+    assertThat(CLUSTER.on("w1", "systemctl list-timers --all")).doesNotContain("mainstay-renewal");
+  }
+
   /** A second run changes nothing, and neither does apply. */
   private static void nothingIsDue() {
     Result again = CLUSTER.mainstay("certs", "renew", "--yes", "-o", "json");
@@ -131,6 +131,7 @@ final class CertsE2E {
   @Tag("long")
   @Order(3)
   void aMasterWhoseCertificatesEndIsOutOfRotationAndApplyBringsItBack() throws IOException {
+    disableAutomaticRenewal();
     // by hand, because Mainstay renews all masters alike
     CLUSTER.on(
         "m3",
@@ -183,7 +184,8 @@ final class CertsE2E {
   @Test
   @Order(4)
   void aClusterWhoseCertificatesHaveAllEndedIsRecoveredByApply() throws IOException {
-    validity("30s");
+    disableAutomaticRenewal();
+    CLUSTER.set("certificates", "{renewal: manual, validity: 30s}");
     // the run cannot verify a cluster whose certificates expire, so it is not awaited
     Running renewal = CLUSTER.program.start(CLUSTER.with("certs", "renew", "--all", "--yes"));
     try {
@@ -208,13 +210,13 @@ final class CertsE2E {
         .hasSize(3)
         .allMatch(row -> row.path("state").asString("").equals("ended"));
     for (String node : NODES) {
-      endKubelet(node);
+      Expiry.ofKubelet(CLUSTER, node);
     }
     JsonNode status = CLUSTER.status();
     assertThat(status.path("state").asString("")).isEqualTo("down");
     assertThat(status.path("problems").toString())
         .contains("\"certificate-expired\"", "Run `mainstay certs renew");
-    validity("");
+    CLUSTER.set("certificates", "");
     Result plan = CLUSTER.mainstay("plan");
     assertThat(plan.out())
         .contains(
@@ -232,41 +234,5 @@ final class CertsE2E {
         .hasSize(4)
         .allMatch(line -> line.contains(" Ready "));
     CLUSTER.isHealthy();
-  }
-
-  /**
-   * Gives a kubelet a certificate that ends at once, and starts it with that, as after a reboot.
-   */
-  private static void endKubelet(String node) {
-    String pair =
-        CLUSTER.on(
-            "m1",
-            """
-            config=$(kubeadm kubeconfig user --config /root/user.yaml --client-name system:node:%s.shared.internal \\
-              --org system:nodes --validity-period 1s)
-            for part in client-certificate-data client-key-data; do
-              printf '%%s\\n' "$config" | sed -n "s/^ *$part: //p" | base64 -d
-            done
-            """
-                .formatted(node)
-                .replace(
-                    "config=$(",
-                    """
-                    cat > /root/user.yaml <<'EOF'
-                    apiVersion: kubeadm.k8s.io/v1beta4
-                    kind: ClusterConfiguration
-                    kubernetesVersion: v1.36.3
-                    controlPlaneEndpoint: api.shared.internal:7443
-                    EOF
-                    config=$(\
-                    """));
-    CLUSTER.on(
-        node,
-        "cat > /var/lib/kubelet/pki/kubelet-client-current.pem.new <<'EOF'\n"
-            + pair
-            + "EOF\n"
-            + "cd /var/lib/kubelet/pki; rm kubelet-client-current.pem;"
-            + " mv kubelet-client-current.pem.new kubelet-client-current.pem;"
-            + " systemctl restart kubelet");
   }
 }

@@ -87,6 +87,16 @@ final class Cluster {
     playground.add(role, name, PreparedHost.OPTIONS);
   }
 
+  /**
+   * Sets a top-level key of the cluster file to a value on one line, or removes it if that is
+   * empty.
+   */
+  void set(String key, String value) throws IOException {
+    Path file = playground.clusterFile();
+    String text = Files.readString(file).replaceAll("(?m)^" + key + ": .*\n", "");
+    Files.writeString(file, value.isEmpty() ? text : text + key + ": " + value + "\n");
+  }
+
   /** The interface of this machine that leads to the hosts. */
   String bridge() {
     return Program.local(

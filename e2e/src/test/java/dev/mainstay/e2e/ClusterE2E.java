@@ -387,7 +387,9 @@ final class ClusterE2E {
   @Order(14)
   void onlyTheNamedPhasesRun() {
     CLUSTER.on(
-        "w1", "echo '# changed' >> /etc/mainstay/haproxy.cfg; sed -i '/m2.shared/d' /etc/hosts");
+        "w1",
+        "systemctl stop mainstay-repair; echo '# changed' >> /etc/mainstay/haproxy.cfg; sed -i"
+            + " '/m2.shared/d' /etc/hosts");
     Result other = CLUSTER.mainstay("apply", "--yes", "--only", "masters");
     assertThat(other.exit()).as(other.toString()).isZero();
     assertThat(other.out()).contains("Nothing to do in masters");

@@ -509,7 +509,7 @@ final class LifeE2E {
     List<String> hosts = List.of("m1", "m2", "m4", "w1");
     // writes that were on their way are lost, too
     String whole = CLUSTER.on("m1", "cat /etc/hosts");
-    CLUSTER.on("m1", "truncate -s 40 /etc/hosts; sync");
+    CLUSTER.on("m1", "systemctl stop mainstay-repair; truncate -s 40 /etc/hosts; sync");
     hosts.forEach(host -> CLUSTER.playground.stop(new NodeName(host)));
     Instant on = Instant.now();
     hosts.parallelStream().forEach(host -> CLUSTER.playground.start(new NodeName(host)));

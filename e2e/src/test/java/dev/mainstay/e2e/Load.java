@@ -34,7 +34,19 @@ final class Load {
 
   /** The same, with the administrator's certificate of {@code master}. */
   static Load startAt(Cluster cluster, String host, String master) {
-    String kubeconfig = cluster.on(master, "cat /etc/kubernetes/admin.conf");
+    return start(cluster, host, cluster.on(master, "cat /etc/kubernetes/admin.conf"));
+  }
+
+  /** The same with the credentials of a pod: a service account token, and the CA as it is now. */
+  static Load withToken(Cluster cluster, String host) {
+    String token = cluster.kubectl("create token default --duration 1h");
+    return start(
+        cluster,
+        host,
+        cluster.on("m1", "grep -v client- /etc/kubernetes/admin.conf") + "    token: " + token);
+  }
+
+  private static Load start(Cluster cluster, String host, String kubeconfig) {
     cluster.on(
         host,
         "rm -rf /run/load; mkdir -m 700 /run/load; cat > /run/load/kubeconfig <<'EOF'\n"

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -231,6 +232,8 @@ final class MoveE2E {
   @Tag("long")
   @Order(8)
   void driftOfEveryKindIsFoundAndRepaired() {
+    Stream.of("m1", "m2", "m3", "w2")
+        .forEach(host -> CLUSTER.on(host, "systemctl stop mainstay-repair"));
     CLUSTER.on(
         "m1",
         "sed -i 's/ w1.shared.internal w1$/ w1.shared.internal w9/' /etc/hosts"); // another inode,

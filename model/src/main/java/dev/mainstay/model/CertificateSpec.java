@@ -2,6 +2,7 @@ package dev.mainstay.model;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Settings for the certificates that kubeadm issues.
@@ -11,7 +12,21 @@ import java.util.List;
  *     is created
  * @param certSANs additional names and addresses for the API server certificate
  */
-public record CertificateSpec(Duration validity, Duration caValidity, List<String> certSANs) {
+public record CertificateSpec(
+    Duration validity, Duration caValidity, List<String> certSANs, Renewal renewal) {
+  /** Who renews certificates. */
+  public enum Renewal {
+    /** The nodes, by themselves. */
+    AUTOMATIC,
+    /** Only a command on the control machine. */
+    MANUAL;
+
+    /** The constant in lower case, as in the cluster file. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /** kubeadm's own: a year, and ten years. */
   public static final CertificateSpec DEFAULT =
       new CertificateSpec(Duration.ofDays(365), Duration.ofDays(3650));
@@ -23,6 +38,18 @@ public record CertificateSpec(Duration validity, Duration caValidity, List<Strin
   /** Certificates for the cluster's own names alone. */
   public CertificateSpec(Duration validity, Duration caValidity) {
     this(validity, caValidity, List.of());
+  }
+
+  /** Certificates that are renewed automatically. */
+  public CertificateSpec(Duration validity, Duration caValidity, List<String> certSANs) {
+    this(validity, caValidity, certSANs, Renewal.AUTOMATIC);
+  }
+
+  /**
+   * The validity of a kubelet certificate that Mainstay signs. Kubernetes signs them for a year.
+   */
+  public Duration kubeletValidity() {
+    return validity.compareTo(DEFAULT.validity) < 0 ? validity : DEFAULT.validity;
   }
 
   /** Shorter ones would end before the cluster is made. */

@@ -99,7 +99,7 @@ public final class CertsCommand {
       name = "renew",
       description =
           "Renew the certificates that are about to expire, one master at a time, and verify that"
-              + " the new ones are served. CAs are never replaced.")
+              + " the new ones are served. The CAs stay the same.")
   static final class Renew implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
 

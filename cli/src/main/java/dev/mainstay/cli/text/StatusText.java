@@ -1,7 +1,10 @@
 package dev.mainstay.cli.text;
 
 import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.cluster.upkeep.RenewalRun;
+import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
@@ -12,6 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +46,8 @@ public final class StatusText {
                 status.versions(),
                 newer.isEmpty() ? "" : " (" + newer.getLast() + " is available)",
                 spec.endpoint()));
-    text.append("etcd: ").append(status.etcd().text()).append("\n\n");
+    text.append("etcd: ").append(status.etcd().text()).append('\n');
+    text.append("certificate renewal: ").append(renewal(status)).append("\n\n");
     Table table =
         new Table("NODE", "ROLE", "ADDRESS", "STATE", "KUBELET", "PROXY", "HOSTS", "CERTIFICATES");
     boolean isSummary = !everyNode && status.nodes().size() > MAX_NODES_LISTED;
@@ -66,6 +71,19 @@ public final class StatusText {
         ? Message.of(
             "%s\n\nThis is a summary. Add -v or -o json to list every node and problem.", report)
         : report;
+  }
+
+  /** The node with the worst result stands for all. Among equals, it is the one that ran first. */
+  private static String renewal(ClusterStatus status) {
+    CertificateSpec.Renewal mode = status.spec().certificates().renewal();
+    return mode.word()
+        + status.nodes().stream()
+            .flatMap(node -> node.renewal().stream())
+            .max(Comparator.comparing(RenewalRun::result).thenComparing(RenewalRun::age))
+            .map(run ->
+                ", last ran %s ago, result %s"
+                    .formatted(GoDuration.text(run.age()), run.result().word()))
+            .orElse(mode == CertificateSpec.Renewal.AUTOMATIC ? ", no run reported" : "");
   }
 
   /** One row for nodes that are in the same state, with the earliest expiry among them. */

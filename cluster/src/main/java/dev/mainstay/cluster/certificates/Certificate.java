@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The fields of an X.509 certificate that Mainstay uses.
@@ -115,22 +114,5 @@ public record Certificate(
   /** How long it counts in all. */
   Duration life() {
     return Duration.between(notBefore, notAfter);
-  }
-
-  /**
-   * Whether everything but the time and the key is as in {@code other}. It may have more names, and
-   * other addresses: nobody in the cluster asks for those.
-   *
-   * @param mayGo names of {@code other} that it need not have
-   */
-  boolean isLike(Certificate other, Predicate<String> mayGo) {
-    return subject.equals(other.subject)
-        && issuer.equals(other.issuer)
-        && names.containsAll(
-            other.names.stream()
-                .filter(name -> name.startsWith("DNS:") && !mayGo.test(name.substring(4)))
-                .toList())
-        && usages.equals(other.usages)
-        && authority == other.authority;
   }
 }

@@ -91,6 +91,17 @@ public sealed interface CertificateAction extends Action.OfCertificates {
   }
 
   /**
+   * Gives workers the tokens with which they replace an expired kubelet certificate.
+   *
+   * @param machineIds the machine ID of each worker's host
+   */
+  record IssueRecoveryTokens(Map<NodeSpec, String> machineIds) implements CertificateAction {
+    public IssueRecoveryTokens {
+      machineIds = Map.copyOf(machineIds);
+    }
+  }
+
+  /**
    * Renews the certificates that a kubelet could not renew itself.
    *
    * @param signer the master that signs them, if any need signing

@@ -7,13 +7,15 @@ import java.util.Optional;
 /**
  * Decides when a certificate is due for renewal: 30 days before it expires, or when a third of its
  * validity remains, whichever is later. A certificate that is valid for only minutes is therefore
- * not renewed by every run.
+ * not renewed by every run. Nodes apply the same rule in {@code prelude-expiry.sh}.
  *
  * @param within a period before expiry that the user chose; empty for the default rule
  */
 record DueDate(Optional<Duration> within) {
   static final DueDate RULE = new DueDate(Optional.empty());
   private static final Duration SPAN = Duration.ofDays(30);
+  // kubeadm and Kubernetes set the start of a certificate back by this much
+  private static final Duration BACKDATED = Duration.ofMinutes(5);
   private static final int OF_LIFE = 3;
 
   // kubelets renew their own when 10 to 30 percent of its life is left (client-go,
@@ -33,7 +35,8 @@ record DueDate(Optional<Duration> within) {
   }
 
   private static Duration shorter(Certificate certificate, int part) {
-    Duration share = certificate.life().dividedBy(part);
+    Duration life = certificate.life();
+    Duration share = (life.compareTo(BACKDATED) > 0 ? life.minus(BACKDATED) : life).dividedBy(part);
     return share.compareTo(SPAN) < 0 ? share : SPAN;
   }
 }

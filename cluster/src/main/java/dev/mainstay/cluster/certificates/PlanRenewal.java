@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  * quorum, there is none to protect. The master is then renewed without waiting, and the next one
  * forms a quorum with it.
  *
- * <p>CAs are never replaced, because every client trusts those exact certificates.
+ * <p>A renewal never replaces a CA, because every client trusts those exact certificates.
  */
 public final class PlanRenewal {
   static final String KUBELETS = "certificates/kubelet";

@@ -3,7 +3,6 @@ package dev.mainstay.cluster.certificates;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
@@ -56,8 +55,7 @@ final class RenewKubelet {
   }
 
   private Secret sign(NodeSpec node, NodeSpec signer) throws InterruptedException {
-    Duration validity = spec.certificates().validity();
-    Duration longest = CertificateSpec.DEFAULT.validity();
+
     return Secret.of(
         remote.feed(
             signer,
@@ -66,7 +64,7 @@ final class RenewKubelet {
             Secret.of(KubeadmConfig.ofCluster(spec, signer)),
             List.of(
                 spec.kubernetesName(node).value(),
-                GoDuration.text(validity.compareTo(longest) < 0 ? validity : longest)),
+                GoDuration.text(spec.certificates().kubeletValidity())),
             DEADLINE));
   }
 }

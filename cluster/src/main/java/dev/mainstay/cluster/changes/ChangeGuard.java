@@ -2,20 +2,26 @@ package dev.mainstay.cluster.changes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.certificates.CertificateError;
+import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.etcd.PlanRestore;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
+import dev.mainstay.cluster.nodes.PlanJoins;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.provision.ProvisionError;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.stored.ClusterDescription;
+import dev.mainstay.cluster.upgrade.PlanUpgrade;
+import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;

@@ -4,6 +4,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
+import dev.mainstay.cluster.certificates.RecoveryTokens;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeAction;
@@ -324,6 +325,12 @@ final class FeaturePlans {
 
   void joinWorkers(Dependencies after) {
     joins.joinWorkers(after.all());
+  }
+
+  void issueRecoveryTokens(Dependencies unused) {
+    RecoveryTokens.step(spec, facts, worker -> !stepsOf(worker, PlanJoins.WORKERS).isEmpty())
+        .ifPresent(
+            step -> draft.add(RecoveryTokens.PHASE, step.alsoAfter(draft.ids(PlanJoins.WORKERS))));
   }
 
   void registerNodes(Dependencies unused) {

@@ -20,6 +20,7 @@ import static dev.mainstay.cluster.changes.PlanTask.task;
 import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
+import dev.mainstay.cluster.certificates.RecoveryTokens;
 import dev.mainstay.cluster.nodes.PlanAmendments;
 import dev.mainstay.cluster.nodes.PlanJoins;
 import dev.mainstay.cluster.nodes.PlanRemovals;
@@ -131,6 +132,8 @@ final class PlanOrder {
           task(FeaturePlans::joinWorkers)
               .after(API_AVAILABLE, SETTINGS_STORED)
               .phase(PlanJoins.WORKERS, "join workers in parallel"),
+          task(FeaturePlans::issueRecoveryTokens)
+              .phase(RecoveryTokens.PHASE, "prepare workers for automatic renewal"),
           task(FeaturePlans::registerNodes)
               .phase(PlanJoins.REGISTER, "register missing nodes again"),
 

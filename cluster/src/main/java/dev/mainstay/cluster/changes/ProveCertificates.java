@@ -32,7 +32,11 @@ public final class ProveCertificates {
   private static final Duration SHORT = Duration.ofSeconds(30);
   // kubelet renews these by itself, whenever it likes; the second where serverTLSBootstrap is set
   private static final List<String> KUBELETS_OWN =
-      List.of("/var/lib/kubelet/pki/kubelet-client-", "/var/lib/kubelet/pki/kubelet-server-");
+      List.of(
+          "/var/lib/kubelet/pki/kubelet-client-",
+          "/var/lib/kubelet/pki/kubelet-server-",
+          // automatic renewal deletes it when the kubelet has recovered
+          "/etc/kubernetes/bootstrap-kubelet.conf");
 
   private final Hosts hosts;
 

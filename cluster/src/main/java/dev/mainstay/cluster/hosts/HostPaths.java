@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.hosts;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The paths of the files that Mainstay manages on hosts. */
 public final class HostPaths {
@@ -19,46 +20,53 @@ public final class HostPaths {
   /** What kubelet had before settings that nobody has seen it run with yet. */
   public static final String KUBELET_BEFORE = "/var/lib/mainstay/kubelet-before.yaml";
 
+  /** The token with which a worker's kubelet replaces an expired client certificate. */
+  public static final String RECOVERY_TOKEN = "/etc/kubernetes/pki/kubelet-recovery.token";
+
   /** Every path that a node of any role may have, so that an observation can ask for all. */
   public static final List<String> ALL =
-      List.of(
-          NodeIdentity.PATH,
-          "/etc/mainstay/haproxy.cfg",
-          "/etc/mainstay/ca.crt",
-          "/etc/mainstay/patches/etcd0+strategic.yaml",
-          "/etc/mainstay/patches/kube-apiserver0+strategic.yaml",
-          "/etc/mainstay/patches/kube-controller-manager0+strategic.yaml",
-          "/etc/mainstay/patches/kube-scheduler0+strategic.yaml",
-          "/etc/mainstay/patches/kubeletconfiguration0+strategic.yaml",
-          KUBELET_SETTINGS,
-          KUBELET_BEFORE,
-          "/etc/mainstay/containerd.toml",
-          "/etc/mainstay/containerd-proxy.env",
-          "/etc/crictl.yaml",
-          "/etc/mainstay/heal-hosts.sh",
-          "/etc/mainstay/ipv6.sh",
-          "/etc/mainstay/mtu.sh",
-          "/etc/systemd/system/mainstay-mtu.service",
-          // the last name of its folder wins
-          "/etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg",
-          "/etc/modules-load.d/mainstay.conf",
-          "/etc/sysctl.d/90-mainstay.conf", // of earlier releases
-          "/etc/sysctl.d/99-zz-mainstay.conf",
-          "/etc/systemd/network/00-mainstay.network",
-          "/etc/NetworkManager/conf.d/99-mainstay.conf",
-          "/etc/systemd/system/containerd.service",
-          "/etc/systemd/system/kubelet.service",
-          "/etc/systemd/system/containerd.service.d/mainstay-proxy.conf",
-          "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf",
-          "/etc/systemd/system/mainstay-hosts.service",
-          "/etc/mainstay/watch-apiserver.sh",
-          "/etc/systemd/system/mainstay-apiserver-watch.service",
-          "/etc/mainstay/watch-etcd.sh",
-          "/etc/systemd/system/mainstay-etcd-watch.service",
-          "/etc/mainstay/etcd-backup.sh",
-          "/etc/systemd/system/mainstay-etcd-backup.service",
-          "/etc/systemd/system/mainstay-etcd-backup.timer",
-          "/etc/systemd/system/mainstay-proxy.service");
+      Stream.concat(
+              Stream.of(
+                  NodeIdentity.PATH,
+                  "/etc/mainstay/haproxy.cfg",
+                  "/etc/mainstay/ca.crt",
+                  "/etc/mainstay/patches/etcd0+strategic.yaml",
+                  "/etc/mainstay/patches/kube-apiserver0+strategic.yaml",
+                  "/etc/mainstay/patches/kube-controller-manager0+strategic.yaml",
+                  "/etc/mainstay/patches/kube-scheduler0+strategic.yaml",
+                  "/etc/mainstay/patches/kubeletconfiguration0+strategic.yaml",
+                  KUBELET_SETTINGS,
+                  KUBELET_BEFORE,
+                  "/etc/mainstay/containerd.toml",
+                  "/etc/mainstay/containerd-proxy.env",
+                  "/etc/crictl.yaml",
+                  "/etc/mainstay/heal-hosts.sh",
+                  "/etc/mainstay/ipv6.sh",
+                  "/etc/mainstay/mtu.sh",
+                  "/etc/systemd/system/mainstay-mtu.service",
+                  // the last name of its folder wins
+                  "/etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg",
+                  "/etc/modules-load.d/mainstay.conf",
+                  "/etc/sysctl.d/90-mainstay.conf", // of earlier releases
+                  "/etc/sysctl.d/99-zz-mainstay.conf",
+                  "/etc/systemd/network/00-mainstay.network",
+                  "/etc/NetworkManager/conf.d/99-mainstay.conf",
+                  "/etc/systemd/system/containerd.service",
+                  "/etc/systemd/system/kubelet.service",
+                  "/etc/systemd/system/containerd.service.d/mainstay-proxy.conf",
+                  "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf",
+                  "/etc/systemd/system/mainstay-hosts.service",
+                  "/etc/mainstay/watch-apiserver.sh",
+                  "/etc/systemd/system/mainstay-apiserver-watch.service",
+                  "/etc/mainstay/watch-etcd.sh",
+                  "/etc/systemd/system/mainstay-etcd-watch.service",
+                  "/etc/mainstay/etcd-backup.sh",
+                  "/etc/systemd/system/mainstay-etcd-backup.service",
+                  "/etc/systemd/system/mainstay-etcd-backup.timer",
+                  RECOVERY_TOKEN,
+                  "/etc/systemd/system/mainstay-proxy.service"),
+              HostService.ALL.stream().flatMap(service -> service.paths().stream()))
+          .toList();
 
   private HostPaths() {}
 

@@ -50,12 +50,16 @@ public enum StepReason implements Reason {
   CERTIFICATE_DAMAGED,
   /** A kubelet's request for a serving certificate needs approval. */
   CERTIFICATE_REQUESTED,
+  /** A worker cannot replace an expired kubelet certificate by itself. */
+  RECOVERY_TOKEN_MISSING,
   /** The apiserver's certificate is not for all names that the file wants. */
   CERTIFICATE_LACKS_NAMES,
   /** A component runs with an older certificate than lies on disk. */
   CERTIFICATE_NOT_IN_USE,
   /** Nothing is due, but the user wants new certificates. */
   RENEWAL_ASKED,
+  /** The user wants new CAs, or the old ones back. */
+  CA_ROTATION_ASKED,
   /** The cluster has a node and the file has not. */
   NODE_UNWANTED,
   /** The user wants another machine, or the same one anew, under a node's name. */

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.proxy.MasterWatch;
@@ -158,7 +159,13 @@ public record HostDrift(
             Stream.of(KUBELET).filter(_ -> host.isProvisioned() && !host.traces().isHeld()),
             wanted.stream()
                 .filter(file -> !file.isAbsent())
-                .flatMap(file -> Stream.ofNullable(OPTIONAL_UNITS.get(file.path()))))
+                .flatMap(file -> Stream.ofNullable(OPTIONAL_UNITS.get(file.path()))),
+            HostService.ALL.stream()
+                .filter(service ->
+                    wanted.stream()
+                        .anyMatch(
+                            file -> !file.isAbsent() && file.path().equals(service.unitFile())))
+                .map(HostService::unit))
         .flatMap(units -> units);
   }
 

@@ -12,6 +12,7 @@ import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.cluster.upkeep.UpkeepFiles;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.NetworkSpec;
@@ -123,6 +124,7 @@ public final class HostFiles {
     files.add(proxyUnit());
     files.add(new HostFile(HEAL_HOSTS, "755", Scripts.onHost("provision/heal-hosts")));
     files.add(hostsUnit(spec.network()));
+    files.addAll(UpkeepFiles.of(spec, node));
     if (facts.settings().otherNetwork() && spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
       files.add(podNetwork());
     }

@@ -85,6 +85,11 @@ final class Advice {
       case ETCD_VERSION_INCOMPATIBLE ->
           Message.of(
               "Choose a Kubernetes version that ships the same or the next minor version of etcd.");
+      case RENEWAL_VERIFICATION_FAILED ->
+          Message.of(
+              "The master still uses its old certificates. Check the host's clock and"
+                  + " /var/lib/mainstay/log/renew.log on %s, then run the same command again.",
+              node);
       case CERTIFICATE_NOT_VALID ->
           Message.of(
               "Run %s to find expired certificates and %s to renew them. If none has expired,"

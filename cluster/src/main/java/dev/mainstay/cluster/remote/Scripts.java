@@ -58,11 +58,17 @@ public final class Scripts {
    *
    * <p>Each {@code # Needs:} line is replaced by exactly the preludes that it lists, without their
    * headers. Their own needs are not followed: any change to an installed file is drift on every
-   * cluster, so the script itself determines what it contains.
+   * cluster, so the script itself determines what it contains. A script without a shebang line
+   * shares its code with the steps instead, and is assembled like them.
    */
   public static String onHost(String name) {
+    String script = read(name.replace("/", "/host/") + ".sh");
+    if (!script.startsWith("#!")) {
+      return "#!/bin/bash\n# Written by Mainstay; changes are undone by the next apply.\n"
+          + assemble(script);
+    }
     return NEEDS
-        .matcher(read(name.replace("/", "/host/") + ".sh"))
+        .matcher(script)
         .replaceAll(needs ->
             Matcher.quoteReplacement(
                 names(needs).stream()

@@ -163,6 +163,7 @@ final class AssessNode {
                         + (seen.traces().isHeld() ? "; its kubelet is kept stopped" : ""),
                     PlanRestore.GO_ON)));
     problems.addAll(CertificateHealth.problems(where, certificates, now));
+    problems.addAll(health.upkeep().problems(spec, where));
     if (node.isMaster()) {
       health
           .backup()
@@ -180,7 +181,8 @@ final class AssessNode {
         named(health.backends(), where),
         hostsBlock,
         // a damaged certificate counts as expired
-        certificates.damage().files().isEmpty() ? certificates.earliestExpiry() : Optional.of(now));
+        certificates.damage().files().isEmpty() ? certificates.earliestExpiry() : Optional.of(now),
+        health.upkeep().renewal(spec));
   }
 
   /** A master's way to itself carries the master's name, as its way to any other would. */

@@ -2,6 +2,8 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.certificates.CertificateError;
+import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.Peers;

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.upkeep.RenewalRun;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
@@ -66,6 +67,7 @@ public record ClusterStatus(
    * @param kubelet its version, such as {@code v1.36.3}; empty if the host is not a node
    * @param hostsBlock {@code current}, {@code old}, {@code missing} or {@code unknown}
    * @param earliestExpiry the earliest expiry of its certificates, excluding CAs
+   * @param renewal the last run of automatic renewal; empty if there was none since the node booted
    */
   public record NodeStatus(
       String name,
@@ -77,7 +79,34 @@ public record ClusterStatus(
       boolean proxyActive,
       List<BackendStatus> backends,
       String hostsBlock,
-      Optional<Instant> earliestExpiry) {
+      Optional<Instant> earliestExpiry,
+      Optional<RenewalRun> renewal) {
+    /** A node on which automatic renewal has not run. */
+    public NodeStatus(
+        String name,
+        String role,
+        String address,
+        boolean reachable,
+        boolean ready,
+        String kubelet,
+        boolean proxyActive,
+        List<BackendStatus> backends,
+        String hostsBlock,
+        Optional<Instant> earliestExpiry) {
+      this(
+          name,
+          role,
+          address,
+          reachable,
+          ready,
+          kubelet,
+          proxyActive,
+          backends,
+          hostsBlock,
+          earliestExpiry,
+          Optional.empty());
+    }
+
     public NodeStatus {
       backends = List.copyOf(backends);
     }

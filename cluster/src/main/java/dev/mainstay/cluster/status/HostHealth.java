@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
+import dev.mainstay.cluster.upkeep.UpkeepReport;
 import dev.mainstay.model.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,12 +33,21 @@ public record HostHealth(
     boolean reachesServices,
     Optional<OwnBackup> backup,
     Map<Address, String> pods,
-    List<String> stalledPeers) {
+    List<String> stalledPeers,
+    UpkeepReport upkeep) {
   /** A master, as its own proxy calls it. */
   static final String SELF = "self";
 
   static final HostHealth NONE =
-      new HostHealth(List.of(), Set.of(), false, true, Optional.empty(), Map.of(), List.of());
+      new HostHealth(
+          List.of(),
+          Set.of(),
+          false,
+          true,
+          Optional.empty(),
+          Map.of(),
+          List.of(),
+          UpkeepReport.NONE);
   // the others' proxies need three probes, a second apart, to see a master that came back
   private static final Duration A_WHILE = Duration.ofSeconds(10);
 
@@ -108,7 +118,8 @@ public record HostHealth(
         text.lines().noneMatch("services silent"::equals),
         backup,
         pods,
-        stalledPeers);
+        stalledPeers,
+        UpkeepReport.parse(text));
   }
 
   /** {@code seconds} are empty where HAProxy does not count them: for a server without checks. */

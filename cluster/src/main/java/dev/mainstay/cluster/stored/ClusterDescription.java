@@ -20,7 +20,6 @@ import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The stored configuration: the copy of the cluster file in the ConfigMap kube-system/mainstay,
@@ -107,11 +106,7 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
 
   /** Whether {@code stored}, the ConfigMap's content, is this description. */
   public boolean isStoredIn(String stored, String clusterId) {
-    JsonNode document = tree(stored);
-    if (document instanceof ObjectNode fields && !fields.has(StoredFormat.KEY)) {
-      fields.put(StoredFormat.KEY, StoredFormat.UNVERSIONED);
-    }
-    return document.equals(JSON.valueToTree(document(clusterId)));
+    return tree(stored).equals(JSON.valueToTree(document(clusterId)));
   }
 
   /**

@@ -18,10 +18,10 @@ public final class StoredFormat {
   static final String KEY = "format";
 
   /** Increase it when an earlier release would misread what is stored, for example a new key. */
-  static final int CURRENT = 1;
+  static final int CURRENT = 2;
 
   /** Releases that wrote no version used this one. */
-  static final int UNVERSIONED = 1;
+  private static final int UNVERSIONED = 1;
 
   private StoredFormat() {}
 

@@ -31,7 +31,7 @@ if [ -x /usr/local/bin/kubeadm ] && [ -e /etc/mainstay/stage ]; then
 fi
 systemctl stop mainstay-share.service 2>/dev/null || true
 # Only masters have all of them; a list in which one is missing would not be stopped or disabled at all
-for unit in mainstay-{etcd-backup.timer,etcd-backup.service,apiserver-watch.service,etcd-watch.service} kubelet.service mainstay-{proxy,hosts}.service; do
+for unit in mainstay-{etcd-backup,renewal,defrag,metrics}.{timer,service} mainstay-{repair,apiserver-watch,etcd-watch}.service kubelet.service mainstay-{proxy,hosts}.service; do
   systemctl stop $unit 2> /dev/null || true
   systemctl disable -q $unit 2> /dev/null || true
 done
@@ -81,13 +81,15 @@ if [ -s /var/lib/mainstay/packages ]; then
   }
 fi
 rm -f /etc/systemd/system/mainstay-mtu.service /etc/systemd/system/containerd.service /etc/systemd/system/kubelet.service /etc/systemd/system/mainstay-proxy.service \
-  /etc/systemd/system/mainstay-hosts.service /etc/systemd/system/mainstay-etcd-backup.service /etc/systemd/system/mainstay-etcd-backup.timer \
+  /etc/systemd/system/mainstay-{hosts,repair}.service /etc/systemd/system/mainstay-{etcd-backup,renewal,defrag,metrics}.{service,timer} \
   /etc/systemd/system/mainstay-apiserver-watch.service /etc/systemd/system/mainstay-etcd-watch.service \
   /etc/systemd/system/containerd.service.d/mainstay-proxy.conf /etc/systemd/system/kubelet.service.d/50-mainstay-etcd.conf /etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg \
   /etc/systemd/system/kubelet.service.d/10-kubeadm.conf /etc/crictl.yaml \
   /etc/modules-load.d/mainstay.conf /etc/sysctl.d/90-mainstay.conf /etc/sysctl.d/99-zz-mainstay.conf \
   /etc/systemd/network/00-mainstay.network /etc/NetworkManager/conf.d/99-mainstay.conf
-forget_backup_metrics
+forget_metrics mainstay-etcd-backup
+forget_metrics mainstay-node
+rm -rf /run/mainstay/repair
 rmdir /etc/systemd/system/{containerd,kubelet}.service.d 2>/dev/null || true
 registry_mirrors | while read -r file; do
   rm -f "$file"

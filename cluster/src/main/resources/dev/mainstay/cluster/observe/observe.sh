@@ -195,7 +195,7 @@ content stage /etc/mainstay/stage
 # few processes: on a host under load each start of one counts
 sha256sum "${paths[@]}" 2>/dev/null | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
-systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-etcd-backup.timer mainstay-mtu.service systemd-networkd.service NetworkManager.service |
+systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair}.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1

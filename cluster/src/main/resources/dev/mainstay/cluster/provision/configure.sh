@@ -47,7 +47,8 @@ while read -r mode path data; do
   mkdir -p "$(dirname "$path")"
   if [ "$path" = /etc/hosts ]; then
     [ -e /etc/hosts ] || : > /etc/hosts
-    [ "$(hosts_digest)" = "$expected" ] || hosts_changed
+    # The node may have repaired the file since it was inspected.
+    [ "$(hosts_digest)" = "$expected" ] || cmp -s /etc/hosts <(base64 -d <<< "$data") || hosts_changed
     # whole and on disk first: from it the file is written again when the host goes down in the middle
     printf '%s' "$data" | base64 -d > /var/lib/mainstay/hosts.new
     replace_file /var/lib/mainstay/hosts /var/lib/mainstay/hosts.new
@@ -72,7 +73,7 @@ while read -r mode path data; do
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     # what it said of its last run would raise alarms for ever; one that runs would say it once more
-    case $path in */mainstay-etcd-backup.timer) forget_backup_metrics ;; esac
+    case $path in */mainstay-etcd-backup.timer) forget_metrics mainstay-etcd-backup ;; esac
     echo "$path" >> $unsettled
     if [ -e "$kept$path" ]; then replace_file "$path" "$kept$path"; else rm -f "$path"; fi
     # an empty folder of a registry stands before _default
@@ -127,16 +128,18 @@ if [ -f $parameters ]; then
   done < $parameters
 fi
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
+for unit in mainstay-{{etcd-backup,renewal,defrag,metrics}.timer,{mtu,apiserver-watch,etcd-watch,repair}.service}; do
+  [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
+done
 # enabling reads all units anew, which takes a second
-if [ "$(systemctl is-enabled $units 2>/dev/null | grep -cx enabled)" != 4 ]; then
+if [ "$(systemctl is-enabled $units 2>/dev/null | grep -cx enabled)" != "$(wc -w <<< "$units")" ]; then
   enabled=$(systemctl enable -q $units 2>&1) || die "$enabled"
 fi
-# UNIT [FILE...]: one that not every node has: enabled, and running as it and those files are now
+# UNIT [FILE...]: starts a unit that not every node has, or restarts it if the unit or one of the files has changed
 keep_running() {
   local unit=$1 file stale=
   shift
   [ -f "/etc/systemd/system/$unit" ] || return 0
-  if ! systemctl is-enabled -q "$unit" 2>/dev/null; then systemctl enable -q "$unit"; fi
   for file in "/etc/systemd/system/$unit" "$@"; do
     if has_changed "$file"; then stale=yes; fi
   done
@@ -146,6 +149,10 @@ keep_running() {
   fi
 }
 keep_running mainstay-etcd-backup.timer
+keep_running mainstay-renewal.timer
+keep_running mainstay-defrag.timer
+keep_running mainstay-metrics.timer
+keep_running mainstay-repair.service /etc/mainstay/repair.sh
 keep_running mainstay-mtu.service /etc/mainstay/mtu.sh
 keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh

@@ -3,6 +3,8 @@
 # its last good one was taken, - without one. "services silent" where $1, the address of the API's Service, does not answer on this
 # node: neither do others then. "pod NAMESPACE/NAME ADDRESS" for one pod of each small range of addresses that pods here have.
 # "stalled-peer ADDRESS" as stalled_peers prints it.
+# "renewal AGE RESULT MESSAGE" for the last run of automatic renewal, and "renewed AGE" for its last renewal, both in seconds.
+# "repair-conflict WHAT" for each thing that the node has stopped repairing.
 # Needs: mtu
 set +e
 # shellcheck disable=SC2046  # words
@@ -20,6 +22,12 @@ awk -v now="$(date +%s)" '
   /^mainstay_etcd_backup_last_success_seconds/ { age = now - $2 }
   /^mainstay_etcd_backup_last_try_ok/ { ok = $2 }
   END { if (ok != "") print "backup " ok " " (age == "" ? "-" : age) }' /var/lib/mainstay/metrics/mainstay-etcd-backup.prom 2> /dev/null || true
+if { read -r time result < /var/lib/mainstay/renewal/last-run; } 2> /dev/null; then
+  # A run from before the last boot says nothing about the timer.
+  [ ! -e /run/mainstay/renewal-started ] || echo "renewal $((EPOCHSECONDS - time)) $result"
+fi
+if { read -r time < /var/lib/mainstay/renewal/last-renewal; } 2> /dev/null; then echo "renewed $((EPOCHSECONDS - time))"; fi
+for what in hosts proxy; do [ ! -e /run/mainstay/repair/$what.conflict ] || echo "repair-conflict $what"; done
 # as the network's plugins said it when they made each pod's; after a reboot those of old ones lie there still
 for result in /var/lib/cni/results/*-eth0; do
   pod=${result%-eth0}

@@ -3,83 +3,86 @@ package dev.mainstay.cluster.certificates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The scripts that list and renew certificates. */
 final class CertificateScriptsIT extends ScriptSandbox {
-  /** A master whose ports serve what kubeadm writes; a renewal replaces OLD by NEW. */
-  private static final String MASTER =
-      """
-      mount -t tmpfs sandbox /root
-      mkdir -p /etc/kubernetes/pki/etcd /root/.kube
-      cd /etc/kubernetes
-      for file in pki/ca pki/etcd/ca pki/front-proxy-ca; do echo crt > $file.crt; echo key > $file.key; done
-      echo sa > pki/sa.key; echo sa > pki/sa.pub
-      for file in pki/apiserver.crt pki/etcd/server.crt pki/etcd/peer.crt; do
-        printf -- '-----BEGIN CERTIFICATE-----\nOLD\n-----END CERTIFICATE-----\n' > $file
-      done
-      echo old > admin.conf
-      cp admin.conf /root/.kube/config
-      printf '#!/bin/bash\necho ok\n' > /usr/local/bin/kubectl
-      cat > /usr/local/bin/openssl <<'EOF'
-      #!/bin/bash
-      case "$3" in
-        *:6443) cat /etc/kubernetes/pki/apiserver.crt ;;
-        *:2379) cat /etc/kubernetes/pki/etcd/server.crt ;;
-        *:2380) cat /etc/kubernetes/pki/etcd/peer.crt ;;
-      esac
-      EOF
-      cat > /usr/local/bin/kubeadm <<'EOF'
-      #!/bin/bash
-      echo "kubeadm $1 $2 $3 $4" >> /run/calls
-      sed -i s/OLD/NEW/ /etc/kubernetes/pki/apiserver.crt
-      sed -i s/old/new/ /etc/kubernetes/admin.conf
-      [ ! -e /run/careless ] || echo other > /etc/kubernetes/pki/etcd/ca.crt
-      EOF
-      chmod 755 /usr/local/bin/*
-      """;
-
-  @Test
-  void backsUpCertificatesBeforeARenewalAndKeepsFiveBackups() throws Exception {
-    Path config = input("config");
-    Result result =
-        sandbox(
-            MASTER
-                + """
-                mkdir -p /var/lib/mainstay/backup/certificates-2000010{1..7}T000000Z /var/lib/mainstay/backup/etcd-1
-                %s %s serve apiserver admin.conf < %s | cut -c1-70
-                cat /run/calls
-                ls /var/lib/mainstay/backup | wc -l
-                ls -d /var/lib/mainstay/backup/etcd-1
-                cat /var/lib/mainstay/backup/certificates-2[1-9]*/admin.conf /var/lib/mainstay/backup/certificates-20[2-9]*/admin.conf 2> /dev/null
-                stat -c %%a /var/lib/mainstay/backup/certificates-20[2-9]*
-                cat /root/.kube/config
-                """
-                    .formatted(
-                        script("certificates/renew-certificates"), sha256("config"), config));
-    assertThat(result.err()).isEmpty();
-    assertThat(result.out())
-        .contains("before certificate /etc/kubernetes/pki/apiserver.crt OLD\n")
-        .contains("\ncertificate /etc/kubernetes/pki/apiserver.crt NEW\n")
-        .contains("\nserved 6443 NEW\n", "\nkey /etc/kubernetes/pki/etcd/ca.key\n")
-        .contains(
-            "kubeadm certs renew apiserver --config\nkubeadm certs renew admin.conf --config\n")
-        .endsWith("\n6\n/var/lib/mainstay/backup/etcd-1\nold\n700\nnew\n");
+  private String renew(String arguments) throws IOException {
+    return fed("certificates/renew-certificates", "config", arguments);
   }
 
   @Test
-  void aRenewalThatChangesACaFails() throws Exception {
-    Path config = input("config");
+  void backsUpCertificatesBeforeARenewalAndKeepsFiveBackups() throws Exception {
     Result result =
         sandbox(
-            MASTER
-                + "touch /run/careless; %s %s alone all < %s > /dev/null; echo $?"
-                    .formatted(
-                        script("certificates/renew-certificates"), sha256("config"), config));
+            REAL_CERTIFICATES
+                + """
+                mkdir -p /var/lib/mainstay/backup/certificates-2000010{1..7}T000000Z /var/lib/mainstay/backup/etcd-1
+                mount -t tmpfs sandbox /root
+                install -D /etc/kubernetes/admin.conf /root/.kube/config
+                cp /etc/kubernetes/pki/apiserver.crt /run/before
+                echo 'issue apiserver ca "-5 minutes" "365 days"; echo new > /etc/kubernetes/admin.conf' > /run/kubeadm
+                %s
+                cat /run/calls
+                cd /var/lib/mainstay/backup
+                ls | wc -l
+                ls -d etcd-1
+                stat -c %%a certificates-20[2-9]*
+                cmp certificates-20[2-9]*/pki/apiserver.crt /run/before
+                cmp -s /etc/kubernetes/pki/apiserver.crt /run/before || echo renewed
+                stat -c %%a /etc/kubernetes/pki/apiserver.key
+                cat /root/.kube/config
+                """
+                    .formatted(renew("serve apiserver")));
+    assertThat(result.err()).isEmpty();
+    assertThat(result.out())
+        .isEqualTo("kubeadm certs renew apiserver\n6\netcd-1\n700\nrenewed\n600\nnew\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true | apiserver | pki/apiserver.crt was not renewed
+          issue apiserver ca -1day -1hour | apiserver | pki/apiserver.crt is not valid: certificate has expired
+          issue apiserver etcd/ca -1day 1day | apiserver | pki/apiserver.crt is not valid: unable to get local issuer
+          issue apiserver ca -1day 1day subjectAltName=DNS:m1.demo.internal | apiserver | pki/apiserver.crt lost DNS:k8s.example.com
+          issue apiserver ca -1day 1day subjectAltName=DNS:k8s.example.com | apiserver-for-more-names | pki/apiserver.crt lost DNS:m1.demo.internal
+          issue apiserver ca -1day 1day basicConstraints=CA:TRUE | apiserver | pki/apiserver.crt gained CA:TRUE
+          issue apiserver ca -1day 1day; echo other > /etc/kubernetes/pki/sa.key | apiserver | the CA files have changed
+          """)
+  void installsNothingThatFailsVerification(String kubeadm, String name, String message)
+      throws Exception {
+    Result result =
+        sandbox(
+            REAL_CERTIFICATES
+                + """
+                cp -r /etc/kubernetes /run/before
+                echo '%s' > /run/kubeadm
+                %s; echo $?
+                diff -r /etc/kubernetes /run/before
+                """
+                    .formatted(kubeadm, renew("serve " + name)));
     assertThat(result.out()).isEqualTo("1\n");
-    assertThat(result.err())
-        .contains("the CA files changed unexpectedly", "/var/lib/mainstay/backup/certificates-2");
+    assertThat(result.err()).contains("renewal-verification-failed", message);
+  }
+
+  @Test
+  void aNameThatLeftTheClusterFileMayDisappear() throws Exception {
+    Result result =
+        sandbox(
+            REAL_CERTIFICATES
+                + """
+                echo 'issue apiserver ca -1day 1day subjectAltName=DNS:m1.demo.internal,DNS:new.example.com' > /run/kubeadm
+                %s; echo $?
+                """
+                    .formatted(renew("serve apiserver-for-more-names")));
+    assertThat(result).isEqualTo(new Result("0\n", ""));
   }
 
   @Test

@@ -113,8 +113,9 @@ public final class HostCertificatesTest {
     Certificate year = FakeCertificates.ending(now.plus(Duration.ofDays(31)), Duration.ofDays(365));
     assertThat(DueDate.RULE.isDue(year, now)).isFalse();
     assertThat(DueDate.RULE.isDue(year, now.plus(Duration.ofDays(2)))).isTrue();
+    // valid for six minutes, and backdated by five
     Certificate minutes =
-        FakeCertificates.ending(now.plus(Duration.ofMinutes(3)), Duration.ofMinutes(6));
+        FakeCertificates.ending(now.plus(Duration.ofMinutes(3)), Duration.ofMinutes(6 + 5));
     assertThat(DueDate.RULE.isDue(minutes, now)).isFalse();
     assertThat(DueDate.RULE.isDue(minutes, now.plus(Duration.ofSeconds(61)))).isTrue();
     assertThat(new DueDate(java.util.Optional.of(Duration.ofDays(32))).isDue(year, now)).isTrue();

@@ -104,6 +104,7 @@ final class PlannerTest extends PlannerCase {
             "masters/join/m3/finish",
             "workers/join/w1",
             "workers/join/w2",
+            "workers/recovery",
             "cluster/addons/making",
             "cluster/addons/network",
             "cluster/addons/dns-spread",
@@ -268,17 +269,17 @@ final class PlannerTest extends PlannerCase {
   @Test
   void workersGoOnFromTheirStage() {
     Plan<Action> empty = change(host("m1", Stage.PROVISIONED), host("w1", Stage.EMPTY));
-    assertThat(ids(empty)).containsExactly("workers/join/w1", "cluster/verify");
+    assertThat(ids(empty)).containsExactly("workers/join/w1", "workers/recovery", "cluster/verify");
 
     Plan<Action> started = change(host("m1", Stage.PROVISIONED), host("w1", Stage.STARTED));
     assertThat(ids(started))
-        .containsExactly("hosts/clean-up/w1", "workers/join/w1", "cluster/verify");
+        .containsExactly("hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
     assertThat(waits(started, "workers/join/w1", "hosts/clean-up/w1")).isTrue();
 
     // kubeadm ended well, but the worker was never marked: it begins again
     Plan<Action> joined = change(host("m1", Stage.PROVISIONED), host("w1", Stage.JOINED));
     assertThat(ids(joined))
-        .containsExactly("hosts/clean-up/w1", "workers/join/w1", "cluster/verify");
+        .containsExactly("hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
 
     Plan<Action> finished = change(host("m1", Stage.PROVISIONED), host("w1", Stage.PROVISIONED));
     assertThat(finished.isEmpty()).isTrue();

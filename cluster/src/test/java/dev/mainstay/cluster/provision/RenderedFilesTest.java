@@ -14,6 +14,7 @@ import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
@@ -254,9 +255,13 @@ final class RenderedFilesTest {
         .extracting(HostFile::path)
         .containsExactly(
             "/etc/mainstay/ipv6.sh",
+            "/etc/mainstay/renewal.sh",
             "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf",
             "/etc/systemd/system/mainstay-hosts.service");
-    own.forEach(file -> Golden.check("files/ipv6" + file.path(), file.content()));
+    own.stream()
+        .filter(file -> !isAssembled(file))
+        .forEach(file -> Golden.check("files/ipv6" + file.path(), file.content()));
+    assertThat(own.get(1).content()).contains("\nnetworks=(fd00:10:96::/112 fd00:10:244::/56)\n");
     for (String name : List.of("m2", "w1")) {
       Golden.check(
           "haproxy/ipv6-" + name + ".cfg",
@@ -308,7 +313,7 @@ final class RenderedFilesTest {
         continue;
       }
       assertThat(file.content()).endsWith("\n");
-      if (file.path().equals(ProxyConfig.PATH)) {
+      if (file.path().equals(ProxyConfig.PATH) || isAssembled(file)) {
         continue;
       }
       if (file.path().endsWith(".yaml")) {
@@ -318,6 +323,11 @@ final class RenderedFilesTest {
       }
     }
     Golden.check("files/" + folder + "/index", index.toString());
+  }
+
+  /** A golden file of such a script would only repeat its sources. */
+  private static boolean isAssembled(HostFile file) {
+    return file.content().contains(Scripts.assemble(""));
   }
 
   private static List<HostFile> proxyFiles(ClusterSpec spec, FakeHost host) {

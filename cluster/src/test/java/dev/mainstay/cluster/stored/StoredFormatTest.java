@@ -3,6 +3,7 @@ package dev.mainstay.cluster.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -27,13 +28,14 @@ final class StoredFormatTest {
           .asString("");
 
   @Test
-  void aConfigurationFromAReleaseWithoutVersionsNeedsNoChange() {
-    String released = STORED.replace(",\"format\":1", "");
+  void aConfigurationFromAReleaseWithoutVersionsIsReadAndStoredAgain() {
+    String released = STORED.replace(",\"format\":2", "");
 
     assertThat(released).isNotEqualTo(STORED);
     for (String stored : List.of(STORED, released)) {
       assertThat(StoredFormat.problem(stored)).isEmpty();
-      assertThat(DESCRIPTION.isStoredIn(stored, "id")).isTrue();
+      assertThat(DESCRIPTION.isStoredIn(stored, "id")).isEqualTo(stored.equals(STORED));
+      assertThat(ClusterApi.recordedIn(stored)).isPresent();
     }
   }
 
@@ -46,7 +48,7 @@ final class StoredFormatTest {
   @Test
   void aNewerFormatIsRefused() {
     assertThatThrownBy(
-            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":1", "\"format\":2")))
+            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":2", "\"format\":3")))
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->

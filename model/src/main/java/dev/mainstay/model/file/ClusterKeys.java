@@ -56,7 +56,18 @@ final class ClusterKeys {
                           "The API server certificate is reissued on one master at a time. A"
                               + " removed name stays in the certificate until you add another"
                               + " name.")
-                      .storedAs(spec -> spec.certificates().certSANs())));
+                      .storedAs(spec -> spec.certificates().certSANs()),
+                  key(
+                          "renewal",
+                          Type.choice(List.of("automatic", "manual")),
+                          "With `automatic`, each node [renews its own"
+                              + " certificates](../tasks/certificates.md#automatic-renewal) when"
+                              + " they are due. With `manual`, only `mainstay apply` and `mainstay"
+                              + " certs renew` do.")
+                      .byDefault("automatic")
+                      .example("certificates: {renewal: manual}")
+                      .onChange("The renewal timer is installed on every node, or removed from it.")
+                      .storedAs(spec -> spec.certificates().renewal().word())));
 
   private static final Key<ClusterSpec> UPGRADE =
       section("upgrade", "Settings for rolling upgrades and other changes to running nodes.")

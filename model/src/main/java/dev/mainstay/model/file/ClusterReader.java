@@ -355,7 +355,12 @@ public final class ClusterReader {
             });
       }
     }
-    return new CertificateSpec(validity, caValidity, names);
+    boolean isManual = its.text("renewal").filter("manual"::equals).isPresent();
+    return new CertificateSpec(
+        validity,
+        caValidity,
+        names,
+        isManual ? CertificateSpec.Renewal.MANUAL : CertificateSpec.Renewal.AUTOMATIC);
   }
 
   private UpgradeSpec upgrade(Section entries) {

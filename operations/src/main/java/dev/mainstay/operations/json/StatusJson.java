@@ -1,11 +1,13 @@
 package dev.mainstay.operations.json;
 
 import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.cluster.upkeep.RenewalRun;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.operations.StatusOperation;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +38,12 @@ public record StatusJson(
       String kubelet,
       Proxy proxy,
       String hostsBlock,
-      Expiry certificates) {}
+      Expiry certificates,
+      @Nullable Renewal renewal) {}
+
+  /** The last run of automatic certificate renewal on a node. */
+  public record Renewal(
+      String lastRun, String result, String message, @Nullable String lastRenewal) {}
 
   /** The local proxy of a node. */
   public record Proxy(boolean active, List<Backend> backends) {}
@@ -93,6 +100,15 @@ public record StatusJson(
         node.hostsBlock(),
         node.earliestExpiry()
             .map(expiry -> new Expiry(expiry.toString(), Duration.between(now, expiry).toDays()))
-            .orElse(new Expiry(null, null)));
+            .orElse(new Expiry(null, null)),
+        node.renewal().map(run -> renewal(run, now.truncatedTo(ChronoUnit.SECONDS))).orElse(null));
+  }
+
+  private static Renewal renewal(RenewalRun run, Instant now) {
+    return new Renewal(
+        now.minus(run.age()).toString(),
+        run.result().word(),
+        run.message(),
+        run.renewalAge().map(age -> now.minus(age).toString()).orElse(null));
   }
 }

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Runs when the host boots, before the local proxy and kubelet: a power cut may have torn /etc/hosts, and other tools
-# write it anew at each boot. The block comes back from the copy that was written whole before; the lines of others stay.
+# Restores Mainstay's block in /etc/hosts from the last complete copy, and keeps all other lines. It runs at boot, because a power failure
+# may have truncated the file and other tools rewrite it. With --check, it only fails if the block needs to be restored.
 # Written by Mainstay; changes are undone by the next apply.
 set -eu
 copy=/var/lib/mainstay/hosts
@@ -70,6 +70,9 @@ else
   if [ "$(block $hosts)" = "$(block $copy)" ] && [ "$(sort $hosts)" = "$(sort "$healed")" ]; then exit 0; fi
 fi
 cmp -s "$healed" $hosts && exit 0
-# in place: etcd has this very file mounted
-cat "$healed" > $hosts
-echo "the hosts block was not whole and is written again"
+[ "${1:-}" != --check ] || exit 1
+[ -e $hosts ] || (umask 022 && : > $hosts)
+# The file is written in place, because etcd has mounted it. It is never empty in between.
+dd if="$healed" of=$hosts bs=4M conv=notrunc status=none
+truncate -s "$(stat -c %s "$healed")" $hosts
+echo "Restored Mainstay's block in /etc/hosts."

@@ -1,0 +1,94 @@
+package dev.mainstay.cluster.hosts;
+
+import dev.mainstay.cluster.remote.HostFile;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A script that systemd runs on a host without the control machine.
+ *
+ * @param name the unit is {@code mainstay-NAME}, and its script is {@code /etc/mainstay/NAME.sh}
+ * @param hasTimer whether a timer starts it; otherwise it runs all the time
+ */
+public record HostService(String name, boolean hasTimer) {
+  public static final HostService RENEWAL = new HostService("renewal", true);
+  public static final HostService DEFRAG = new HostService("defrag", true);
+  public static final HostService METRICS = new HostService("metrics", true);
+  public static final HostService REPAIR = new HostService("repair", false);
+  public static final List<HostService> ALL = List.of(RENEWAL, DEFRAG, METRICS, REPAIR);
+
+  /** The unit that must be enabled and active, as an observation names it. */
+  public String unit() {
+    return "mainstay-" + name + (hasTimer ? ".timer" : "");
+  }
+
+  /** The file of {@link #unit}. */
+  public String unitFile() {
+    return hasTimer ? "/etc/systemd/system/" + unit() : serviceFile();
+  }
+
+  private String serviceFile() {
+    return "/etc/systemd/system/mainstay-" + name + ".service";
+  }
+
+  private String scriptFile() {
+    return "/etc/mainstay/" + name + ".sh";
+  }
+
+  /** The paths of all its files. */
+  public List<String> paths() {
+    return Stream.of(scriptFile(), serviceFile(), unitFile()).distinct().toList();
+  }
+
+  /** Its files on a host that must not have it. */
+  public List<HostFile> absent() {
+    return paths().stream().map(HostFile::absent).toList();
+  }
+
+  /**
+   * Its files.
+   *
+   * @param schedule the lines of the timer's {@code [Timer]} section; ignored without a timer
+   */
+  public List<HostFile> files(String description, String script, String schedule) {
+    // With SELinux, systemd does not execute a file in /etc directly.
+    String service =
+        """
+        [Unit]
+        Description=Mainstay: %s
+        After=mainstay-hosts.service mainstay-proxy.service containerd.service%s
+
+        [Service]
+        ExecStart=/bin/bash %s
+        """
+            .formatted(description, hasTimer ? " time-sync.target" : "", scriptFile());
+    HostFile program = new HostFile(scriptFile(), "755", script);
+    if (!hasTimer) {
+      String always = "Restart=always\nRestartSec=5s\n\n[Install]\nWantedBy=multi-user.target\n";
+      return List.of(program, new HostFile(serviceFile(), "644", service + always));
+    }
+    String oneshot =
+        """
+        Type=oneshot
+        # Log the script's output, but not every start and stop.
+        SyslogLevel=notice
+        LogLevelMax=notice
+        """;
+    String timer =
+        """
+        [Unit]
+        Description=Mainstay: %s
+
+        [Timer]
+        %s
+
+        [Install]
+        WantedBy=timers.target
+        """
+            .formatted(description, schedule);
+    return List.of(
+        program,
+        new HostFile(serviceFile(), "644", service + oneshot),
+        new HostFile(unitFile(), "644", timer));
+  }
+}

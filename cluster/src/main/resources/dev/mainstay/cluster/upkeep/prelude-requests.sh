@@ -1,0 +1,85 @@
+# Inspects CertificateSigningRequests (CSRs) of kubelets. Nodes write them, so nothing in them is trusted. The class ServingRequests applies
+# the same rules during an apply.
+# Needs: node-names
+# Prints IP address $1 as 8 or 32 upper-case hexadecimal digits.
+address_hex() {
+  local address=$1 fill='' colons groups
+  case $address in
+    *:*)
+      colons=${address//[^:]/}
+      while [ $((${#colons} + ${#fill} / 2)) -lt 8 ]; do fill+=:0; done
+      address=${address/::/$fill:}
+      IFS=: read -r -a groups <<< "${address/#:/0:}:"
+      printf %04X "${groups[@]/#/0x0}"
+      ;;
+    *)
+      IFS=. read -r -a groups <<< "$address"
+      printf %02X "${groups[@]}"
+      ;;
+  esac
+}
+# Whether the address with the hexadecimal digits $1 is in the network $2, which is in CIDR notation.
+is_in_network() {
+  local network bits=${2#*/} digits
+  network=$(address_hex "${2%/*}")
+  digits=$((bits / 4))
+  [ ${#1} = ${#network} ] && [ "${1:0:digits}" = "${network:0:digits}" ] &&
+    [ $((0x0${1:digits:1} >> (4 - bits % 4))) = $((0x0${network:digits:1} >> (4 - bits % 4))) ]
+}
+# Prints "TAG VALUE" in hexadecimal for each alternative name of the request in file $1. The tag of a DNS name is 82, and that of an address
+# is 87. The DER is parsed because a name can contain line breaks, which would forge lines in a text output. Fails if it is malformed.
+requested_names() {
+  local dump der length
+  dump=$(openssl asn1parse -in "$1" 2> /dev/null) || return 1
+  dump=$(grep -a -A 1 'Subject Alternative Name' <<< "$dump") || return 1
+  [[ $dump =~ ^[^$'\n']*$'\n'[^$'\n']*\[HEX\ DUMP\]:30([0-7].|81..)([0-9A-F]*)$ ]] || return 1
+  der=${BASH_REMATCH[2]}
+  while [ -n "$der" ]; do
+    # DNS names may be longer than 127 bytes, and their length then takes two bytes.
+    [[ $der =~ ^(..)([0-7].|81..) ]] || return 1
+    der=${der:${#BASH_REMATCH[0]}}
+    length=$((2 * 0x${BASH_REMATCH[2]: -2}))
+    echo "${BASH_REMATCH[1]} ${der:0:length}"
+    der=${der:length}
+  done
+}
+# Whether the request in file $1 has the subject of the kubelet of node $2.
+has_subject_of_node() {
+  [ "$(openssl req -in "$1" -noout -subject -nameopt RFC2253 2> /dev/null)" = "subject=CN=system:node:$2,O=system:nodes" ]
+}
+# Whether the address with the hexadecimal digits $1 may belong to node $2, although /etc/hosts has another address for it. That is the case
+# with dual-stack networking and behind NAT. $3: "NODE ADDRESS" for each address in the status of any Node. $4...: the pod and Service networks.
+is_second_address() {
+  local hex=$1 node=$2 reported=$3 network name address own=''
+  shift 3
+  for network in "$@" 127.0.0.0/8 ::1/128 ::ffff:0:0/96; do ! is_in_network "$hex" "$network" || return 1; done
+  while read -r name address; do
+    [ "$(address_hex "$address")" = "$hex" ] || continue
+    [ "$name" = "$node" ] || return 1
+    own=yes
+  done < <(
+    grep -E '^[^ ]+ ([0-9.]+|[0-9a-f]*:[0-9a-f:]*)$' <<< "$reported"
+    cluster_nodes | awk '{print $2, $1}'
+    # A certificate for one of these would let the node impersonate the API server.
+    openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -ext subjectAltName | grep -o 'IP Address:[^,]*' | sed 's/^IP Address:/- /'
+  )
+  [ -n "$own" ]
+}
+# serving_objection FILE NODE REPORTED NETWORK...
+# Prints why the request in FILE for a serving certificate must not be approved, or nothing. NODE made the request.
+serving_objection() {
+  local file=$1 node=$2 address names tag value
+  shift 2
+  address=$(cluster_nodes | awk -v node="$node" '$2 == node {print $1}')
+  [ -n "$address" ] || { echo "the node is not in the cluster file"; return 0; }
+  has_subject_of_node "$file" "$node" || { echo "it has the wrong subject"; return 0; }
+  names=$(requested_names "$file") || { echo "it is malformed"; return 0; }
+  while read -r tag value; do
+    case $tag in
+      82) [ "${value,,}" != "$(printf %s "$node" | od -An -v -tx1 | tr -d ' \n')" ] || continue ;;
+      87) if [ "$value" = "$(address_hex "$address")" ] || is_second_address "$value" "$node" "$@"; then continue; fi ;;
+    esac
+    echo "it requests a name or address that does not belong to the node"
+    return 0
+  done <<< "$names"
+}

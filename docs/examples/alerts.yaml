@@ -1,0 +1,74 @@
+# Prometheus alerting rules for the metrics that Mainstay writes on each node. See docs/tasks/monitoring.md.
+groups:
+  - name: mainstay
+    rules:
+      - alert: MainstayCertificateNotRenewed
+        expr: time() > mainstay_certificate_due_seconds
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate {{ $labels.file }} on {{ $labels.node }} is due and has not been renewed."
+          description: Run mainstay status to find the cause, or run mainstay certs renew.
+      - alert: MainstayCertificateAboutToExpire
+        expr: mainstay_certificate_expiry_seconds - time() < 86400
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The certificate {{ $labels.file }} on {{ $labels.node }} expires within a day, or has expired."
+          description: Run mainstay certs renew. For a CA, run mainstay certs rotate-ca.
+      - alert: MainstayCAExpiring
+        expr: mainstay_certificate_expiry_seconds{kind="ca"} - time() < 180 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The CA {{ $labels.file }} on {{ $labels.node }} expires within 180 days."
+          description: Run mainstay certs rotate-ca.
+      - alert: MainstayRenewalFailing
+        expr: mainstay_renewal_last_run_ok == 0 or time() - mainstay_renewal_last_run_seconds > 3600
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Automatic certificate renewal on {{ $labels.node }} is failing or has stopped."
+          description: Run mainstay status, and read journalctl -u mainstay-renewal on the node.
+      - alert: MainstayBackupFailing
+        expr: mainstay_etcd_backup_last_try_ok == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The scheduled etcd backup on {{ $labels.node }} is failing."
+          description: Read journalctl -u mainstay-etcd-backup on the master.
+      - alert: MainstayBackupTooOld
+        expr: time() - max by (cluster) (mainstay_etcd_backup_last_success_seconds) > 2 * 86400
+        for: 1h
+        labels: {severity: critical}
+        annotations:
+          summary: "No master of {{ $labels.cluster }} has an etcd backup from the last two days."
+          description: Run mainstay etcd backup, and read journalctl -u mainstay-etcd-backup on the masters.
+      - alert: MainstayProxyDown
+        expr: mainstay_proxy_up == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The local proxy on {{ $labels.node }} is not running."
+          description: Run mainstay apply.
+      - alert: MainstayMasterUnavailable
+        expr: count by (cluster, master) (mainstay_proxy_backend_up == 0) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The local proxies of {{ $value }} nodes cannot use the master {{ $labels.master }}."
+          description: Run mainstay status.
+      - alert: MainstaySelfRepairConflict
+        expr: mainstay_repair_conflict == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} has stopped repairing itself, because another program keeps interfering."
+          description: Read journalctl -u mainstay-repair on the node, remove the cause, and run mainstay apply.
+      - alert: MainstayMetricsStale
+        expr: time() - mainstay_metrics_written_seconds > 600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Mainstay's metrics on {{ $labels.node }} are outdated."
+          description: Check systemctl status mainstay-metrics.timer on the node.
