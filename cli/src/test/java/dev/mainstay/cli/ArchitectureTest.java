@@ -20,6 +20,7 @@ import dev.mainstay.cluster.etcd.RecoverEtcd;
 import dev.mainstay.cluster.etcd.RestoreEtcd;
 import dev.mainstay.cluster.etcd.UndoEtcd;
 import dev.mainstay.cluster.nodes.ResetCluster;
+import dev.mainstay.cluster.rotation.RotateCas;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.Phase;
@@ -139,6 +140,7 @@ final class ArchitectureTest {
               List.of("stored", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
           Map.entry(
               "upgrade", List.of("nodes", "plan", "lock", "observe", "hosts", "kubeadm", "remote")),
+          Map.entry("rotation", List.of("certificates", "plan", "observe", "kubeadm", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
@@ -264,6 +266,7 @@ final class ArchitectureTest {
             UndoEtcd.class,
             DefragmentEtcd.class,
             RenewCertificates.class,
+            RotateCas.class,
             ResetCluster.class,
             RunDrill.class,
             Plan.class,
@@ -298,7 +301,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Restore|Recovery))")
+                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Rotation|Restore|Recovery))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

@@ -35,12 +35,13 @@ public final class CertsCommand {
     CommandLine line = new CommandLine(new Group());
     line.addSubcommand(new ListAll(session));
     line.addSubcommand(new Renew(session));
+    line.addSubcommand(new RotateCaCommand(session));
     return line;
   }
 
   @Command(
       name = "certs",
-      description = "List and renew certificates and kubeconfigs.",
+      description = "List and renew certificates and kubeconfigs, and rotate the CAs.",
       synopsisSubcommandLabel = "COMMAND")
   static final class Group {}
 

@@ -16,14 +16,21 @@ import java.util.Optional;
 public final class CertificateHealth {
   private static final Duration AUTHORITY_SPAN = Duration.ofDays(365);
 
-  /** What to do about an authority that ends. */
-  static final String AUTHORITY =
-      "Mainstay never replaces a CA, because every client trusts that exact certificate. To rotate"
-          + " it manually, follow"
-          + " https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/ before you"
-          + " renew other certificates.";
+  /** What to do about a CA that expires. */
+  static final Message AUTHORITY =
+      Message.of(
+          "Run %s before the CA expires. If it has expired, follow"
+              + " https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"
+              + " instead.",
+          mainstay("certs rotate-ca"));
 
   private static final Message RENEW = Message.of("Run %s.", mainstay("certs renew"));
+
+  /** What to do about an unfinished CA rotation. */
+  public static final Message FINISH_ROTATION =
+      Message.of(
+          "Finish the rotation with %s, or roll it back with %s.",
+          mainstay("certs rotate-ca"), mainstay("certs rotate-ca --roll-back"));
 
   private CertificateHealth() {}
 

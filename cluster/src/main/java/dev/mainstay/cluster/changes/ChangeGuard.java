@@ -92,6 +92,21 @@ final class ChangeGuard {
     refuseLostMasters();
   }
 
+  /** kubeadm would write a controller manager manifest that cannot work with two CAs. */
+  void refuseDuringCaRotation(Plan<Action> plan) {
+    Set<String> unsafe = Set.of(PlanJoins.MASTERS, PlanJoins.WORKERS, PlanUpgrade.MASTERS);
+    if (facts.hosts().values().stream().anyMatch(host -> host.traces().isInCaRotation())
+        && plan.phases().stream()
+            .anyMatch(phase -> unsafe.contains(phase.path()) && !phase.steps().isEmpty())) {
+      throw new Failure.Refused(
+          CertificateError.CA_ROTATION_UNFINISHED,
+          "nodes cannot be added or upgraded while a CA rotation is unfinished",
+          Message.of(
+              "Undo that change in the cluster file for now. %s",
+              CertificateHealth.FINISH_ROTATION));
+    }
+  }
+
   /** Names stand in certificates, in etcd's membership and in every node's own; none is changed. */
   private void refuseOtherDomain(HostFacts host) {
     if (!host.isNode()) {

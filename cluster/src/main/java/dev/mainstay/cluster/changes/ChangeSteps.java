@@ -87,8 +87,8 @@ public final class ChangeSteps implements StepRunner<Action> {
       case Action.RegisterNode(NodeSpec node) -> common.register(node);
       case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
       case Action.Verify() -> verify.await(progress);
-      case Action.OfEtcd other ->
-          throw new IllegalArgumentException("a plan of changes cannot contain " + other);
+      case Action.OfEtcd _, Action.OfRotation _ ->
+          throw new IllegalArgumentException("a plan of changes cannot contain " + step.action());
     };
   }
 }

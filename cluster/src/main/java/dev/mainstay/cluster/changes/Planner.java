@@ -108,6 +108,8 @@ public final class Planner {
             drainTimeout,
             new FeaturePlans.Extras(renewal, approval, rebuild, rebooted));
     features.refuseUnsafeChanges(guard);
-    return PlanOrder.plan(features);
+    Plan<Action> plan = PlanOrder.plan(features);
+    guard.refuseDuringCaRotation(plan);
+    return plan;
   }
 }

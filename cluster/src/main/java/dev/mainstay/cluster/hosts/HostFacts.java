@@ -164,6 +164,11 @@ public record HostFacts(
       return isHeld() || paths.contains(RESTORE);
     }
 
+    /** Whether a CA rotation has started and not finished. */
+    public boolean isInCaRotation() {
+      return paths.contains("/var/lib/mainstay/ca-rotation");
+    }
+
     /** Whether a drill has injected a fault here and not reverted it yet. */
     public boolean isInDrill() {
       return paths.contains(DRILL);

@@ -53,6 +53,9 @@ public sealed interface Action {
   /** Actions that restore or recover etcd. They never appear in a plan of {@code apply}. */
   non-sealed interface OfEtcd extends Action {}
 
+  /** Actions that rotate the CAs. They never appear in a plan of {@code apply}. */
+  non-sealed interface OfRotation extends Action {}
+
   /** Registers a node again whose Node object is missing from the cluster. */
   record RegisterNode(NodeSpec node) implements Action {}
 

@@ -74,6 +74,14 @@ public final class AssessStatus {
             .flatMap(node -> ProxyHealth.problem(spec, node, facts, healths).stream())
             .toList();
     problems.addAll(blind);
+    if (facts.hosts().values().stream().anyMatch(host -> host.traces().isInCaRotation())) {
+      problems.add(
+          Problem.warning(
+              CertificateError.CA_ROTATION_UNFINISHED,
+              "cluster",
+              "a CA rotation is unfinished",
+              CertificateHealth.FINISH_ROTATION));
+    }
     EndOfLife.warning(spec.kubernetes(), now).ifPresent(problems::add);
     List<NodeName> estranged = facts.estranged(spec);
     for (NodeName name : estranged) {

@@ -18,4 +18,6 @@ while :; do
   [ $SECONDS -lt $deadline ] || die "the request was not signed within 30 s; this usually means that kube-controller-manager has no leader or does not have the CA key"
   sleep 0.1
 done
+# A CA rotation lists the certificates that must be issued again.
+(umask 077 && echo "${answer#certificate }" >> /var/lib/mainstay/user-certificates) || true
 printf 'authority %s\n%s\n' "$(base64 -w0 < /etc/kubernetes/pki/ca.crt)" "$answer"

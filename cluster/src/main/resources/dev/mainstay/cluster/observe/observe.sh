@@ -231,6 +231,7 @@ for trace in /etc/kubernetes/kubelet.conf /etc/kubernetes/admin.conf /etc/kubern
 done
 ls /var/lib/mainstay/retired/*.yaml > /dev/null 2>&1 && say trace /var/lib/mainstay/retired
 [ -e /var/lib/mainstay/upgrade/version ] && say trace /var/lib/mainstay/upgrade && say upgrades-to "$(cat /var/lib/mainstay/upgrade/version)"
+[ -e /var/lib/mainstay/ca-rotation ] && say trace /var/lib/mainstay/ca-rotation
 [ -e /run/mainstay/drill/fault ] && say trace /run/mainstay/drill
 [ -e /var/lib/mainstay/etcd-restore/hold ] && say trace /var/lib/mainstay/etcd-restore/hold
 grep -qsE ' (stopped|swapped|started)$' /var/lib/mainstay/etcd-restore/state && say trace /var/lib/mainstay/etcd-restore/state

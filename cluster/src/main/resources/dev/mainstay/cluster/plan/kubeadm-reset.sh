@@ -31,5 +31,5 @@ forget_cni /etc/cni/net.d
 rm -rf /run/flannel /var/lib/cni
 forget_pod_network
 # what an upgrade or a change of settings that broke off would go on with
-rm -rf /var/lib/mainstay/{retired,upgrade,amending,kubelet-before.yaml}
+rm -rf /var/lib/mainstay/{retired,upgrade,ca-rotation,renewal,amending,kubelet-before.yaml}
 rm -f /etc/mainstay/stage

@@ -274,6 +274,6 @@ final class PlanRenewalTest {
         .noneMatch(name -> name.authority() == KubeadmCertificate.Authority.ETCD);
     assertThat(due.problems())
         .singleElement()
-        .satisfies(problem -> assertThat(problem.advice()).contains("never replaces a CA"));
+        .satisfies(problem -> assertThat(problem.advice()).contains("certs rotate-ca"));
   }
 }

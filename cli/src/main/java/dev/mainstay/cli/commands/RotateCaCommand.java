@@ -1,0 +1,60 @@
+package dev.mainstay.cli.commands;
+
+import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cluster.rotation.RotationRequest;
+import dev.mainstay.operations.RotateCaOperation;
+import dev.mainstay.operations.run.ManagedCluster;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code certs rotate-ca} command. */
+@Command(
+    name = "rotate-ca",
+    description =
+        "Replace the Kubernetes, etcd and front-proxy CAs and every certificate without downtime."
+            + " Run the command again to resume an unfinished rotation.")
+final class RotateCaCommand implements Callable<Integer> {
+  @Mixin GlobalOptions options = new GlobalOptions();
+
+  @Option(
+      names = "--keep-old-ca",
+      description =
+          "Stop before the old CAs are dropped, so that you can hand out new kubeconfigs first.")
+  boolean keepOldCa;
+
+  @Option(
+      names = "--roll-back",
+      description = "Return to the old CAs. This is possible until the first node drops them.")
+  boolean rollBack;
+
+  @Option(
+      names = "--service-account-key",
+      description = "Also replace the key that signs service account tokens.")
+  boolean serviceAccountKey;
+
+  private final Session session;
+
+  RotateCaCommand(Session session) {
+    this.session = session;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    if (rollBack && (keepOldCa || serviceAccountKey)) {
+      throw Usage.conflict("--roll-back", keepOldCa ? "--keep-old-ca" : "--service-account-key");
+    }
+    RotationRequest.Goal goal =
+        rollBack
+            ? RotationRequest.Goal.ROLL_BACK
+            : keepOldCa ? RotationRequest.Goal.KEEP_OLD_CA : RotationRequest.Goal.FINISH;
+    ManagedCluster cluster = options.cluster(session);
+    return options.run(
+        session,
+        cluster,
+        new RotateCaOperation(cluster, new RotationRequest(goal, serviceAccountKey)));
+  }
+}

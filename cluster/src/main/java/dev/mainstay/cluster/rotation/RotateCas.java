@@ -1,0 +1,136 @@
+package dev.mainstay.cluster.rotation;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.certificates.Certificate;
+import dev.mainstay.cluster.certificates.CertificateSteps;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.RunListener;
+import dev.mainstay.engine.Step;
+import dev.mainstay.engine.StepResult;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Stdin;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+
+/** Rotates the Kubernetes, etcd and front-proxy CAs. {@link PlanRotation} has the stages. */
+public final class RotateCas {
+  private static final int WINDOW = 64;
+  private static final Duration DEADLINE = Duration.ofMinutes(12);
+
+  private final Hosts hosts;
+  private final Clock clock;
+
+  public RotateCas(Hosts hosts, Clock clock) {
+    this.hosts = hosts;
+    this.clock = clock;
+  }
+
+  /**
+   * A planned rotation.
+   *
+   * @param users the subjects of the unexpired user certificates that the dropped CA issued through
+   *     Mainstay, sorted
+   * @param tokenSecrets the namespace and name of each Secret whose token is reissued, sorted
+   */
+  public record Rotation(
+      ClusterSpec spec, Plan<Action> plan, List<String> users, List<String> tokenSecrets) {
+    public Rotation {
+      users = List.copyOf(users);
+      tokenSecrets = List.copyOf(tokenSecrets);
+    }
+  }
+
+  /**
+   * Plans the rotation. Changes nothing.
+   *
+   * @throws Failure.Refused if a node is unreachable, or the rotation is impossible or unsafe
+   */
+  public Rotation plan(ClusterSpec spec, RotationRequest request) throws InterruptedException {
+    List<NodeRotation> states = FanOut.map(spec.nodes(), WINDOW, node -> look(node, request));
+    Map<NodeName, NodeRotation> seen = new LinkedHashMap<>();
+    for (int index = 0; index < states.size(); index++) {
+      seen.put(spec.nodes().get(index).name(), states.get(index));
+    }
+    RotationGuard.check(spec, seen, request, clock.instant());
+    Plan<Action> plan = PlanRotation.of(spec, seen, request);
+    String generation =
+        request.goal() == RotationRequest.Goal.ROLL_BACK ? NodeRotation.NEW : NodeRotation.OLD;
+    Optional<String> dropped =
+        Stream.of(generation, "ca")
+            .flatMap(key -> states.stream().flatMap(node -> node.certificate(key).stream()))
+            .findFirst()
+            .map(Certificate::subject);
+    List<String> users =
+        all(states, "user")
+            .flatMap(pem -> Certificate.decode(pem).stream())
+            .filter(user ->
+                dropped.equals(Optional.of(user.issuer())) && !user.hasEnded(clock.instant()))
+            .map(Certificate::subject)
+            .distinct()
+            .sorted()
+            .toList();
+    return new Rotation(spec, plan, users, all(states, "token").distinct().sorted().toList());
+  }
+
+  private static Stream<String> all(List<NodeRotation> states, String key) {
+    return states.stream().flatMap(node -> node.all(key).stream());
+  }
+
+  private NodeRotation look(NodeSpec node, RotationRequest request) {
+    try {
+      List<String> arguments = List.of(request.serviceAccountKey() ? "tokens" : "-");
+      return NodeRotation.parse(
+          new RemoteScripts(hosts)
+              .run(node, "inspecting the CAs", "rotation/look", arguments, Stdin.EMPTY, DEADLINE));
+    } catch (Failure.Unreachable unreachable) {
+      throw RotationGuard.refusal(
+          String.valueOf(unreachable.getMessage()),
+          Message.of(
+              "Every node must be reachable, because a node that misses the rotation is locked out."
+                  + " If the node is permanently lost, delete it from the cluster file and run %s.",
+              mainstay("apply --remove " + node.name())));
+    } catch (InterruptedException interrupted) {
+      throw new CancellationException();
+    }
+  }
+
+  /** Runs the plan, and returns the result of each step. */
+  public Map<Step<Action>, StepResult> run(
+      Rotation rotation, List<RunListener<Action>> listeners, StopSignal stop)
+      throws InterruptedException {
+    ClusterSpec spec = rotation.spec();
+    RemoteScripts remote = new RemoteScripts(hosts, stop);
+    RotationSteps steps = new RotationSteps(spec, remote);
+    CertificateSteps certificates = new CertificateSteps(spec, remote, clock);
+    StepRunner<Action> runner =
+        (step, progress) -> {
+          if (step.action() instanceof RotationAction action) {
+            return steps.run(action, progress);
+          }
+          return step.action() instanceof Action.OfCertificates action
+              ? certificates.run(action, progress)
+              : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress);
+        };
+    return new Apply<>(runner, listeners, stop, WINDOW, System::nanoTime).run(rotation.plan());
+  }
+}
