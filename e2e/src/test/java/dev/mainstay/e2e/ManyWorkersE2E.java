@@ -11,6 +11,7 @@ import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,10 +24,27 @@ final class ManyWorkersE2E {
   private static final int JOINING = 20;
 
   @BeforeAll
-  static void makeCluster() {
+  static void makeCluster() throws IOException {
     CLUSTER.down();
     CLUSTER.playground.up(PlaygroundSpec.DEFAULT.withWorkers(1), PlaygroundProgress.SILENT);
     CLUSTER.applyTwice();
+    for (String master : List.of("m1", "m2", "m3")) {
+      favor(master);
+    }
+  }
+
+  /**
+   * Gives a host ten times the CPU share of the others. Real masters have processors of their own.
+   * With equal shares, each would get less than a tenth of a core here and fail its health checks.
+   */
+  private static void favor(String host) throws IOException {
+    String cgroup = "mainstay-many-" + host;
+    Path weight = Path.of("/sys/fs/cgroup", cgroup, "cpu.weight");
+    if (Files.exists(weight)) {
+      Files.writeString(weight, "1000");
+    } else {
+      Files.writeString(Path.of("/sys/fs/cgroup/cpu", cgroup, "cpu.shares"), "10240");
+    }
   }
 
   @AfterAll
