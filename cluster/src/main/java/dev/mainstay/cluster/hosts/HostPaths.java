@@ -56,6 +56,7 @@ public final class HostPaths {
           "/etc/mainstay/watch-etcd.sh",
           "/etc/systemd/system/mainstay-etcd-watch.service",
           "/etc/mainstay/etcd-backup.sh",
+          "/etc/mainstay/etcd-bucket.conf",
           "/etc/systemd/system/mainstay-etcd-backup.service",
           "/etc/systemd/system/mainstay-etcd-backup.timer",
           "/etc/systemd/system/mainstay-proxy.service");
