@@ -13,6 +13,7 @@ import dev.mainstay.cli.commands.PlanCommand;
 import dev.mainstay.cli.commands.ResetCommand;
 import dev.mainstay.cli.commands.RunsCommand;
 import dev.mainstay.cli.commands.SchemaCommand;
+import dev.mainstay.cli.commands.SecretsCommand;
 import dev.mainstay.cli.commands.StatusCommand;
 import dev.mainstay.cli.commands.etcd.EtcdCommand;
 import dev.mainstay.cli.commands.playground.PlaygroundCommand;
@@ -223,6 +224,7 @@ public final class Main {
     all.put("drill", () -> new DrillCommand(session));
     all.put("certs", () -> CertsCommand.commands(session));
     all.put("etcd", () -> EtcdCommand.commands(session));
+    all.put("secrets", () -> SecretsCommand.commands(session));
     all.put("runs", () -> RunsCommand.commands(session));
     all.put("reset", () -> new ResetCommand(session));
     all.put("bundle", () -> BundleCommand.commands(session));

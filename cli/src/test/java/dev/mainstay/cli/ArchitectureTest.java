@@ -20,6 +20,7 @@ import dev.mainstay.cluster.etcd.RecoverEtcd;
 import dev.mainstay.cluster.etcd.RestoreEtcd;
 import dev.mainstay.cluster.etcd.UndoEtcd;
 import dev.mainstay.cluster.nodes.ResetCluster;
+import dev.mainstay.cluster.secrets.RotateKey;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.Phase;
@@ -138,10 +139,12 @@ final class ArchitectureTest {
               List.of("stored", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
           Map.entry(
               "upgrade", List.of("nodes", "plan", "lock", "observe", "hosts", "kubeadm", "remote")),
+          Map.entry("secrets", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
               List.of(
+                  "secrets",
                   "upgrade",
                   "nodes",
                   "provision",
@@ -157,6 +160,7 @@ final class ArchitectureTest {
           Map.entry(
               "status",
               List.of(
+                  "secrets",
                   "access",
                   "stored",
                   "upgrade",
@@ -261,6 +265,7 @@ final class ArchitectureTest {
             RecoverEtcd.class,
             UndoEtcd.class,
             DefragmentEtcd.class,
+            RotateKey.class,
             RenewCertificates.class,
             ResetCluster.class,
             RunDrill.class,
@@ -296,7 +301,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Restore|Recovery))")
+                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Restore|Recovery|Encryption))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

@@ -53,6 +53,7 @@ final class AssembledScriptsTest {
           "fingerprints",
           "health",
           "input",
+          "keys",
           "kubelet-files",
           "manifests",
           "mtu",
@@ -64,6 +65,7 @@ final class AssembledScriptsTest {
           "restore-paths",
           "running",
           "runtime",
+          "scan",
           "webhooks");
 
   private static final Pattern READ_ONLY_SCRIPTS =
@@ -77,6 +79,7 @@ final class AssembledScriptsTest {
               "etcd/(authorities|backups|look|others)",
               "nodes/(credentials|master-healthy)",
               "plan/(answers|budgets|lone-pods|members-healthy|ready)",
+              "secrets/(export-keys|own-configuration|state|usage)",
               "upgrade/(rebooted|removed-apis)"));
 
   @Test

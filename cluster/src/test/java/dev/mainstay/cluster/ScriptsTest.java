@@ -80,6 +80,11 @@ final class ScriptsTest {
           "changes/admission",
           "plan/budgets",
           "provision/path-mtu",
+          "secrets/export-keys",
+          "secrets/own-configuration",
+          "secrets/rewrite", // changes the cluster, not the host
+          "secrets/state",
+          "secrets/usage",
           "status/kubelets",
           "status/tunnel-mtu",
           "plan/undrain");

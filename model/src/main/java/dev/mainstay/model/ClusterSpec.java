@@ -18,7 +18,8 @@ public record ClusterSpec(
     CertificateSpec certificates,
     EtcdBackupSpec etcdBackup,
     UpgradeSpec upgrade,
-    DeliverySpec delivery) {
+    DeliverySpec delivery,
+    SecuritySpec security) {
 
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
@@ -42,6 +43,32 @@ public record ClusterSpec(
     if (nodes.stream().noneMatch(NodeSpec::isMaster)) {
       throw new IllegalArgumentException("a cluster needs a master");
     }
+  }
+
+  /** With the default security settings. */
+  public ClusterSpec(
+      ClusterName name,
+      Domain domain,
+      KubernetesVersion kubernetes,
+      List<NodeSpec> nodes,
+      NetworkSpec network,
+      ComponentSettings settings,
+      CertificateSpec certificates,
+      EtcdBackupSpec etcdBackup,
+      UpgradeSpec upgrade,
+      DeliverySpec delivery) {
+    this(
+        name,
+        domain,
+        kubernetes,
+        nodes,
+        network,
+        settings,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery,
+        SecuritySpec.DEFAULT);
   }
 
   /** With the defaults for backups of etcd, upgrades and delivery. */
@@ -78,7 +105,8 @@ public record ClusterSpec(
         certificates,
         etcdBackup,
         upgrade,
-        delivery);
+        delivery,
+        security);
   }
 
   /** The same with other settings of components. */
@@ -93,7 +121,29 @@ public record ClusterSpec(
         certificates,
         etcdBackup,
         upgrade,
-        delivery);
+        delivery,
+        security);
+  }
+
+  /** The same cluster with other security settings. */
+  public ClusterSpec with(SecuritySpec other) {
+    return new ClusterSpec(
+        name,
+        domain,
+        kubernetes,
+        nodes,
+        network,
+        settings,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery,
+        other);
+  }
+
+  /** The same cluster with each of {@code defaults} that it does not set itself. */
+  public ClusterSpec withDefaults(ComponentSettings defaults) {
+    return with(settings.withDefaults(defaults));
   }
 
   /** In the file's order; never empty. */

@@ -1,5 +1,7 @@
 package dev.mainstay.model;
 
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +58,30 @@ public record ComponentSettings(
   public ComponentSettings(
       Map<String, Object> kubelet, Map<String, String> apiServer, ContainerdSettings containerd) {
     this(kubelet, apiServer, Map.of(), Map.of(), containerd);
+  }
+
+  /** These settings, with the flags, files and fields of {@code defaults} that they do not set. */
+  ComponentSettings withDefaults(ComponentSettings defaults) {
+    Map<String, String> files = new HashMap<>(defaults.apiServerFiles);
+    files.keySet().removeAll(apiServer.keySet());
+    Map<Controller, Map<String, String>> flags = new EnumMap<>(Controller.class);
+    for (Controller controller : Controller.values()) {
+      flags.put(controller, merged(defaults.of(controller), of(controller)));
+    }
+    return new ComponentSettings(
+        merged(defaults.kubelet, kubelet),
+        merged(defaults.apiServer, apiServer),
+        merged(files, apiServerFiles),
+        merged(defaults.kubeProxy, kubeProxy),
+        containerd,
+        merged(defaults.etcd, etcd),
+        flags);
+  }
+
+  private static <V> Map<String, V> merged(Map<String, V> defaults, Map<String, V> explicit) {
+    Map<String, V> merged = new HashMap<>(defaults);
+    merged.putAll(explicit);
+    return merged;
   }
 
   /** The flags of {@code controller}; empty where it has none. */

@@ -29,6 +29,7 @@ public record SuggestedCommands(String program, String file) {
           "plan",
           "reset",
           "runs",
+          "secrets",
           "status");
 
   /** For a command line with these {@code arguments}. */

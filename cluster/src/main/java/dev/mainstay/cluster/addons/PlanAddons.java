@@ -203,6 +203,8 @@ public final class PlanAddons {
     return before.settings().apiServer().equals(spec.settings().apiServer())
         && before.settings().controllers().equals(spec.settings().controllers())
         && before.settings().etcd().equals(spec.settings().etcd())
+        // a flag can outlast the setting that implied it, and only an upload records that
+        && before.security().equals(spec.security())
         && before.certificates().certSANs().equals(spec.certificates().certSANs());
   }
 

@@ -14,6 +14,7 @@ import dev.mainstay.cluster.plan.ControlPlane;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.provision.HostSteps;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.secrets.SecretsSteps;
 import dev.mainstay.cluster.upgrade.UpgradeSteps;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Apply.StepRunner;
@@ -32,6 +33,7 @@ public final class ChangeSteps implements StepRunner<Action> {
   private final AddonSteps addons;
   private final CertificateSteps certificates;
   private final UpgradeSteps upgrades;
+  private final SecretsSteps secrets;
   private final CommonSteps common;
   private final VerifyCluster verify;
 
@@ -72,6 +74,7 @@ public final class ChangeSteps implements StepRunner<Action> {
             remote,
             controlPlane,
             lock);
+    this.secrets = new SecretsSteps(spec, facts, remote, controlPlane, nodes);
     this.common = new CommonSteps(spec, remote, observe.clock());
     this.verify = new VerifyCluster(spec, facts, remote, controlPlane, observe);
   }
@@ -84,6 +87,7 @@ public final class ChangeSteps implements StepRunner<Action> {
       case Action.OfAddons action -> addons.run(action, progress);
       case Action.OfCertificates action -> certificates.run(action, progress);
       case Action.OfUpgrades action -> upgrades.run(action, progress);
+      case Action.OfSecrets action -> secrets.run(action, progress);
       case Action.RegisterNode(NodeSpec node) -> common.register(node);
       case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
       case Action.Verify() -> verify.await(progress);

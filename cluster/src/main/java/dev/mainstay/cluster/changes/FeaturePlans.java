@@ -19,6 +19,7 @@ import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.provision.PlanHosts;
+import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Disruption;
@@ -60,7 +61,8 @@ final class FeaturePlans {
       PlanRenewal.Renewal renewal,
       Optional<Step<Action>> approval,
       Optional<Rebuild> rebuild,
-      Set<NodeName> rebooted) {}
+      Set<NodeName> rebooted,
+      Optional<PlanEncryption> encryption) {}
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -210,6 +212,17 @@ final class FeaturePlans {
     }
   }
 
+  void distributeEncryptionKeys(Dependencies unused) {
+    extras
+        .encryption()
+        .ifPresent(encryption ->
+            draft.addAll(PlanEncryption.KEYS, encryption.distribute(this::restartsApiServer)));
+  }
+
+  private boolean restartsApiServer(NodeSpec master) {
+    return amendments.restartsApiServer(master) || upgrade.nodes().contains(master.name());
+  }
+
   void reconfigureMasters(Dependencies unused) {
     draft.addAll(PlanAmendments.MASTERS, amendments.masters(this::prepared));
     draft.addAll(PlanAmendments.MASTERS, amendments.kubeconfigsOfMasters(lastReconfiguration()));
@@ -244,6 +257,10 @@ final class FeaturePlans {
             PlanAmendments.MASTERS,
             PlanAmendments.WORKERS);
     steps.addAll(removals.lastOf(node.name()));
+    if (node.isMaster()) {
+      // a joining master copies the keys of any other master
+      steps.addAll(draft.ids(PlanEncryption.KEYS));
+    }
     if (renewalRestoresApi()) {
       steps.addAll(extras.renewal().ids());
     }
@@ -361,6 +378,19 @@ final class FeaturePlans {
     extras
         .approval()
         .ifPresent(step -> draft.add(FindServingRequests.PHASE, step.alsoAfter(draft.ids())));
+  }
+
+  /** If the API is down, this is left to the next plan, which can see what the API servers use. */
+  void switchEncryption(Dependencies unused) {
+    if (facts.api().isPresent()
+        || spec.masters().stream().noneMatch(master -> facts.stage(master) == Stage.PROVISIONED)) {
+      extras
+          .encryption()
+          .ifPresent(encryption ->
+              draft.addAll(
+                  PlanEncryption.SWITCH,
+                  encryption.switchOver(this::restartsApiServer, draft.ids())));
+    }
   }
 
   void verifyCluster(Dependencies unused) {

@@ -12,10 +12,12 @@ import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.Peers;
 import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.hosts.EncryptionState;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.FindRemovals;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -25,6 +27,9 @@ import dev.mainstay.cluster.provision.CheckMtu;
 import dev.mainstay.cluster.provision.CheckPorts;
 import dev.mainstay.cluster.provision.PlanMissingImages;
 import dev.mainstay.cluster.provision.Preflight;
+import dev.mainstay.cluster.secrets.EncryptionGuard;
+import dev.mainstay.cluster.secrets.PlanEncryption;
+import dev.mainstay.cluster.secrets.StoredSecrets;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.upgrade.FindRemovedApis;
@@ -42,6 +47,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.SshSpec;
+import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.time.Duration;
@@ -213,7 +219,8 @@ public final class PlanChanges {
       throws InterruptedException {
     ClusterFacts all = observe.all(wanted);
     StoredFormat.refuseNewer(all);
-    Optional<Rebuild> rebuild = wishes.backup().map(backup -> Rebuild.of(wanted, all, backup));
+    Optional<Rebuild> rebuild =
+        wishes.backup().map(backup -> Rebuild.of(readingSecretsOf(backup, wanted), all, backup));
     rebuild.ifPresent(from ->
         UpgradePath.refuseOtherMinor(
             wanted, from.backup().manifests().getOrDefault("kube-apiserver", "")));
@@ -233,12 +240,15 @@ public final class PlanChanges {
     ChangeGuard.refuseWithoutData(wanted, seen, wishes.replaced());
     ChangeGuard.refuseCorruptData(wanted, seen, wishes.replaced());
     ChangeGuard.refuseUnreachable(wanted, seen);
-    ClusterSpec spec =
+    ClusterSpec file =
         wanted.with(UpgradePath.next(wanted, seen, Bundle.versions(), wishes.replaced()));
     FindRemovals.Found found =
-        new FindRemovals(observe, logins).find(spec, seen, wishes.replaced());
+        new FindRemovals(observe, logins).find(file, seen, wishes.replaced());
     ClusterFacts facts = found.facts();
-    List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
+    ClusterSpec spec =
+        EffectiveSpec.of(
+            wishes.backup().map(backup -> readingSecretsOf(backup, file)).orElse(file), facts);
+    List<Problem> problems = new ArrayList<>(Preflight.check(file, facts));
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     if (problems.stream().noneMatch(Problem::isError)) {
       problems.addAll(new CheckPorts(hosts).check(spec, facts));
@@ -257,7 +267,7 @@ public final class PlanChanges {
             spec,
             facts,
             bundle,
-            new ClusterDescription(spec, manifests),
+            new ClusterDescription(file, manifests),
             wishes.backup().map(ClusterBackup::clusterId).orElseGet(freshId),
             wishes.drainTimeout());
     List<Problem> warnings = new ArrayList<>(problems);
@@ -305,18 +315,34 @@ public final class PlanChanges {
             Peers.of(facts).problems(quorum).forEach(problem -> warnings.add(problem.asWarning())));
     Reboots reboots = Reboots.of(spec, facts, wishes.rebooted(), wishes.rebootsRequired());
     reboots.warning().ifPresent(warnings::add);
+    new EncryptionGuard(hosts).check(file, facts);
+    Optional<PlanEncryption> encryption =
+        EffectiveSpec.managesEncryption(file, facts)
+            ? Optional.of(
+                PlanEncryption.of(spec, facts, new StoredSecrets(hosts).count(spec, facts)))
+            : Optional.empty();
+    encryption.flatMap(PlanEncryption::postponement).ifPresent(warnings::add);
     Plan<Action> plan =
         planner
             .approving(
                 new FindServingRequests(hosts)
                     .step(spec, facts, ofNodes, observe.clock().instant(), warnings))
             .renewing(renewal)
+            .encrypting(encryption)
             .rebuilding(rebuild)
             // once is enough, however many versions the way has
-            .rebooting(spec.equals(wanted) ? reboots.nodes() : Set.of())
+            .rebooting(file.equals(wanted) ? reboots.nodes() : Set.of())
             .plan();
     warnings.addAll(new ReviewPlan(hosts, spec, facts, plan).warnings());
     return new Changes(spec, facts, bundle, manifests, plan, warnings);
+  }
+
+  /** A rebuilt cluster must be able to read the Secrets in its backup, whatever its file says. */
+  private static ClusterSpec readingSecretsOf(ClusterBackup backup, ClusterSpec file) {
+    String manifest = backup.manifests().getOrDefault("kube-apiserver", "");
+    return EncryptionState.parse(Map.of(), manifest).isConfigured()
+        ? file.withDefaults(EncryptionFile.SETTINGS)
+        : file;
   }
 
   /** Those of hosts that are nodes; one that is made anew has none of the cluster's any more. */

@@ -26,6 +26,7 @@ import dev.mainstay.cluster.nodes.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.provision.PlanHosts;
+import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Plan;
 import java.util.EnumMap;
@@ -65,6 +66,8 @@ final class PlanOrder {
               .after(MEMBERS_REMOVED)
               .phase(PlanHosts.CONFIGURE, "configure the hosts")
               .phase(PlanHosts.IMAGES, "import images into containerd"),
+          task(FeaturePlans::distributeEncryptionKeys)
+              .phase(PlanEncryption.KEYS, PlanEncryption.KEYS_TITLE),
           task(FeaturePlans::renewCertificates)
               .when(FeaturePlans::renewalRestoresApi)
               .phases(PlanRenewal.TITLES, CERTIFICATES_RENEWED),
@@ -134,13 +137,15 @@ final class PlanOrder {
           task(FeaturePlans::registerNodes)
               .phase(PlanJoins.REGISTER, "register missing nodes again"),
 
-          // finish through the API; the last two tasks wait for every earlier step
+          // finish through the API; the tasks after the add-ons wait for every earlier step
           task(FeaturePlans::applyAddons)
               .when(FeaturePlans::canInspectAddons)
               .after(API_AVAILABLE, SETTINGS_STORED, NODES_UPDATED, MASTERS_JOINED, NODES_REMOVED)
               .phase(PlanAddons.ADDONS, "apply add-ons and store the configuration"),
           task(FeaturePlans::approveServingCertificates)
               .phase(FindServingRequests.PHASE, "approve kubelet serving certificates"),
+          task(FeaturePlans::switchEncryption)
+              .phase(PlanEncryption.SWITCH, PlanEncryption.SWITCH_TITLE),
           task(FeaturePlans::verifyCluster).phase(VerifyCluster.ID, VerifyCluster.TITLE));
 
   private PlanOrder() {}

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -33,6 +34,7 @@ public final class Planner {
   private Set<NodeName> rebooted = Set.of();
   private Optional<Step<Action>> approval = Optional.empty();
   private Optional<Rebuild> rebuild = Optional.empty();
+  private Optional<PlanEncryption> encryption = Optional.empty();
   private PlanRenewal.Renewal renewal = PlanRenewal.Renewal.NONE;
 
   /** {@code freshId} is the id of the cluster if none exists yet. */
@@ -67,6 +69,12 @@ public final class Planner {
   /** Includes the approval of kubelet serving certificates. */
   Planner approving(Optional<Step<Action>> step) {
     this.approval = step;
+    return this;
+  }
+
+  /** Includes the changes to the encryption of Secrets. */
+  Planner encrypting(Optional<PlanEncryption> changes) {
+    this.encryption = changes;
     return this;
   }
 
@@ -106,7 +114,7 @@ public final class Planner {
             description,
             clusterId,
             drainTimeout,
-            new FeaturePlans.Extras(renewal, approval, rebuild, rebooted));
+            new FeaturePlans.Extras(renewal, approval, rebuild, rebooted, encryption));
     features.refuseUnsafeChanges(guard);
     return PlanOrder.plan(features);
   }

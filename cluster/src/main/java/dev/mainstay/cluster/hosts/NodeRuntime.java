@@ -21,7 +21,8 @@ public record NodeRuntime(
     List<DiskUsage> disks,
     Optional<EtcdCrash> etcdCrash,
     OptionalInt linkMtu,
-    boolean hasNewDropIns) {
+    boolean hasNewDropIns,
+    EncryptionState encryption) {
   public static final NodeRuntime NONE = parse(Map.of(), Map.of());
 
   public NodeRuntime {
@@ -42,7 +43,8 @@ public record NodeRuntime(
         values(lines, "disk").stream().flatMap(line -> DiskUsage.parse(line).stream()).toList(),
         values(lines, "etcd-crash").stream().findFirst().map(EtcdCrash::parse),
         values(lines, "link-mtu").stream().mapToInt(Integer::parseInt).findFirst(),
-        lines.containsKey("new-drop-ins"));
+        lines.containsKey("new-drop-ins"),
+        EncryptionState.parse(lines, manifests.getOrDefault("kube-apiserver", "")));
   }
 
   private static List<String> values(Map<String, List<String>> lines, String key) {

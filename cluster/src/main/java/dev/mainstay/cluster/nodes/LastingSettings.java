@@ -5,6 +5,7 @@ import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.components.EncryptionFile;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class LastingSettings {
   private static final String ISSUER = "service-account-issuer";
-  static final String ENCRYPTION = "encryption-provider-config";
+  static final String ENCRYPTION = EncryptionFile.FLAG;
 
   /** A provider that is no plain text comes first. */
   private static final Pattern ENCRYPTS_FIRST =

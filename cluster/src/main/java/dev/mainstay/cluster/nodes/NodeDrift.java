@@ -12,6 +12,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.components.EncryptionFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,13 @@ public record NodeDrift(
   static NodeDrift asRecorded(
       ClusterSpec spec, NodeSpec node, HostFacts host, Optional<ClusterApi> api) {
     return api.flatMap(ClusterApi::recorded)
-        .map(before -> of(spec.with(before.settings()), node, host, api, true))
+        .map(before -> spec.with(before.settings()))
+        // an interrupted run may have encrypted Secrets without storing its cluster file
+        .map(before ->
+            host.runtime().encryption().isConfigured()
+                ? before.withDefaults(EncryptionFile.SETTINGS)
+                : before)
+        .map(before -> of(before, node, host, api, true))
         .orElseGet(() -> of(spec, node, host, api));
   }
 

@@ -84,6 +84,12 @@ public final class PlanAmendments {
     return abandoned;
   }
 
+  /** Whether the steps restart the API server of {@code master}. */
+  public boolean restartsApiServer(NodeSpec master) {
+    NodeDrift amendment = amendments.get(master.name());
+    return amendment != null && amendment.containers().contains("kube-apiserver");
+  }
+
   /** Whether no node needs any. */
   public boolean areNone() {
     return amendments.values().stream().noneMatch(NodeDrift::isNeeded);

@@ -87,7 +87,10 @@ public final class PlanJoins {
                               .map(from ->
                                   ", using the keys and data of the backup from "
                                       + from.backup().at())
-                              .orElse(""),
+                              .orElse(
+                                  spec.security().encryptSecrets()
+                                      ? ", and generate the key that encrypts Secrets"
+                                      : ""),
                       Disruption.NONE,
                       after,
                       new NodeAction.Initialise(founder, rebuild))));

@@ -305,7 +305,8 @@ public record ClusterApi(
       String file = JSON.readTree(description).path("file").asString("");
       return file.isEmpty()
           ? Optional.empty()
-          : ClusterFile.decodeStored(file, Path.of("recorded"), Path.of("/"));
+          : ClusterFile.decodeStored(file, Path.of("recorded"), Path.of("/"))
+              .map(EffectiveSpec::ofStored);
     } catch (JacksonException torn) {
       return Optional.empty();
     }

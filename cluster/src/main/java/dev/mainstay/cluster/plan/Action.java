@@ -50,6 +50,9 @@ public sealed interface Action {
   /** Actions that change the version or the settings of running nodes. */
   non-sealed interface OfUpgrades extends Action {}
 
+  /** Actions that change how Secrets are encrypted. */
+  non-sealed interface OfSecrets extends Action {}
+
   /** Actions that restore or recover etcd. They never appear in a plan of {@code apply}. */
   non-sealed interface OfEtcd extends Action {}
 

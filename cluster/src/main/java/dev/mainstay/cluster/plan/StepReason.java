@@ -74,6 +74,10 @@ public enum StepReason implements Reason {
   QUORUM_LOST,
   /** The user wants room in etcd's database. */
   DEFRAGMENTATION_ASKED,
+  /** Secrets are not stored as the file specifies, or the masters have different keys. */
+  ENCRYPTION_DIFFERS,
+  /** The user wants Secrets encrypted with a new key. */
+  KEY_ROTATION_ASKED,
   /** The user wants the host back. */
   RESET_ASKED
 }

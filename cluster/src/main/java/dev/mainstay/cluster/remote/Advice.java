@@ -72,6 +72,10 @@ final class Advice {
           Message.of(
               "Repair the webhook, or exempt the kube-system namespace from it. Then run the same"
                   + " command again.");
+      case SECRETS_NOT_REWRITTEN ->
+          Message.of(
+              "All Secrets are still readable. Repair the admission webhook or policy that rejects"
+                  + " the updates, then run the same command again.");
       case UPGRADE_ROLLED_BACK ->
           Message.of(
               "Run %s to check the node, and read the logs in /var/lib/mainstay/log on %s. Fix the"

@@ -5,8 +5,10 @@ import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.cluster.secrets.EncryptionHealth;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -83,12 +85,14 @@ public final class ShowStatus {
   }
 
   /** The same with what it follows from. */
-  public Look look(ClusterSpec spec, Duration patience) throws InterruptedException {
+  public Look look(ClusterSpec file, Duration patience) throws InterruptedException {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
-    ClusterFacts facts = observe(spec, patience, healths, certificates);
+    ClusterFacts facts = observe(file, patience, healths, certificates);
+    ClusterSpec spec = EffectiveSpec.of(file, facts);
     List<Problem> probes = new ArrayList<>(new ProbeKubelets(hosts).check(spec, facts));
     probes.addAll(new MeasureTunnels(hosts).check(spec, facts, healths));
+    probes.addAll(EncryptionHealth.problems(file, facts));
     return new Look(
         facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes));
   }

@@ -1,7 +1,7 @@
 # Makes the first master. Standard input: MODE PATH BASE64 a line (the configuration, and the cluster's keys where it is made anew from a
 # backup). $2: what the cluster file says of kubelet. $3: the restore that prepared the backup's data here, or - for a new cluster.
 # Where there is one, $4: this node's full name; then those of nodes whose machines are gone: the data has them.
-# Needs: clients control-plane failures files input leftovers node restore step-lock write-files
+# Needs: clients control-plane failures files input leftovers node restore secrets/write step-lock write-files
 take_input "$1"
 one_at_a_time
 grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75
@@ -11,6 +11,11 @@ mkdir -p /etc/mainstay/kubeadm /var/lib/mainstay/log
 remember stage started
 write_files
 printf '%s' "$2" > /etc/mainstay/kubelet-settings.yaml
+# A new cluster encrypts Secrets from the start. A rebuilt cluster has received the keys of its backup, if the backup has any.
+if grep -qF $encryption_file /etc/mainstay/kubeadm/init.yaml && [ ! -e $encryption_file ]; then
+  key=$(new_key_line 1)
+  write_providers "$key"$'\n'"$identity_line"
+fi
 forget_idle_bridge
 webhooks=--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook
 patch=/etc/mainstay/patches/kube-apiserver9+json.json

@@ -51,7 +51,13 @@ final class ReviewPlanTest extends PlannerCase {
 
   private static NodeRuntime runtime(StaticPodState staticPods, Set<String> missingImages) {
     return new NodeRuntime(
-        staticPods, missingImages, List.of(), Optional.empty(), OptionalInt.empty(), false);
+        staticPods,
+        missingImages,
+        List.of(),
+        Optional.empty(),
+        OptionalInt.empty(),
+        false,
+        NodeRuntime.NONE.encryption());
   }
 
   @Test

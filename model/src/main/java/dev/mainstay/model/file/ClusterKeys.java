@@ -143,7 +143,8 @@ final class ClusterKeys {
           UPGRADE,
           DeliveryKeys.DELIVERY,
           DeliveryKeys.ARTIFACT_MIRROR,
-          DeliveryKeys.UPSTREAM);
+          DeliveryKeys.UPSTREAM,
+          SecurityKeys.SECRETS);
 
   private ClusterKeys() {}
 }

@@ -22,6 +22,7 @@ import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.UpgradeSpec;
 import dev.mainstay.model.UserPath;
 import dev.mainstay.model.components.ManagedSettings;
@@ -201,6 +202,7 @@ public final class ClusterReader {
     CertificateSpec certificates = certificates(entries);
     UpgradeSpec upgrade = upgrade(entries);
     DeliverySpec delivery = new DeliveryReader(yaml, this::path).read(entries);
+    SecuritySpec security = new SecurityReader(yaml).read(entries);
     nodesReader.refuseLoopback(nodes);
     domain.ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
@@ -218,7 +220,8 @@ public final class ClusterReader {
             certificates,
             etcd.backup(),
             upgrade,
-            delivery));
+            delivery,
+            security));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

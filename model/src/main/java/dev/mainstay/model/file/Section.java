@@ -99,6 +99,20 @@ final class Section {
     return text;
   }
 
+  /** The boolean; empty if it is not set, or after reporting that it is something else. */
+  Optional<Boolean> bool(String name) {
+    Optional<String> text = get(name).flatMap(yaml::text);
+    if (text.isPresent() && !text.get().matches("(?i)true|false")) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          get(name).orElseThrow(),
+          "must be true or false, not \"" + text.get() + "\"",
+          "");
+      return Optional.empty();
+    }
+    return text.map(Boolean::parseBoolean);
+  }
+
   /** The integer; empty if it is not set, or after reporting that it is out of range. */
   Optional<Integer> number(String name) {
     return number(name, key(name).type().minimum());

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  */
 record Type(String words, Map<String, Object> schema, List<Key<?>> keys, String pathToKeys) {
   static final Type STRING = json("string", "string");
+  static final Type BOOLEAN = json("boolean", "boolean");
   static final Type PATH = json("path", "string");
   static final Type DNS_LABEL = matching("DNS label", "^" + NodeName.LABEL + "$");
   static final Type DURATION =

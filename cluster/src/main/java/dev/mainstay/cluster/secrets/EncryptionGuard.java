@@ -1,0 +1,136 @@
+package dev.mainstay.cluster.secrets;
+
+import dev.mainstay.cluster.nodes.NodeError;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.components.EncryptionFile;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Output;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Refuses changes of the encryption configuration after which an API server could not read Secrets.
+ * Changes nothing.
+ */
+public final class EncryptionGuard {
+  private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+  private final RemoteScripts remote;
+
+  public EncryptionGuard(Hosts hosts) {
+    this.remote = new RemoteScripts(hosts);
+  }
+
+  /** Throws {@link Failure.Refused} if it is not safe to apply the cluster file {@code file}. */
+  public void check(ClusterSpec file, ClusterFacts facts) throws InterruptedException {
+    MasterKeys masters = MasterKeys.of(file, facts);
+    refuseChangeOfOwner(file, masters);
+    String wanted = file.settings().apiServerFiles().get(EncryptionFile.FLAG);
+    if (wanted == null || facts.members(file).size() < 2) {
+      return;
+    }
+    Map<NodeSpec, String> paths = new LinkedHashMap<>();
+    masters
+        .states()
+        .forEach((master, state) -> state.flag().ifPresent(path -> paths.put(master, path)));
+    // once a master has the new file, only finishing the change makes the masters agree again
+    if (paths.entrySet().stream()
+        .anyMatch(path ->
+            facts
+                .host(path.getKey().name())
+                .filter(host ->
+                    HostFile.sha256(wanted).equals(host.installed().files().get(path.getValue())))
+                .isPresent())) {
+      return;
+    }
+    boolean allReached =
+        file.masters().stream().allMatch(master -> facts.host(master.name()).isPresent());
+    for (Map.Entry<NodeSpec, String> path : paths.entrySet()) {
+      Output current =
+          remote.look(
+              path.getKey(), "secrets/own-configuration", List.of(path.getValue()), DEADLINE);
+      // apply restores a file that is missing
+      if (current.isSuccess()) {
+        refuseUnreadable(
+            path.getKey(),
+            new OwnConfiguration(current.stdout()),
+            new OwnConfiguration(wanted),
+            allReached);
+      }
+    }
+  }
+
+  private static void refuseChangeOfOwner(ClusterSpec file, MasterKeys masters) {
+    String own =
+        masters.names(
+            state -> state.isForeign() || (state.flag().isPresent() && !state.isConfigured()));
+    if (file.security().encryptSecrets() && !own.isEmpty()) {
+      throw new Failure.Refused(
+          SecretsError.ENCRYPTION_CONFIGURATION_CONFLICT,
+          "secrets.encrypt cannot be turned on while these masters have your own encryption"
+              + " configuration: "
+              + own,
+          "Nothing was changed. First decrypt all Secrets with your own configuration, and apply a cluster file without `apiServer.%s`. If your file is %s, also delete it. Then turn on `secrets.encrypt`."
+              .formatted(EncryptionFile.FLAG, EncryptionFile.PATH));
+    }
+    String flag =
+        file.settings().apiServer().getOrDefault(EncryptionFile.FLAG, EncryptionFile.PATH);
+    String managed =
+        masters.names(
+            state -> state.isConfigured() && state.providers().stream().anyMatch(Providers::isKey));
+    if (!flag.equals(EncryptionFile.PATH) && !managed.isEmpty()) {
+      throw new Failure.Refused(
+          SecretsError.ENCRYPTION_CONFIGURATION_CONFLICT,
+          "apiServer.%s cannot be set while these masters use keys that Mainstay manages: %s"
+              .formatted(EncryptionFile.FLAG, managed),
+          "Nothing was changed. First apply a cluster file without that flag and without"
+              + " `secrets.encrypt`, which decrypts all Secrets. Then add the flag.");
+    }
+  }
+
+  /** Masters get a new file one at a time, so both versions are in use for a while. */
+  private static void refuseUnreadable(
+      NodeSpec master, OwnConfiguration current, OwnConfiguration wanted, boolean allReached) {
+    if (current.isEmpty() || wanted.isEmpty()) {
+      return;
+    }
+    wanted
+        .unreadableFor(current)
+        .ifPresent(resource -> {
+          throw twoSteps(
+              "%s does not have the first provider for %s yet, so it could not read what the other masters write"
+                  .formatted(master.name(), resource),
+              "Add the new key or provider after the current one, and apply that. Then move it to"
+                  + " the first position and apply again.");
+        });
+    current
+        .unreadableFor(wanted)
+        .ifPresent(resource -> {
+          throw twoSteps(
+              "the new file drops the provider with which %s still writes %s"
+                  .formatted(master.name(), resource),
+              "Move the other key or provider to the first position, keep the current one after it,"
+                  + " and apply that. Rewrite the stored objects before you remove the old one.");
+        });
+    if (!allReached && !wanted.writesLike(current)) {
+      throw twoSteps(
+          "the first provider cannot change while a master is unreachable, because that master may"
+              + " not have it yet",
+          "Bring that master back, or replace or remove it. Then run the same command again.");
+    }
+  }
+
+  private static Failure twoSteps(String what, String advice) {
+    return new Failure.Refused(
+        NodeError.ENCRYPTION_NEEDS_TWO_STEPS,
+        "apiServer." + EncryptionFile.FLAG + ": " + what,
+        "Nothing was changed. " + advice);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.mainstay.cluster.secrets;
+
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Counts the Secrets in etcd by the provider that wrote them. Changes nothing. */
+public final class StoredSecrets {
+  private static final Duration DEADLINE = Duration.ofMinutes(10);
+
+  private final Queries queries;
+
+  public StoredSecrets(Hosts hosts) {
+    this.queries = new Queries(hosts);
+  }
+
+  /**
+   * The number of Secrets by provider; empty if no etcd member responds. It needs no API server.
+   */
+  public Optional<Map<String, Integer>> count(ClusterSpec spec, ClusterFacts facts) {
+    List<NodeSpec> masters =
+        spec.masters().stream()
+            .filter(facts::isNode)
+            .sorted(Comparator.comparing(master -> !facts.isReady(master)))
+            .toList();
+    for (NodeSpec master : masters) {
+      List<String> lines =
+          queries.run(master, "secrets/usage", List.of(), DEADLINE).lines().toList();
+      if (lines.contains("end")) {
+        return Optional.of(
+            lines.stream()
+                .filter(line -> line.matches("[0-9]+ .+"))
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(words -> words[1], words -> Integer.parseInt(words[0]))));
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,34 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.SecuritySpec;
+import dev.mainstay.model.components.EncryptionFile;
+import dev.mainstay.model.yaml.YamlFile;
+
+/** Reads the security settings, and reports component settings that conflict with them. */
+final class SecurityReader {
+  private final YamlFile yaml;
+
+  SecurityReader(YamlFile yaml) {
+    this.yaml = yaml;
+  }
+
+  /** The settings of the file whose top level has {@code entries}. */
+  SecuritySpec read(Section entries) {
+    boolean encrypt = entries.section("secrets").bool("encrypt").orElse(false);
+    if (encrypt) {
+      entries
+          .get("apiServer")
+          .flatMap(flags -> yaml.entry(flags, EncryptionFile.FLAG))
+          .ifPresent(flag ->
+              yaml.error(
+                  ClusterFileError.MANAGED_SETTING,
+                  flag,
+                  EncryptionFile.FLAG
+                      + " is set by Mainstay itself, because secrets.encrypt is true",
+                  "To keep your own encryption configuration, remove `secrets.encrypt`. Otherwise,"
+                      + " remove this flag."));
+    }
+    return new SecuritySpec(encrypt);
+  }
+}
