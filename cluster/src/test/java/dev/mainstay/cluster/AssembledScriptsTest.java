@@ -62,6 +62,7 @@ final class AssembledScriptsTest {
           "other-masters",
           "ownership",
           "pods",
+          "private-files",
           "restore-paths",
           "running",
           "runtime",

@@ -1,10 +1,17 @@
 package dev.mainstay.model;
 
+import java.util.Optional;
+
 /**
  * The security settings of a cluster file.
  *
  * @param encryptSecrets whether Secrets are encrypted at rest, with keys that Mainstay manages
+ * @param profile empty if the file does not select one
  */
-public record SecuritySpec(boolean encryptSecrets) {
-  public static final SecuritySpec DEFAULT = new SecuritySpec(false);
+public record SecuritySpec(boolean encryptSecrets, Optional<Profile> profile) {
+  public static final SecuritySpec DEFAULT = new SecuritySpec(false, Optional.empty());
+
+  public Profile profileOrNone() {
+    return profile.orElse(Profile.NONE);
+  }
 }

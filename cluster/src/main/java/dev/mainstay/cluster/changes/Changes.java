@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -77,10 +78,11 @@ public final class Changes {
 
   /**
    * Whether the cluster may still differ from the file after this plan has succeeded: the plan was
-   * made while no API server responded, or it only repairs certificates or images. Plan again then.
+   * made while no API server responded, it only repairs certificates or images, or kubelets need
+   * their certificates before the API servers can verify them. Plan again then.
    */
   public boolean isPartial() {
-    return isOfRepairs || isApiDown();
+    return isOfRepairs || isApiDown() || EffectiveSpec.postponesKubeletVerification(spec);
   }
 
   boolean isOfRepairs() {
@@ -214,7 +216,10 @@ public final class Changes {
             spec.name().value(),
             isOfRepairs
                 ? "this plan contains only the repairs that the nodes need to start"
-                : "no API server responds, so this plan may be incomplete",
+                : isApiDown()
+                    ? "no API server responds, so this plan may be incomplete"
+                    : "the API servers can verify the kubelets only after this plan has given them"
+                        + " serving certificates",
             Message.of("After these steps, %s plans the remaining changes.", mainstay("apply")));
     return Stream.concat(problems.stream(), Stream.of(partial)).toList();
   }

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.PlanAmendments;
 import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.nodes.PlanPermissions;
 import dev.mainstay.cluster.nodes.PlanRemovals;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -345,6 +346,26 @@ final class FeaturePlans {
 
   void registerNodes(Dependencies unused) {
     joins.registerNodes();
+  }
+
+  void restrictFiles(Dependencies after) {
+    for (NodeSpec node : spec.nodes()) {
+      PlanPermissions.step(spec, facts, node)
+          .ifPresent(step ->
+              draft.add(
+                  PlanPermissions.PHASE,
+                  step.alsoAfter(after.all())
+                      .alsoAfter(prepared(node))
+                      .alsoAfter(
+                          stepsOf(
+                              node,
+                              PlanJoins.INIT,
+                              PlanJoins.MASTERS,
+                              PlanJoins.WORKERS,
+                              PlanUpgrade.MASTERS,
+                              PlanUpgrade.WORKERS,
+                              PlanUpgrade.KUBELETS))));
+    }
   }
 
   // finish through the API

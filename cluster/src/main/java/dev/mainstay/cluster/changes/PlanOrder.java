@@ -22,6 +22,7 @@ import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.nodes.PlanAmendments;
 import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.nodes.PlanPermissions;
 import dev.mainstay.cluster.nodes.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.VerifyCluster;
@@ -136,6 +137,9 @@ final class PlanOrder {
               .phase(PlanJoins.WORKERS, "join workers in parallel"),
           task(FeaturePlans::registerNodes)
               .phase(PlanJoins.REGISTER, "register missing nodes again"),
+          task(FeaturePlans::restrictFiles)
+              .after(HOSTS_REBOOTED)
+              .phase(PlanPermissions.PHASE, "restrict file permissions"),
 
           // finish through the API; the tasks after the add-ons wait for every earlier step
           task(FeaturePlans::applyAddons)

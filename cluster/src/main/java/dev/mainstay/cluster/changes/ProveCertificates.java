@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.changes;
 
+import dev.mainstay.cluster.certificates.ServingRequests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeAction;
@@ -106,6 +107,9 @@ public final class ProveCertificates {
                       after.getOrDefault(file, ""),
                       KUBELETS_OWN.stream().anyMatch(file::startsWith)
                           || restored.contains(node.value() + file)
+                          // a certificate from the cluster CA replaces the self-signed one
+                          || (file.startsWith("/var/lib/kubelet/pki/kubelet.")
+                              && ServingRequests.areEnabled(changes.spec()))
                           || (renewed.contains(node) && !isAuthority(file)))));
     }
     return Optional.of(new Proof(all, silent));

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param etcdCrash the error that etcd exited with, if it does not respond
  * @param linkMtu the MTU of the interface that carries flannel's tunnel; empty without a tunnel
  * @param hasNewDropIns whether containerd's drop-ins changed since containerd started
+ * @param permissions those of the files that a security profile restricts, by path
  */
 public record NodeRuntime(
     StaticPodState staticPods,
@@ -22,12 +23,14 @@ public record NodeRuntime(
     Optional<EtcdCrash> etcdCrash,
     OptionalInt linkMtu,
     boolean hasNewDropIns,
-    EncryptionState encryption) {
+    EncryptionState encryption,
+    Map<String, Permissions> permissions) {
   public static final NodeRuntime NONE = parse(Map.of(), Map.of());
 
   public NodeRuntime {
     missingImages = Set.copyOf(missingImages);
     disks = List.copyOf(disks);
+    permissions = Map.copyOf(permissions);
   }
 
   /**
@@ -44,7 +47,8 @@ public record NodeRuntime(
         values(lines, "etcd-crash").stream().findFirst().map(EtcdCrash::parse),
         values(lines, "link-mtu").stream().mapToInt(Integer::parseInt).findFirst(),
         lines.containsKey("new-drop-ins"),
-        EncryptionState.parse(lines, manifests.getOrDefault("kube-apiserver", "")));
+        EncryptionState.parse(lines, manifests.getOrDefault("kube-apiserver", "")),
+        Permissions.parse(values(lines, "permissions")));
   }
 
   private static List<String> values(Map<String, List<String>> lines, String key) {

@@ -54,6 +54,13 @@ public sealed interface NodeAction extends Action.OfNodes {
   /** Points a worker's kubelet to the cluster's endpoint. */
   record PointKubelet(NodeSpec node) implements NodeAction {}
 
+  /**
+   * Sets the file permissions of a security profile.
+   *
+   * @param etcdUser whether the user etcd owns the etcd data directory
+   */
+  record RestrictFiles(NodeSpec node, boolean etcdUser) implements NodeAction {}
+
   /** Closes, on every node, the connections to addresses that nodes no longer have. */
   record CloseStaleConnections(Set<String> addresses) implements NodeAction {}
 

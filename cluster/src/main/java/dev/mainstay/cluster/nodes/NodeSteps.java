@@ -71,6 +71,8 @@ public final class NodeSteps {
       case NodeAction.AmendMaster amendment -> amendMaster.amend(amendment, progress);
       case NodeAction.MoveWorker(NodeSpec node) -> moveWorker(node);
       case NodeAction.PointKubelet(NodeSpec node) -> pointKubelet(node);
+      case NodeAction.RestrictFiles(NodeSpec node, boolean etcdUser) ->
+          restrictFiles(node, etcdUser);
       case NodeAction.CloseStaleConnections(Set<String> addresses) -> closeStale(addresses);
       case NodeAction.Drain drain -> removeNode.drain(drain, progress);
       case NodeAction.RetireMaster retirement -> removeNode.retire(retirement, progress);
@@ -101,6 +103,17 @@ public final class NodeSteps {
         List.of(spec.kubernetesName(node).value(), node.address().value()),
         Stdin.EMPTY,
         MOVING);
+    return true;
+  }
+
+  private boolean restrictFiles(NodeSpec node, boolean etcdUser) throws InterruptedException {
+    remote.run(
+        node,
+        "setting file permissions",
+        "nodes/restrict-files",
+        List.of(node.role().word(), etcdUser ? "etcd" : "-"),
+        Stdin.EMPTY,
+        SHORT);
     return true;
   }
 

@@ -1,24 +1,65 @@
 package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.components.EncryptionFile;
+import dev.mainstay.model.components.ProfileSettings;
+import java.util.List;
 
 /**
  * Adds the component settings that a cluster file implies without listing them. Plans and health
  * checks use the result, but the stored configuration contains only what the user wrote.
  */
 public final class EffectiveSpec {
+  private static final String SIGNED_CERTIFICATE =
+      "/var/lib/kubelet/pki/kubelet-server-current.pem";
+
   private EffectiveSpec() {}
 
   /** The settings that the cluster of {@code file} must run with. */
   public static ClusterSpec of(ClusterSpec file, ClusterFacts facts) {
-    return managesEncryption(file, facts) ? file.withDefaults(EncryptionFile.SETTINGS) : file;
+    ClusterSpec spec = ProfileSettings.addedTo(file, true);
+    if (!canVerifyKubelets(spec, facts)) {
+      spec = ProfileSettings.addedTo(file, false);
+    }
+    return managesEncryption(file, facts) ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
+  }
+
+  /**
+   * Whether the result of {@link #of} leaves the verification of kubelets to a later plan, because
+   * they must first get certificates from the cluster CA.
+   */
+  public static boolean postponesKubeletVerification(ClusterSpec effective) {
+    return !effective.settings().apiServer().containsKey(ProfileSettings.KUBELET_CA)
+        && ProfileSettings.addedTo(effective, true)
+            .settings()
+            .apiServer()
+            .containsKey(ProfileSettings.KUBELET_CA);
+  }
+
+  /** Once an API server verifies kubelets, one node without a certificate does not undo that. */
+  private static boolean canVerifyKubelets(ClusterSpec spec, ClusterFacts facts) {
+    String settings = KubeletSettings.file(spec).sha256();
+    List<HostFacts> nodes =
+        facts.hosts().values().stream().filter(HostFacts::isProvisioned).toList();
+    return nodes.stream()
+            .anyMatch(host ->
+                host.bindings()
+                    .manifests()
+                    .getOrDefault("kube-apiserver", "")
+                    .contains("--" + ProfileSettings.KUBELET_CA + "="))
+        || nodes.stream()
+            .allMatch(host ->
+                settings.equals(host.installed().files().get(HostPaths.KUBELET_SETTINGS))
+                    && host.bindings().fingerprints().containsKey(SIGNED_CERTIFICATE));
   }
 
   /** The settings that the stored configuration {@code file} was applied with. */
   static ClusterSpec ofStored(ClusterSpec file) {
-    return file.security().encryptSecrets() ? file.withDefaults(EncryptionFile.SETTINGS) : file;
+    ClusterSpec spec = ProfileSettings.addedTo(file, true);
+    return file.security().encryptSecrets() ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
   }
 
   /**

@@ -15,6 +15,7 @@ import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.components.ApiServerFlags;
+import dev.mainstay.model.components.ProfileSettings;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
@@ -230,7 +231,8 @@ public final class Observe {
         .registryMirrors()
         .keySet()
         .forEach(registry -> arguments.add(HostPaths.registryMirrors(registry)));
-    spec.settings()
+    ProfileSettings.addedTo(spec, true)
+        .settings()
         .apiServerFiles()
         .keySet()
         .forEach(flag -> arguments.add(ApiServerFlags.path(flag)));

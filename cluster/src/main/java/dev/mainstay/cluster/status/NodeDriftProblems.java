@@ -7,6 +7,7 @@ import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.nodes.NodeDrift;
+import dev.mainstay.cluster.nodes.PlanPermissions;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.provision.HostFiles;
@@ -92,6 +93,7 @@ final class NodeDriftProblems {
         .filter(_ -> facts.doubled(spec, node).isEmpty())
         .ifPresent(move -> differs.add(move.toString()));
     differs.addAll(nodeDrift.phrases());
+    differs.addAll(PlanPermissions.differences(spec, node, host));
     for (StaticPodState.Stale stale : host.staleComponents()) {
       differs.remove(stale.difference());
       problems.add(

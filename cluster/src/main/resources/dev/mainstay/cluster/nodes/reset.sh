@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership step-lock units wipe
+# Needs: digest files hosts-file input leftovers node ownership private-files step-lock units wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -61,6 +61,10 @@ awk '$2 ~ "^(/run/containerd|/run/netns/cni-)" {print $2}' /proc/mounts | sort -
 done
 empty_state
 [ -n "$shared" ] || [ ! -d /var/lib/containerd ] || find /var/lib/containerd -xdev -mindepth 1 -delete 2>/dev/null || true
+if [ -e $etcd_user_created ]; then
+  [ ! -d /var/lib/etcd ] || chown root:root /var/lib/etcd
+  ! getent passwd etcd > /dev/null || userdel etcd || echo "the user etcd was kept, because it cannot be deleted" >&2
+fi
 for folder in /var/lib/etcd /var/lib/kubelet /var/lib/containerd; do
   rmdir "$folder" 2>/dev/null || true
 done

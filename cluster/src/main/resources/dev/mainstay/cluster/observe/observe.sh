@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: faults fingerprints health kubelet-files node observe/network observe/runtime ownership provision/drop-ins secrets/keys
+# Needs: faults fingerprints health kubelet-files node observe/network observe/runtime ownership private-files provision/drop-ins secrets/keys
 set +e
 patience=$1
 shift
@@ -280,6 +280,7 @@ if [ -e /etc/mainstay/stage ]; then
   [ -n "$ready" ] || etcd_crash
   link_mtu
   report_encryption
+  stat -L -c 'permissions %a %U:%G %n' "${kubelet_private_files[@]}" /var/lib/etcd 2> /dev/null
   has_new_drop_ins && say new-drop-ins 1
 fi
 kubelet=/usr/local/bin/kubelet

@@ -19,7 +19,8 @@ make_kubelet_config() {
 assigns_by() { awk '/^[a-zA-Z]/ {on = /^(cpuManager|memoryManager|topologyManager|reserved|kubeReserved|systemReserved)/} on' "$1"; }
 # Installs file $1 as the kubelet's configuration, which takes effect at its next start.
 lay_kubelet_config() {
-  install -m 644 "$1" $config.mainstay-new
+  # Keep the mode, which a security profile may have restricted.
+  install -m "$(stat -c %a $config 2> /dev/null || echo 644)" "$1" $config.mainstay-new
   if [ "$(assigns_by "$1")" != "$(assigns_by $config)" ]; then
     # The kubelet does not start if its saved CPU and memory assignments were made with other settings.
     systemctl stop kubelet.service
@@ -32,6 +33,10 @@ remember_kubelet_settings() {
   install -m 644 "$1/settings.yaml" /etc/mainstay/kubelet-settings.yaml.mainstay-new
   replace_file /etc/mainstay/kubelet-settings.yaml
   rm -f $old
+  # Delete the serving certificate that the kubelet no longer uses. Nothing renews it, so it would be reported when it expires.
+  if ! grep -q '^tlsCertFile:' $config; then
+    if grep -q '^serverTLSBootstrap: true' $config; then rm -f /var/lib/kubelet/pki/kubelet.{crt,key}; else rm -f /var/lib/kubelet/pki/kubelet-server-*.pem; fi
+  fi
   remember_what_kubelet_reads $config
 }
 # Prints how many times systemd has restarted the kubelet after it exited by itself.

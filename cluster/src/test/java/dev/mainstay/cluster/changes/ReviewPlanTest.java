@@ -21,6 +21,7 @@ import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -57,7 +58,8 @@ final class ReviewPlanTest extends PlannerCase {
         Optional.empty(),
         OptionalInt.empty(),
         false,
-        NodeRuntime.NONE.encryption());
+        NodeRuntime.NONE.encryption(),
+        Map.of());
   }
 
   @Test

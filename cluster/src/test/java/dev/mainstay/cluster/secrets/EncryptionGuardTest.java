@@ -117,7 +117,8 @@ final class EncryptionGuardTest {
   @Test
   void managedKeysAndTheUsersOwnDoNotReplaceEachOther() {
     EncryptionGuard guard = new EncryptionGuard(hosts);
-    assertThatThrownBy(() -> guard.check(SPEC.with(new SecuritySpec(true)), mastersWithOwnFile(3)))
+    assertThatThrownBy(() ->
+            guard.check(SPEC.with(new SecuritySpec(true, Optional.empty())), mastersWithOwnFile(3)))
         .hasMessageContaining("your own encryption configuration: m1, m2, m3");
     ClusterFacts managed = new SimulatedMasters(SPEC, bundle).with("key-1-aa", "identity").facts();
     assertThatThrownBy(() -> guard.check(withOwn(configuration(OLD)), managed))

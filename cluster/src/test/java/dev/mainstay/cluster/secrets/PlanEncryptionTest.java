@@ -13,6 +13,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.SecuritySpec;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class PlanEncryptionTest {
   private static final ClusterSpec OFF = Fixture.spec(3, 0);
-  private static final ClusterSpec ON = OFF.with(new SecuritySpec(true));
+  private static final ClusterSpec ON = OFF.with(new SecuritySpec(true, Optional.empty()));
   private static final String KEY = "key-1-aa";
   private static final int ALL = 1000;
 

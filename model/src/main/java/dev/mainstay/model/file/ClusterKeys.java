@@ -144,7 +144,8 @@ final class ClusterKeys {
           DeliveryKeys.DELIVERY,
           DeliveryKeys.ARTIFACT_MIRROR,
           DeliveryKeys.UPSTREAM,
-          SecurityKeys.SECRETS);
+          SecurityKeys.SECRETS,
+          SecurityKeys.PROFILE);
 
   private ClusterKeys() {}
 }

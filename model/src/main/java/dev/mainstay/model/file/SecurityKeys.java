@@ -4,7 +4,9 @@ import static dev.mainstay.model.file.Key.key;
 import static dev.mainstay.model.file.Key.section;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Profile;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Declares the keys for the security of a cluster. */
 final class SecurityKeys {
@@ -24,6 +26,20 @@ final class SecurityKeys {
                           "The API servers restart one at a time. Mainstay then encrypts or"
                               + " decrypts all existing Secrets.")
                       .storedAs(spec -> spec.security().encryptSecrets())));
+
+  static final Key<ClusterSpec> PROFILE =
+      key(
+              "profile",
+              Type.choice(Stream.of(Profile.values()).map(Profile::word).toList()),
+              "A [security profile](../security.md#security-profiles). With `cis`, the cluster"
+                  + " passes the automated checks of the CIS Kubernetes Benchmark 1.12, and a"
+                  + " setting that contradicts them is an error.")
+          .defaultRule("`none`.")
+          .example("profile: cis")
+          .onChange(
+              "The control plane components and the kubelets restart, one node at a time. Pods keep"
+                  + " running.")
+          .storedAs(spec -> spec.security().profile().map(Profile::word));
 
   private SecurityKeys() {}
 }

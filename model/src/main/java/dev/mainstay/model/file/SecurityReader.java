@@ -1,9 +1,13 @@
 package dev.mainstay.model.file;
 
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.Profile;
 import dev.mainstay.model.SecuritySpec;
+import dev.mainstay.model.components.CisRules;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.yaml.YamlFile;
+import java.util.Locale;
+import java.util.Optional;
 
 /** Reads the security settings, and reports component settings that conflict with them. */
 final class SecurityReader {
@@ -29,6 +33,11 @@ final class SecurityReader {
                   "To keep your own encryption configuration, remove `secrets.encrypt`. Otherwise,"
                       + " remove this flag."));
     }
-    return new SecuritySpec(encrypt);
+    Optional<Profile> profile =
+        entries.text("profile").map(word -> Profile.valueOf(word.toUpperCase(Locale.ROOT)));
+    if (profile.equals(Optional.of(Profile.CIS))) {
+      CisRules.check(yaml, entries.all());
+    }
+    return new SecuritySpec(encrypt, profile);
   }
 }

@@ -1,0 +1,109 @@
+package dev.mainstay.cluster.changes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.FakeHost;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.cluster.hosts.NodeRuntime;
+import dev.mainstay.cluster.nodes.PlanPermissions;
+import dev.mainstay.cluster.observe.EffectiveSpec;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.Profile;
+import dev.mainstay.model.SecuritySpec;
+import dev.mainstay.model.components.ProfileSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ProfileTest extends PlannerCase {
+  private static final ClusterSpec CIS =
+      SPEC.with(new SecuritySpec(false, Optional.of(Profile.CIS)));
+
+  ProfileTest(@TempDir Path folder) {
+    super(folder);
+  }
+
+  private static ClusterSpec effective(ClusterSpec file, FakeHost... hosts) {
+    return EffectiveSpec.of(
+        file, Fixture.facts(Stream.of(hosts).map(FakeHost::facts).toList(), Optional.empty()));
+  }
+
+  private static void signKubelet(FakeHost host) {
+    host.files.put(HostPaths.KUBELET_SETTINGS, KubeletSettings.file(effective(CIS)).sha256());
+    host.fingerprints.put("/var/lib/kubelet/pki/kubelet-server-current.pem", "digest");
+  }
+
+  @Test
+  void aNewClusterVerifiesKubeletsFromTheStart() {
+    ClusterSpec spec = effective(CIS, host("m1"));
+    assertThat(spec.settings().apiServer()).containsKey(ProfileSettings.KUBELET_CA);
+    assertThat(EffectiveSpec.postponesKubeletVerification(spec)).isFalse();
+  }
+
+  @Test
+  void aRunningClusterVerifiesKubeletsOnlyOnceAllHaveCertificates() {
+    FakeHost[] hosts = allFinished();
+    for (FakeHost host : hosts) {
+      ClusterSpec spec = effective(CIS, hosts);
+      assertThat(spec.settings().apiServer()).doesNotContainKey(ProfileSettings.KUBELET_CA);
+      assertThat(spec.settings().kubelet()).containsEntry("serverTLSBootstrap", true);
+      assertThat(EffectiveSpec.postponesKubeletVerification(spec)).isTrue();
+      signKubelet(host);
+    }
+    assertThat(effective(CIS, hosts).settings().apiServer())
+        .containsKey(ProfileSettings.KUBELET_CA);
+  }
+
+  @Test
+  void aNodeThatLosesItsCertificateDoesNotTurnTheVerificationOff() {
+    FakeHost[] hosts = allFinished();
+    hosts[0].manifests.put("kube-apiserver", "- --kubelet-certificate-authority=/ca.crt");
+    assertThat(effective(CIS, hosts).settings().apiServer())
+        .containsKey(ProfileSettings.KUBELET_CA);
+  }
+
+  @Test
+  void theUsersAuditPolicyReplacesThatOfTheProfile() {
+    ComponentSettings own =
+        new ComponentSettings(
+            Map.of(),
+            Map.of("audit-policy-file", "/etc/kubernetes/pki/audit.yaml"),
+            ComponentSettings.ContainerdSettings.NONE);
+    ComponentSettings settings = effective(CIS.with(own)).settings();
+    assertThat(settings.apiServer()).containsAllEntriesOf(own.apiServer());
+    assertThat(settings.apiServerFiles()).isEmpty();
+  }
+
+  @Test
+  void theStoredConfigurationImpliesTheSameSettings() {
+    assertThat(Fixture.api(CIS, bundle).recorded().orElseThrow().settings())
+        .isEqualTo(effective(CIS).settings());
+  }
+
+  @Test
+  void permissionsAreSetAfterAJoinAndWhereTheyDiffer() {
+    FakeHost[] hosts = allFinished();
+    hosts[0].runtime =
+        NodeRuntime.parse(Map.of("permissions", List.of("700 root:root /var/lib/etcd")), Map.of());
+    hosts[1].runtime =
+        NodeRuntime.parse(Map.of("permissions", List.of("700 etcd:etcd /var/lib/etcd")), Map.of());
+    hosts[3].runtime =
+        NodeRuntime.parse(Map.of("permissions", List.of("755 root:root /var/lib/etcd")), Map.of());
+    hosts[4] = host("w2");
+    Plan<Action> plan = plan(CIS, Optional.of(Fixture.api(CIS, bundle)), hosts);
+    assertThat(Plans.ids(plan))
+        .filteredOn(id -> id.startsWith(PlanPermissions.PHASE))
+        .containsExactly("nodes/permissions/m1", "nodes/permissions/w2");
+    assertThat(Plans.waits(plan, "nodes/permissions/w2", "workers/join/w2")).isTrue();
+  }
+}

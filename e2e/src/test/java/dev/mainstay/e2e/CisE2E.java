@@ -1,0 +1,121 @@
+package dev.mainstay.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.playground.PlaygroundProgress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Hardens a small running cluster, which then stays compliant through its life cycle. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class CisE2E {
+  private static final Cluster CLUSTER = new Cluster("cis", Program.here());
+  private static final Path FILE = CLUSTER.playground.clusterFile();
+  private static final Secrets SECRETS = new Secrets(CLUSTER);
+  private static final List<String> MASTERS = List.of("m1");
+  private static final List<String> NODES = List.of("m1", "w1");
+  private static final String HARDENED = "profile: cis\nsecrets: {encrypt: true}\n";
+
+  @BeforeAll
+  static void makeHosts() {
+    CLUSTER.down();
+    CLUSTER.playground.up(
+        PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
+  }
+
+  @AfterAll
+  static void removeHosts() {
+    CLUSTER.down();
+  }
+
+  private static Result succeeds(String... arguments) {
+    Result result = CLUSTER.mainstay(arguments);
+    assertThat(result.exit()).as(result.toString()).isZero();
+    return result;
+  }
+
+  private static void isHardened() {
+    CisChecks.pass(CLUSTER, MASTERS, NODES);
+    SECRETS.areEncrypted(MASTERS);
+  }
+
+  private static String backup() {
+    return FILE.resolveSibling("plain.db").toString();
+  }
+
+  @Test
+  @Tag("long")
+  @Order(1)
+  void oneApplyHardensARunningCluster() throws IOException {
+    String file = Files.readString(FILE);
+    Files.writeString(FILE, file + "profile: none\n");
+    succeeds("apply", "--yes");
+    SECRETS.create("early");
+    succeeds("etcd", "backup", "--out", backup());
+
+    Files.writeString(FILE, file + HARDENED);
+    Result apply = succeeds("apply", "--yes");
+    assertThat(apply.out())
+        .containsSubsequence("certificates/serving", "kubelet-certificate-authority");
+    isHardened();
+    CLUSTER.applyChangesNothing();
+    assertThat(CLUSTER.isHealthy().path("problems")).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  @Order(2)
+  void itStaysHardenedAfterRestoringAnOlderBackup() {
+    succeeds("etcd", "restore", backup(), "--yes");
+    CisChecks.pass(CLUSTER, MASTERS, NODES);
+    assertThat(SECRETS.storedWith()).contains(Secrets.PLAIN);
+    CLUSTER.applyTwice();
+    isHardened();
+    SECRETS.isReadable("early", MASTERS);
+  }
+
+  @Test
+  @Tag("long")
+  @Order(3)
+  void itStaysHardenedAfterReconfiguringTheKubelets() throws IOException {
+    Files.writeString(FILE, Files.readString(FILE) + "kubelet: {maxPods: 77}\n");
+    CLUSTER.applyTwice();
+    isHardened();
+  }
+
+  @Test
+  @Tag("long")
+  @Order(4)
+  void itStaysHardenedAfterAnUpgrade() throws IOException {
+    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    Files.writeString(
+        FILE,
+        Files.readString(FILE)
+            .replaceFirst("(?m)^kubernetes: .*$", "kubernetes: " + UpgradeE2E.NEXT));
+    CLUSTER.applyTwice();
+    isHardened();
+    SECRETS.isReadable("early", MASTERS);
+  }
+
+  @Test
+  @Tag("long")
+  @Order(5)
+  void aResetDeletesTheKeyAndTheEtcdUser() {
+    succeeds("reset", "--yes");
+    assertThat(
+            CLUSTER.on(
+                "m1",
+                "getent passwd etcd; getent group etcd; ls -d /etc/kubernetes 2> /dev/null; true"))
+        .isEmpty();
+  }
+}
