@@ -50,7 +50,10 @@ final class MoveE2E {
     return all;
   }
 
-  /** Every certificate and key of a host, by other means than the program's. */
+  /**
+   * Every certificate and key of a host, except the kubelet's serving certificate, which contains
+   * its address.
+   */
   private static String certificates(String host) {
     return CLUSTER.on(
         host,
@@ -58,7 +61,7 @@ final class MoveE2E {
         cd /etc/kubernetes
         for file in *.conf; do echo "$file $(grep -- -data: $file | md5sum)"; done
         find pki -type f 2>/dev/null | sort | xargs -r md5sum
-        md5sum /var/lib/kubelet/pki/kubelet.*
+        md5sum /var/lib/kubelet/pki/kubelet-client-current.pem
         """);
   }
 
@@ -152,7 +155,14 @@ final class MoveE2E {
         .containsExactly(leader);
     JsonNode proof = applied.json().path("certificates");
     assertThat(proof.path("compared").asInt()).isGreaterThan(80);
-    assertThat(proof.path("changed").asInt(-1)).isZero();
+    assertThat(
+            proof
+                .path("fingerprints")
+                .valueStream()
+                .filter(file -> !file.path("before").equals(file.path("after")))
+                .map(file -> file.path("file").asString("")))
+        .isNotEmpty()
+        .containsOnly("/var/lib/kubelet/pki/kubelet-server-current.pem");
     assertThat(proof.path("fingerprints").get(0).path("before").asString(""))
         .hasSize(64)
         .isEqualTo(proof.path("fingerprints").get(0).path("after").asString(""));

@@ -45,6 +45,23 @@ final class SecurityE2E {
   }
 
   @Test
+  @Order(0)
+  void aNewClusterHasTheBaselineProfile() {
+    for (String master : SharedCluster.MASTERS) {
+      assertThat(
+              CLUSTER
+                  .on(master, "ps -ww -o args= -C kube-apiserver,kube-controller,kube-scheduler")
+                  .lines())
+          .hasSize(3)
+          .allMatch(command -> command.contains("--profiling=false"))
+          .anyMatch(command -> command.contains("--kubelet-certificate-authority="));
+    }
+    assertThat(CLUSTER.on("w1", "stat -c %a /var/lib/kubelet/config.yaml")).isEqualTo("600\n");
+    assertThat(CLUSTER.kubectl("get --raw /api/v1/nodes/w1.shared.internal/proxy/healthz"))
+        .isEqualTo("ok");
+  }
+
+  @Test
   @Order(1)
   void oneApplyEncryptsExistingSecretsAndTheKeyCanBeRotated() throws IOException {
     SECRETS.create("early");

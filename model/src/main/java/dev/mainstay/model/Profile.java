@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum Profile {
   /** The defaults of kubeadm. */
   NONE,
+  /** The settings of the CIS Kubernetes Benchmark that do not affect workloads. */
+  BASELINE,
   /** Everything that the automated checks of the CIS Kubernetes Benchmark require. */
   CIS;
 

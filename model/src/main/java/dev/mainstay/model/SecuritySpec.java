@@ -11,6 +11,11 @@ import java.util.Optional;
 public record SecuritySpec(boolean encryptSecrets, Optional<Profile> profile) {
   public static final SecuritySpec DEFAULT = new SecuritySpec(false, Optional.empty());
 
+  /** These settings, with {@code fallback} if they select no profile. */
+  public SecuritySpec withDefault(Optional<Profile> fallback) {
+    return new SecuritySpec(encryptSecrets, profile.or(() -> fallback));
+  }
+
   public Profile profileOrNone() {
     return profile.orElse(Profile.NONE);
   }

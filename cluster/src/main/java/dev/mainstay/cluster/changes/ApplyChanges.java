@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.cluster.nodes.KnownLogins;
 import dev.mainstay.cluster.observe.Observe;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -107,8 +107,7 @@ public final class ApplyChanges {
   /** Plans without taking the lock, for a caller that only shows the plan. */
   public Changes plan(ClusterSpec spec, PlanChanges.BundleSource bundle, Request request)
       throws InterruptedException {
-    return new PlanChanges(
-            hosts, clock, () -> UUID.randomUUID().toString(), new KnownLogins(home.logins()).all())
+    return new PlanChanges(hosts, clock, ClusterIds::generate, new KnownLogins(home.logins()).all())
         .plan(spec, bundle, request.wishes())
         .only(request.only());
   }

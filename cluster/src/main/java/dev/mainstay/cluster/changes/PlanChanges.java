@@ -245,9 +245,12 @@ public final class PlanChanges {
     FindRemovals.Found found =
         new FindRemovals(observe, logins).find(file, seen, wishes.replaced());
     ClusterFacts facts = found.facts();
+    String newId = wishes.backup().map(ClusterBackup::clusterId).orElseGet(freshId);
     ClusterSpec spec =
         EffectiveSpec.of(
-            wishes.backup().map(backup -> readingSecretsOf(backup, file)).orElse(file), facts);
+            wishes.backup().map(backup -> readingSecretsOf(backup, file)).orElse(file),
+            facts,
+            newId);
     List<Problem> problems = new ArrayList<>(Preflight.check(file, facts));
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     if (problems.stream().noneMatch(Problem::isError)) {
@@ -268,7 +271,7 @@ public final class PlanChanges {
             facts,
             bundle,
             new ClusterDescription(file, manifests),
-            wishes.backup().map(ClusterBackup::clusterId).orElseGet(freshId),
+            newId,
             wishes.drainTimeout());
     List<Problem> warnings = new ArrayList<>(problems);
     warnings.addAll(renewal.problems());

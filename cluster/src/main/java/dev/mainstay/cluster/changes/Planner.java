@@ -2,7 +2,6 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.PlanRenewal;
-import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -50,13 +49,7 @@ public final class Planner {
     this.bundle = bundle;
     this.description = description;
     this.drainTimeout = drainTimeout;
-    this.clusterId =
-        facts.hosts().values().stream()
-            .sorted((a, b) -> b.stage().compareTo(a.stage()))
-            .flatMap(host -> host.identity().stream())
-            .map(NodeIdentity::clusterId)
-            .findFirst()
-            .orElse(freshId);
+    this.clusterId = facts.clusterId().orElse(freshId);
     this.guard = new ChangeGuard(spec, facts, description, clusterId);
   }
 

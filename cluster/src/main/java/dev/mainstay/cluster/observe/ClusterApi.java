@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
@@ -302,11 +303,12 @@ public record ClusterApi(
       return Optional.empty();
     }
     try {
-      String file = JSON.readTree(description).path("file").asString("");
+      JsonNode document = JSON.readTree(description);
+      String file = document.path("file").asString("");
       return file.isEmpty()
           ? Optional.empty()
           : ClusterFile.decodeStored(file, Path.of("recorded"), Path.of("/"))
-              .map(EffectiveSpec::ofStored);
+              .map(spec -> EffectiveSpec.ofStored(spec, document.path("clusterId").asString("")));
     } catch (JacksonException torn) {
       return Optional.empty();
     }

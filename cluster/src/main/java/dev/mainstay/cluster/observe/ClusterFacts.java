@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
+import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -201,6 +202,15 @@ public record ClusterFacts(
   /** Whether there is a cluster, as far as hosts that answer know. */
   public boolean clusterExists() {
     return hosts.values().stream().anyMatch(HostFacts::isNode);
+  }
+
+  /** The cluster's ID according to the most advanced host; empty if no host has one yet. */
+  public Optional<String> clusterId() {
+    return hosts.values().stream()
+        .sorted(Comparator.comparing(HostFacts::stage).reversed())
+        .flatMap(host -> host.identity().stream())
+        .map(NodeIdentity::clusterId)
+        .findFirst();
   }
 
   /** The master that makes the cluster, or made it, or stands for it. */

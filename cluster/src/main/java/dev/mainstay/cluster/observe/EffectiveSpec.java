@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KubeletSettings;
@@ -20,9 +21,15 @@ public final class EffectiveSpec {
 
   /** The settings that the cluster of {@code file} must run with. */
   public static ClusterSpec of(ClusterSpec file, ClusterFacts facts) {
-    ClusterSpec spec = ProfileSettings.addedTo(file, true);
+    return of(file, facts, "");
+  }
+
+  /** The same for a plan, which gives the cluster the ID {@code freshId} if no host has one yet. */
+  public static ClusterSpec of(ClusterSpec file, ClusterFacts facts, String freshId) {
+    ClusterSpec selected = withDefaultProfile(file, facts.clusterId().orElse(freshId));
+    ClusterSpec spec = ProfileSettings.addedTo(selected, true);
     if (!canVerifyKubelets(spec, facts)) {
-      spec = ProfileSettings.addedTo(file, false);
+      spec = ProfileSettings.addedTo(selected, false);
     }
     return managesEncryption(file, facts) ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
   }
@@ -57,8 +64,8 @@ public final class EffectiveSpec {
   }
 
   /** The settings that the stored configuration {@code file} was applied with. */
-  static ClusterSpec ofStored(ClusterSpec file) {
-    ClusterSpec spec = ProfileSettings.addedTo(file, true);
+  static ClusterSpec ofStored(ClusterSpec file, String clusterId) {
+    ClusterSpec spec = ProfileSettings.addedTo(withDefaultProfile(file, clusterId), true);
     return file.security().encryptSecrets() ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
   }
 
@@ -74,5 +81,9 @@ public final class EffectiveSpec {
                 .filter(HostFacts::isNode)
                 .map(host -> host.runtime().encryption())
                 .anyMatch(state -> state.isConfigured() || !state.providers().isEmpty()));
+  }
+
+  private static ClusterSpec withDefaultProfile(ClusterSpec file, String clusterId) {
+    return file.with(file.security().withDefault(ClusterIds.defaultProfile(clusterId)));
   }
 }

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.NodeRuntime;
+import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.PlanPermissions;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
@@ -21,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +94,49 @@ final class ProfileTest extends PlannerCase {
   void theStoredConfigurationImpliesTheSameSettings() {
     assertThat(Fixture.api(CIS, bundle).recorded().orElseThrow().settings())
         .isEqualTo(effective(CIS).settings());
+  }
+
+  @Test
+  void aNewClusterGetsTheBaselineAndAnExistingOneDoesNotChange() {
+    ClusterFacts empty = Fixture.facts(List.of(host("m1").facts()), Optional.empty());
+    ClusterSpec created = EffectiveSpec.of(SPEC, empty, ClusterIds.generate());
+    assertThat(created.settings().apiServer())
+        .containsOnlyKeys("profiling", ProfileSettings.KUBELET_CA);
+    assertThat(created.settings().kubelet()).containsEntry("serverTLSBootstrap", true);
+
+    ClusterFacts existing =
+        Fixture.facts(List.of(host("m1", Stage.STARTED).facts()), Optional.empty());
+    assertThat(EffectiveSpec.of(SPEC, existing, ClusterIds.generate())).isEqualTo(SPEC);
+    assertThat(ClusterIds.defaultProfile(UUID.randomUUID().toString())).isEmpty();
+  }
+
+  @Test
+  void theBaselineFollowsFromAnyHostAndFromTheStoredConfiguration() {
+    String id = ClusterIds.generate();
+    FakeHost worker = host("w1");
+    worker.identity = Optional.of(new NodeIdentity(id, "demo", "w1", "worker", ""));
+    ClusterSpec spec = effective(SPEC, host("m1"), worker);
+    assertThat(spec.security().profile()).contains(Profile.BASELINE);
+
+    String stored = Fixture.api(SPEC, bundle).description().replace(Fixture.ID, id);
+    assertThat(ClusterApi.recordedIn(stored).orElseThrow().settings()).isEqualTo(spec.settings());
+  }
+
+  @Test
+  void explicitSettingsOverrideTheBaseline() {
+    ClusterFacts empty = Fixture.facts(List.of(), Optional.empty());
+    ComponentSettings own =
+        new ComponentSettings(
+            Map.of("serverTLSBootstrap", false),
+            Map.of("profiling", "true"),
+            ComponentSettings.ContainerdSettings.NONE);
+    ClusterSpec spec = EffectiveSpec.of(SPEC.with(own), empty, ClusterIds.generate());
+    assertThat(spec.settings().apiServer()).isEqualTo(own.apiServer());
+    assertThat(spec.settings().kubelet()).isEqualTo(own.kubelet());
+    assertThat(EffectiveSpec.postponesKubeletVerification(spec)).isFalse();
+
+    ClusterSpec none = SPEC.with(new SecuritySpec(false, Optional.of(Profile.NONE)));
+    assertThat(EffectiveSpec.of(none, empty, ClusterIds.generate())).isEqualTo(none);
   }
 
   @Test

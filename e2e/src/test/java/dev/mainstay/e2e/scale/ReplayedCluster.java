@@ -1,5 +1,6 @@
 package dev.mainstay.e2e.scale;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.BundleCache;
@@ -8,6 +9,8 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
@@ -16,6 +19,7 @@ import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,8 @@ import tools.jackson.databind.util.RawValue;
  */
 final class ReplayedCluster {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String SERVING_CERTIFICATE =
+      "certificate /var/lib/kubelet/pki/kubelet-server-current.pem";
   private static final String NOW = "@now@";
   private static final String HOSTS_FILE = "@hosts-file@";
 
@@ -78,7 +84,19 @@ final class ReplayedCluster {
     }
     return recorded.contains("\nnodes ")
         ? decoded(decoded(recorded, "nodes", this::nodes), "description", this::description)
-        : recorded;
+        : value(recorded, SERVING_CERTIFICATE, der -> withAddress(der, node));
+  }
+
+  /** Replaces the IPv4 address in a certificate. Mainstay does not check the signature. */
+  private String withAddress(String base64, NodeSpec node) {
+    String der = new String(Base64.getDecoder().decode(base64), ISO_8859_1);
+    return Base64.getEncoder()
+        .encodeToString(
+            der.replace(encodedAddress(model(node)), encodedAddress(node)).getBytes(ISO_8859_1));
+  }
+
+  private static String encodedAddress(NodeSpec node) {
+    return new String(InetAddress.ofLiteral(node.address().value()).getAddress(), ISO_8859_1);
   }
 
   private static String machineId(NodeSpec node) {
@@ -96,11 +114,14 @@ final class ReplayedCluster {
     hostsFiles.put(model.name().value(), facts.network().hostsFile());
     String clusterId = facts.identity().map(NodeIdentity::clusterId).orElseThrow();
     ProxyConfig.Mode mode = node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS;
+    ClusterSpec effective =
+        EffectiveSpec.of(
+            large, new ClusterFacts(Map.of(node.name(), facts), Map.of(), Optional.empty()));
     String answer =
         recorded
             .replace(model.address() + "\n", node.address() + "\n")
             .replace(" " + model.address() + " ", " " + node.address() + " ");
-    for (HostFile file : HostFiles.of(large, node, facts, clusterId, Optional.empty(), mode)) {
+    for (HostFile file : HostFiles.of(effective, node, facts, clusterId, Optional.empty(), mode)) {
       String there = facts.installed().files().getOrDefault(file.path(), "");
       answer =
           answer.replace(

@@ -18,8 +18,6 @@ public final class CisRules {
    */
   private record Rule(String path, String requirement, Predicate<String> accepts) {}
 
-  private static final String ROTATION = "RotateKubeletServerCertificate";
-
   private static final List<Rule> RULES =
       List.of(
           is("apiServer.profiling", "false"),
@@ -43,13 +41,13 @@ public final class CisRules {
           is("controllerManager.profiling", "false"),
           is("controllerManager.use-service-account-credentials", "true"),
           is("controllerManager.bind-address", "127.0.0.1"),
-          excludes("controllerManager.feature-gates", ROTATION + "=false"),
+          excludes("controllerManager.feature-gates", ProfileSettings.ROTATION + "=false"),
           is("scheduler.profiling", "false"),
           is("scheduler.bind-address", "127.0.0.1"),
           is("etcd.flags.auto-tls", "false"),
           is("etcd.flags.peer-auto-tls", "false"),
           is("kubelet." + ProfileSettings.BOOTSTRAP, "true"),
-          is("kubelet.featureGates." + ROTATION, "true"),
+          is("kubelet.featureGates." + ProfileSettings.ROTATION, "true"),
           unset("kubelet.tlsCertFile"),
           is("kubelet.authentication.anonymous.enabled", "false"),
           is("kubelet.authorization.mode", "Webhook"),

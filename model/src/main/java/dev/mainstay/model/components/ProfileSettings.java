@@ -14,6 +14,8 @@ public final class ProfileSettings {
 
   static final String BOOTSTRAP = "serverTLSBootstrap";
 
+  static final String ROTATION = "RotateKubeletServerCertificate";
+
   private static final String POLICY_FLAG = "audit-policy-file";
 
   /** It records no request bodies, because they may contain Secrets. */
@@ -47,23 +49,36 @@ public final class ProfileSettings {
     }
     Map<String, String> noProfiling = Map.of("profiling", "false");
     Map<String, String> apiServer = new HashMap<>(noProfiling);
-    if (verifiesKubelets) {
+    boolean signsKubelets = allowsBootstrap(spec.settings().kubelet());
+    if (signsKubelets && verifiesKubelets) {
       apiServer.put(KUBELET_CA, "/etc/kubernetes/pki/ca.crt");
     }
-    apiServer.put(POLICY_FLAG, ApiServerFlags.path(POLICY_FLAG));
-    apiServer.put("audit-log-path", "/var/log/kubernetes/audit/audit.log");
-    apiServer.put("audit-log-maxage", "30");
-    apiServer.put("audit-log-maxbackup", "10");
-    apiServer.put("audit-log-maxsize", "100");
-    apiServer.put("service-account-extend-token-expiration", "false");
+    Map<String, String> files = new HashMap<>();
+    if (spec.security().profileOrNone() == Profile.CIS) {
+      files.put(POLICY_FLAG, POLICY);
+      apiServer.put(POLICY_FLAG, ApiServerFlags.path(POLICY_FLAG));
+      apiServer.put("audit-log-path", "/var/log/kubernetes/audit/audit.log");
+      apiServer.put("audit-log-maxage", "30");
+      apiServer.put("audit-log-maxbackup", "10");
+      apiServer.put("audit-log-maxsize", "100");
+      apiServer.put("service-account-extend-token-expiration", "false");
+    }
     return spec.withDefaults(
         new ComponentSettings(
-            Map.of(BOOTSTRAP, true),
+            signsKubelets ? Map.of(BOOTSTRAP, true) : Map.of(),
             apiServer,
-            Map.of(POLICY_FLAG, POLICY),
+            files,
             Map.of(),
             ComponentSettings.ContainerdSettings.NONE,
             Map.of(),
             Map.of(Controller.MANAGER, noProfiling, Controller.SCHEDULER, noProfiling)));
+  }
+
+  /** Whether the user's kubelet settings leave the serving certificate to the cluster CA. */
+  private static boolean allowsBootstrap(Map<String, Object> kubelet) {
+    return !Boolean.FALSE.equals(kubelet.get(BOOTSTRAP))
+        && !kubelet.containsKey("tlsCertFile")
+        && !(kubelet.get("featureGates") instanceof Map<?, ?> gates
+            && Boolean.FALSE.equals(gates.get(ROTATION)));
   }
 }

@@ -34,7 +34,9 @@ final class SecurityKeys {
               "A [security profile](../security.md#security-profiles). With `cis`, the cluster"
                   + " passes the automated checks of the CIS Kubernetes Benchmark 1.12, and a"
                   + " setting that contradicts them is an error.")
-          .defaultRule("`none`.")
+          .defaultRule(
+              "`baseline` for a new cluster. A cluster that was created before profiles existed"
+                  + " keeps `none`.")
           .example("profile: cis")
           .onChange(
               "The control plane components and the kubelets restart, one node at a time. Pods keep"

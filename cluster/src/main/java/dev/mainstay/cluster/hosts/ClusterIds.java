@@ -1,0 +1,33 @@
+package dev.mainstay.cluster.hosts;
+
+import dev.mainstay.model.Profile;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Generates cluster IDs. An ID also records which defaults applied when its cluster was created,
+ * because it is the only value that every host, the stored configuration and every backup contain.
+ * Releases without security profiles generated UUIDs of version 4.
+ */
+public final class ClusterIds {
+  /** RFC 9562 reserves this version for UUIDs with an application-specific meaning. */
+  private static final char VERSION = '8';
+
+  private static final int VERSION_INDEX = 14;
+
+  private ClusterIds() {}
+
+  /** A random ID for a new cluster. */
+  public static String generate() {
+    StringBuilder id = new StringBuilder(UUID.randomUUID().toString());
+    id.setCharAt(VERSION_INDEX, VERSION);
+    return id.toString();
+  }
+
+  /** The profile that the cluster with this ID has unless its file selects one. */
+  public static Optional<Profile> defaultProfile(String id) {
+    return id.length() > VERSION_INDEX && id.charAt(VERSION_INDEX) == VERSION
+        ? Optional.of(Profile.BASELINE)
+        : Optional.empty();
+  }
+}
