@@ -21,6 +21,7 @@ import dev.mainstay.cluster.etcd.RestoreEtcd;
 import dev.mainstay.cluster.etcd.UndoEtcd;
 import dev.mainstay.cluster.nodes.ResetCluster;
 import dev.mainstay.cluster.rotation.RotateCas;
+import dev.mainstay.cluster.secrets.RotateKey;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.Phase;
@@ -141,10 +142,12 @@ final class ArchitectureTest {
           Map.entry(
               "upgrade", List.of("nodes", "plan", "lock", "observe", "hosts", "kubeadm", "remote")),
           Map.entry("rotation", List.of("certificates", "plan", "observe", "kubeadm", "remote")),
+          Map.entry("secrets", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
               List.of(
+                  "secrets",
                   "upgrade",
                   "nodes",
                   "provision",
@@ -161,6 +164,7 @@ final class ArchitectureTest {
               "status",
               List.of(
                   "upkeep",
+                  "secrets",
                   "access",
                   "stored",
                   "upgrade",
@@ -265,6 +269,7 @@ final class ArchitectureTest {
             RecoverEtcd.class,
             UndoEtcd.class,
             DefragmentEtcd.class,
+            RotateKey.class,
             RenewCertificates.class,
             RotateCas.class,
             ResetCluster.class,
@@ -301,7 +306,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Rotation|Restore|Recovery))")
+                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Rotation|Restore|Recovery|Encryption))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

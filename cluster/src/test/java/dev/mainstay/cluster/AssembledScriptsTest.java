@@ -53,6 +53,7 @@ final class AssembledScriptsTest {
           "fingerprints",
           "health",
           "input",
+          "keys",
           "kubelet-files",
           "manifests",
           "mtu",
@@ -61,9 +62,11 @@ final class AssembledScriptsTest {
           "other-masters",
           "ownership",
           "pods",
+          "private-files",
           "restore-paths",
           "running",
           "runtime",
+          "scan",
           "webhooks");
 
   private static final Pattern READ_ONLY_SCRIPTS =
@@ -77,6 +80,7 @@ final class AssembledScriptsTest {
               "etcd/(authorities|backups|look|others)",
               "nodes/master-healthy",
               "plan/(answers|budgets|lone-pods|members-healthy|ready)",
+              "secrets/(export-keys|own-configuration|state|usage)",
               "upgrade/(rebooted|removed-apis)"));
 
   @Test

@@ -10,6 +10,7 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.PlanAmendments;
 import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.nodes.PlanPermissions;
 import dev.mainstay.cluster.nodes.PlanRemovals;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -20,6 +21,7 @@ import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.provision.PlanHosts;
+import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Disruption;
@@ -61,7 +63,8 @@ final class FeaturePlans {
       PlanRenewal.Renewal renewal,
       Optional<Step<Action>> approval,
       Optional<Rebuild> rebuild,
-      Set<NodeName> rebooted) {}
+      Set<NodeName> rebooted,
+      Optional<PlanEncryption> encryption) {}
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -211,6 +214,17 @@ final class FeaturePlans {
     }
   }
 
+  void distributeEncryptionKeys(Dependencies unused) {
+    extras
+        .encryption()
+        .ifPresent(encryption ->
+            draft.addAll(PlanEncryption.KEYS, encryption.distribute(this::restartsApiServer)));
+  }
+
+  private boolean restartsApiServer(NodeSpec master) {
+    return amendments.restartsApiServer(master) || upgrade.nodes().contains(master.name());
+  }
+
   void reconfigureMasters(Dependencies unused) {
     draft.addAll(PlanAmendments.MASTERS, amendments.masters(this::prepared));
     draft.addAll(PlanAmendments.MASTERS, amendments.kubeconfigsOfMasters(lastReconfiguration()));
@@ -245,6 +259,10 @@ final class FeaturePlans {
             PlanAmendments.MASTERS,
             PlanAmendments.WORKERS);
     steps.addAll(removals.lastOf(node.name()));
+    if (node.isMaster()) {
+      // a joining master copies the keys of any other master
+      steps.addAll(draft.ids(PlanEncryption.KEYS));
+    }
     if (renewalRestoresApi()) {
       steps.addAll(extras.renewal().ids());
     }
@@ -337,6 +355,26 @@ final class FeaturePlans {
     joins.registerNodes();
   }
 
+  void restrictFiles(Dependencies after) {
+    for (NodeSpec node : spec.nodes()) {
+      PlanPermissions.step(spec, facts, node)
+          .ifPresent(step ->
+              draft.add(
+                  PlanPermissions.PHASE,
+                  step.alsoAfter(after.all())
+                      .alsoAfter(prepared(node))
+                      .alsoAfter(
+                          stepsOf(
+                              node,
+                              PlanJoins.INIT,
+                              PlanJoins.MASTERS,
+                              PlanJoins.WORKERS,
+                              PlanUpgrade.MASTERS,
+                              PlanUpgrade.WORKERS,
+                              PlanUpgrade.KUBELETS))));
+    }
+  }
+
   // finish through the API
 
   /** If the API is down, the add-ons are left to the next plan, which can see them. */
@@ -368,6 +406,19 @@ final class FeaturePlans {
     extras
         .approval()
         .ifPresent(step -> draft.add(FindServingRequests.PHASE, step.alsoAfter(draft.ids())));
+  }
+
+  /** If the API is down, this is left to the next plan, which can see what the API servers use. */
+  void switchEncryption(Dependencies unused) {
+    if (facts.api().isPresent()
+        || spec.masters().stream().noneMatch(master -> facts.stage(master) == Stage.PROVISIONED)) {
+      extras
+          .encryption()
+          .ifPresent(encryption ->
+              draft.addAll(
+                  PlanEncryption.SWITCH,
+                  encryption.switchOver(this::restartsApiServer, draft.ids())));
+    }
   }
 
   void verifyCluster(Dependencies unused) {

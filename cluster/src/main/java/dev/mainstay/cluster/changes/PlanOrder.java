@@ -23,10 +23,12 @@ import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.certificates.RecoveryTokens;
 import dev.mainstay.cluster.nodes.PlanAmendments;
 import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.nodes.PlanPermissions;
 import dev.mainstay.cluster.nodes.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.provision.PlanHosts;
+import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Plan;
 import java.util.EnumMap;
@@ -66,6 +68,8 @@ final class PlanOrder {
               .after(MEMBERS_REMOVED)
               .phase(PlanHosts.CONFIGURE, "configure the hosts")
               .phase(PlanHosts.IMAGES, "import images into containerd"),
+          task(FeaturePlans::distributeEncryptionKeys)
+              .phase(PlanEncryption.KEYS, PlanEncryption.KEYS_TITLE),
           task(FeaturePlans::renewCertificates)
               .when(FeaturePlans::renewalRestoresApi)
               .phases(PlanRenewal.TITLES, CERTIFICATES_RENEWED),
@@ -136,14 +140,19 @@ final class PlanOrder {
               .phase(RecoveryTokens.PHASE, "prepare workers for automatic renewal"),
           task(FeaturePlans::registerNodes)
               .phase(PlanJoins.REGISTER, "register missing nodes again"),
+          task(FeaturePlans::restrictFiles)
+              .after(HOSTS_REBOOTED)
+              .phase(PlanPermissions.PHASE, "restrict file permissions"),
 
-          // finish through the API; the last two tasks wait for every earlier step
+          // finish through the API; the tasks after the add-ons wait for every earlier step
           task(FeaturePlans::applyAddons)
               .when(FeaturePlans::canInspectAddons)
               .after(API_AVAILABLE, SETTINGS_STORED, NODES_UPDATED, MASTERS_JOINED, NODES_REMOVED)
               .phase(PlanAddons.ADDONS, "apply add-ons and store the configuration"),
           task(FeaturePlans::approveServingCertificates)
               .phase(FindServingRequests.PHASE, "approve kubelet serving certificates"),
+          task(FeaturePlans::switchEncryption)
+              .phase(PlanEncryption.SWITCH, PlanEncryption.SWITCH_TITLE),
           task(FeaturePlans::verifyCluster).phase(VerifyCluster.ID, VerifyCluster.TITLE));
 
   private PlanOrder() {}

@@ -2,10 +2,10 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.PlanRenewal;
-import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -33,6 +33,7 @@ public final class Planner {
   private Set<NodeName> rebooted = Set.of();
   private Optional<Step<Action>> approval = Optional.empty();
   private Optional<Rebuild> rebuild = Optional.empty();
+  private Optional<PlanEncryption> encryption = Optional.empty();
   private PlanRenewal.Renewal renewal = PlanRenewal.Renewal.NONE;
 
   /** {@code freshId} is the id of the cluster if none exists yet. */
@@ -48,13 +49,7 @@ public final class Planner {
     this.bundle = bundle;
     this.description = description;
     this.drainTimeout = drainTimeout;
-    this.clusterId =
-        facts.hosts().values().stream()
-            .sorted((a, b) -> b.stage().compareTo(a.stage()))
-            .flatMap(host -> host.identity().stream())
-            .map(NodeIdentity::clusterId)
-            .findFirst()
-            .orElse(freshId);
+    this.clusterId = facts.clusterId().orElse(freshId);
     this.guard = new ChangeGuard(spec, facts, description, clusterId);
   }
 
@@ -67,6 +62,12 @@ public final class Planner {
   /** Includes the approval of kubelet serving certificates. */
   Planner approving(Optional<Step<Action>> step) {
     this.approval = step;
+    return this;
+  }
+
+  /** Includes the changes to the encryption of Secrets. */
+  Planner encrypting(Optional<PlanEncryption> changes) {
+    this.encryption = changes;
     return this;
   }
 
@@ -106,7 +107,7 @@ public final class Planner {
             description,
             clusterId,
             drainTimeout,
-            new FeaturePlans.Extras(renewal, approval, rebuild, rebooted));
+            new FeaturePlans.Extras(renewal, approval, rebuild, rebooted, encryption));
     features.refuseUnsafeChanges(guard);
     Plan<Action> plan = PlanOrder.plan(features);
     guard.refuseDuringCaRotation(plan);

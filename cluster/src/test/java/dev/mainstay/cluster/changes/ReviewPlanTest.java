@@ -21,6 +21,7 @@ import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -51,7 +52,14 @@ final class ReviewPlanTest extends PlannerCase {
 
   private static NodeRuntime runtime(StaticPodState staticPods, Set<String> missingImages) {
     return new NodeRuntime(
-        staticPods, missingImages, List.of(), Optional.empty(), OptionalInt.empty(), false);
+        staticPods,
+        missingImages,
+        List.of(),
+        Optional.empty(),
+        OptionalInt.empty(),
+        false,
+        NodeRuntime.NONE.encryption(),
+        Map.of());
   }
 
   @Test

@@ -154,7 +154,9 @@ final class ClusterKeys {
           UPGRADE,
           DeliveryKeys.DELIVERY,
           DeliveryKeys.ARTIFACT_MIRROR,
-          DeliveryKeys.UPSTREAM);
+          DeliveryKeys.UPSTREAM,
+          SecurityKeys.SECRETS,
+          SecurityKeys.PROFILE);
 
   private ClusterKeys() {}
 }

@@ -1,0 +1,89 @@
+package dev.mainstay.cluster.observe;
+
+import dev.mainstay.cluster.hosts.ClusterIds;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.components.EncryptionFile;
+import dev.mainstay.model.components.ProfileSettings;
+import java.util.List;
+
+/**
+ * Adds the component settings that a cluster file implies without listing them. Plans and health
+ * checks use the result, but the stored configuration contains only what the user wrote.
+ */
+public final class EffectiveSpec {
+  private static final String SIGNED_CERTIFICATE =
+      "/var/lib/kubelet/pki/kubelet-server-current.pem";
+
+  private EffectiveSpec() {}
+
+  /** The settings that the cluster of {@code file} must run with. */
+  public static ClusterSpec of(ClusterSpec file, ClusterFacts facts) {
+    return of(file, facts, "");
+  }
+
+  /** The same for a plan, which gives the cluster the ID {@code freshId} if no host has one yet. */
+  public static ClusterSpec of(ClusterSpec file, ClusterFacts facts, String freshId) {
+    ClusterSpec selected = withDefaultProfile(file, facts.clusterId().orElse(freshId));
+    ClusterSpec spec = ProfileSettings.addedTo(selected, true);
+    if (!canVerifyKubelets(spec, facts)) {
+      spec = ProfileSettings.addedTo(selected, false);
+    }
+    return managesEncryption(file, facts) ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
+  }
+
+  /**
+   * Whether the result of {@link #of} leaves the verification of kubelets to a later plan, because
+   * they must first get certificates from the cluster CA.
+   */
+  public static boolean postponesKubeletVerification(ClusterSpec effective) {
+    return !effective.settings().apiServer().containsKey(ProfileSettings.KUBELET_CA)
+        && ProfileSettings.addedTo(effective, true)
+            .settings()
+            .apiServer()
+            .containsKey(ProfileSettings.KUBELET_CA);
+  }
+
+  /** Once an API server verifies kubelets, one node without a certificate does not undo that. */
+  private static boolean canVerifyKubelets(ClusterSpec spec, ClusterFacts facts) {
+    String settings = KubeletSettings.file(spec).sha256();
+    List<HostFacts> nodes =
+        facts.hosts().values().stream().filter(HostFacts::isProvisioned).toList();
+    return nodes.stream()
+            .anyMatch(host ->
+                host.bindings()
+                    .manifests()
+                    .getOrDefault("kube-apiserver", "")
+                    .contains("--" + ProfileSettings.KUBELET_CA + "="))
+        || nodes.stream()
+            .allMatch(host ->
+                settings.equals(host.installed().files().get(HostPaths.KUBELET_SETTINGS))
+                    && host.bindings().fingerprints().containsKey(SIGNED_CERTIFICATE));
+  }
+
+  /** The settings that the stored configuration {@code file} was applied with. */
+  static ClusterSpec ofStored(ClusterSpec file, String clusterId) {
+    ClusterSpec spec = ProfileSettings.addedTo(withDefaultProfile(file, clusterId), true);
+    return file.security().encryptSecrets() ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
+  }
+
+  /**
+   * Whether the API servers use the encryption configuration that Mainstay manages. They keep using
+   * it after encryption is turned off, so that an encrypted backup can still be restored.
+   */
+  public static boolean managesEncryption(ClusterSpec file, ClusterFacts facts) {
+    return !file.settings().apiServer().containsKey(EncryptionFile.FLAG)
+        && (file.security().encryptSecrets()
+            || file.masters().stream()
+                .flatMap(master -> facts.host(master.name()).stream())
+                .filter(HostFacts::isNode)
+                .map(host -> host.runtime().encryption())
+                .anyMatch(state -> state.isConfigured() || !state.providers().isEmpty()));
+  }
+
+  private static ClusterSpec withDefaultProfile(ClusterSpec file, String clusterId) {
+    return file.with(file.security().withDefault(ClusterIds.defaultProfile(clusterId)));
+  }
+}

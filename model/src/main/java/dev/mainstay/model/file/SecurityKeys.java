@@ -1,0 +1,47 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Profile;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Declares the keys for the security of a cluster. */
+final class SecurityKeys {
+  static final Key<ClusterSpec> SECRETS =
+      section("secrets", "Settings for Kubernetes Secrets.")
+          .containing(
+              List.of(
+                  key(
+                          "encrypt",
+                          Type.BOOLEAN,
+                          "Whether Secrets are [encrypted at rest](../tasks/encrypt-secrets.md) in"
+                              + " etcd. The keys are generated on the masters. You cannot combine"
+                              + " this with the `apiServer` flag `encryption-provider-config`.")
+                      .byDefault(false)
+                      .example("secrets: {encrypt: true}")
+                      .onChange(
+                          "The API servers restart one at a time. Mainstay then encrypts or"
+                              + " decrypts all existing Secrets.")
+                      .storedAs(spec -> spec.security().encryptSecrets())));
+
+  static final Key<ClusterSpec> PROFILE =
+      key(
+              "profile",
+              Type.choice(Stream.of(Profile.values()).map(Profile::word).toList()),
+              "A [security profile](../security.md#security-profiles). With `cis`, the cluster"
+                  + " passes the automated checks of the CIS Kubernetes Benchmark 1.12, and a"
+                  + " setting that contradicts them is an error.")
+          .defaultRule(
+              "`baseline` for a new cluster. A cluster that was created before profiles existed"
+                  + " keeps `none`.")
+          .example("profile: cis")
+          .onChange(
+              "The control plane components and the kubelets restart, one node at a time. Pods keep"
+                  + " running.")
+          .storedAs(spec -> spec.security().profile().map(Profile::word));
+
+  private SecurityKeys() {}
+}
