@@ -17,11 +17,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Twenty workers join in one run, and one of them is powered off. */
+/** Many workers join in one run, and one of them is powered off. */
 @Tag("long")
 final class ManyWorkersE2E {
   private static final Cluster CLUSTER = new Cluster("many");
-  private static final int JOINING = 20;
+
+  /** More than the ten sessions that sshd allows, and few enough for two cores to keep running. */
+  private static final int JOINING = 12;
 
   @BeforeAll
   static void makeCluster() throws IOException {
@@ -35,7 +37,7 @@ final class ManyWorkersE2E {
 
   /**
    * Gives a host ten times the CPU share of the others. Real masters have processors of their own.
-   * With equal shares, each would get less than a tenth of a core here and fail its health checks.
+   * With equal shares, each would get about a tenth of a core here and fail its health checks.
    */
   private static void favor(String host) throws IOException {
     String cgroup = "mainstay-many-" + host;
