@@ -100,6 +100,18 @@ public final class BundleCache {
         .max(Comparator.comparingLong(BundleCache::made));
   }
 
+  /** A built bundle that differs from the one of {@code pins} only in its host tools. */
+  public Optional<Bundle> findBuiltWithEarlierTools(Pins pins, Architecture architecture) {
+    List<String> keys =
+        HostToolPins.earlierFingerprints().stream()
+            .map(tools -> pins.key(Source.BUILD, architecture, tools))
+            .toList();
+    return directories().stream()
+        .flatMap(path -> openIfReadable(path).stream())
+        .filter(bundle -> keys.contains(bundle.manifest().pins()))
+        .findFirst();
+  }
+
   /** Bundles of format 1 have Debian packages instead of host tools, and cannot be installed. */
   private static boolean isUsable(Manifest manifest, Pins pins, Architecture architecture) {
     return manifest.arch().equals(architecture.word())

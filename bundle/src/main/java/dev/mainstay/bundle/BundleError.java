@@ -4,6 +4,7 @@ import dev.mainstay.model.ErrorCode;
 
 /** Error codes for downloading, building, verifying and exporting bundles. */
 public enum BundleError implements ErrorCode {
+  HOST_TOOLS_OUTDATED,
   LOCKED_DIGEST_MISMATCH,
   LOCK_FILE_UNREADABLE,
   BUNDLE_EXPORT_FAILED,

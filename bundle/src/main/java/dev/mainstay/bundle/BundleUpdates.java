@@ -3,8 +3,10 @@ package dev.mainstay.bundle;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Architecture;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.model.UpstreamSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,40 @@ public final class BundleUpdates {
         .toList();
   }
 
+  /**
+   * Checks that the host tools in {@code manifest} include the Debian {@code packages}.
+   *
+   * @param key the key of the cluster file that needs them
+   * @throws Failure.Refused if the bundle is too old to have them
+   */
+  public static void requireTools(Manifest manifest, List<String> packages, String key) {
+    Map<String, String> cached = toolVersions(manifest);
+    List<String> missing = packages.stream().filter(name -> !cached.containsKey(name)).toList();
+    if (!missing.isEmpty()) {
+      throw new Failure.Refused(
+          BundleError.HOST_TOOLS_OUTDATED,
+          "%s needs %s on the masters, but the cached %s bundle of Kubernetes %s is too old to include these tools"
+              .formatted(
+                  key, String.join(" and ", missing), manifest.arch(), manifest.kubernetes()),
+          Message.of(
+              "Nothing was changed. Run %s, then run the same command again.", update(manifest)));
+    }
+  }
+
+  private static Map<String, String> toolVersions(Manifest manifest) {
+    return manifest.artifacts().stream()
+        .filter(artifact -> artifact.name().equals(HostToolPins.ARTIFACT))
+        .findFirst()
+        .map(tools -> HostToolPins.versionsIn(tools.origin()))
+        .orElse(Map.of());
+  }
+
+  private static SuggestedCommand update(Manifest manifest) {
+    return mainstay(
+        "bundle %s --kubernetes %s --arch %s"
+            .formatted(manifest.source().word(), manifest.kubernetes(), manifest.arch()));
+  }
+
   /** The version of {@code component} in a bundle, without a leading {@code v}. */
   static Optional<String> version(Manifest manifest, String component) {
     return manifest.artifacts().stream()
@@ -62,12 +98,7 @@ public final class BundleUpdates {
                 "this plan uses a cached %s bundle of Kubernetes %s, but a new bundle would have %s"
                     .formatted(manifest.arch(), manifest.kubernetes(), String.join("; ", updates)),
                 Message.of(
-                    "To update the nodes, run %s, then %s.",
-                    mainstay(
-                        "bundle %s --kubernetes %s --arch %s"
-                            .formatted(
-                                manifest.source().word(), manifest.kubernetes(), manifest.arch())),
-                    mainstay("apply"))));
+                    "To update the nodes, run %s, then %s.", update(manifest), mainstay("apply"))));
   }
 
   private static List<String> components(Manifest manifest, Pins pins) {
@@ -88,9 +119,7 @@ public final class BundleUpdates {
   private static List<String> hostTools(Manifest manifest, Architecture architecture) {
     Map<String, String> wanted =
         HostToolPins.ofThisProgram().versions(manifest.source(), architecture);
-    return manifest.artifacts().stream()
-        .filter(artifact -> artifact.name().equals(HostToolPins.ARTIFACT))
-        .flatMap(tools -> HostToolPins.versionsIn(tools.origin()).entrySet().stream())
+    return toolVersions(manifest).entrySet().stream()
         .flatMap(cached ->
             Optional.ofNullable(wanted.get(cached.getKey()))
                 .filter(version -> VersionOrder.isOlder(cached.getValue(), version))

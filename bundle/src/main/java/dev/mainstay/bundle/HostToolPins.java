@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,6 +35,11 @@ public final class HostToolPins {
     Map<String, String> versions = new TreeMap<>();
     Pins.table("host-tools", 2).forEach(row -> versions.put(row.get(0), row.get(1)));
     return versions;
+  }
+
+  /** The fingerprints that a build had with earlier minimum versions. */
+  static List<String> earlierFingerprints() {
+    return Pins.table("host-tools-earlier", 1).stream().map(List::getFirst).toList();
   }
 
   /** The class path resource with the packed archive; descriptions of it add a suffix. */

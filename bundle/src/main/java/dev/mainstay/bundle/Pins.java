@@ -196,13 +196,19 @@ public record Pins(
    * minimum versions.
    */
   public String key(Source source, Architecture architecture) {
+    return key(
+        source, architecture, HostToolPins.ofThisProgram().fingerprint(source, architecture));
+  }
+
+  /** The same for the host tools with the fingerprint {@code tools}. */
+  String key(Source source, Architecture architecture, String tools) {
     StringBuilder all = new StringBuilder("recipe " + RECIPE + " " + source.word() + "\n");
     if (architecture != Architecture.AMD64) {
       all.append(architecture).append('\n');
     }
     all.append(kubernetes).append('\n');
     all.append(new TreeMap<>(images)).append('\n');
-    all.append(HostToolPins.ofThisProgram().fingerprint(source, architecture)).append('\n');
+    all.append(tools).append('\n');
     for (var module : new TreeMap<>(modules).entrySet()) {
       all.append(module).append('\n');
       if (source == Source.BUILD) {

@@ -1,6 +1,7 @@
 package dev.mainstay.bundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
@@ -76,6 +77,29 @@ final class EarlierBundleTest {
     Files.writeString(cached("fedcba9876543210", OLD_TOOLS).resolve(Bundle.MANIFEST), "{");
 
     assertThat(find(Map.of())).isEmpty();
+  }
+
+  @Test
+  void isReusedByABuildOnlyIfNothingButItsHostToolsDiffers() throws IOException {
+    BundleCache cache = new BundleCache(directory);
+    cached(EARLIER, OLD_TOOLS);
+    assertThat(cache.findBuiltWithEarlierTools(PINS, Architecture.AMD64)).isEmpty();
+
+    String tools = HostToolPins.earlierFingerprints().getFirst();
+    Path earlier = cached(PINS.key(Source.BUILD, Architecture.AMD64, tools), OLD_TOOLS);
+
+    assertThat(cache.findBuiltWithEarlierTools(PINS, Architecture.AMD64).map(Bundle::directory))
+        .contains(earlier);
+    assertThat(cache.findBuiltWithEarlierTools(PINS, Architecture.ARM64)).isEmpty();
+  }
+
+  @Test
+  void isRefusedForAFeatureThatNeedsANewerTool() throws IOException {
+    Manifest manifest = Bundle.open(cached(EARLIER, OLD_TOOLS)).manifest();
+
+    BundleUpdates.requireTools(manifest, List.of("socat"), "key");
+    assertThatThrownBy(() -> BundleUpdates.requireTools(manifest, List.of("socat", "age"), "key"))
+        .hasMessageContaining("key needs age on the masters");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.download;
 
+import java.io.InputStream;
 import java.net.ProxySelector;
 import java.time.Duration;
 import java.util.Map;
@@ -24,6 +25,11 @@ public record Network(
     Duration stall,
     Duration pause,
     Duration patience) {
+
+  /** Wraps a response body, so that a read fails if no data arrives for {@link #stall}. */
+  public InputStream guarded(InputStream body) {
+    return new StallGuard(body, stall);
+  }
 
   /** With the CAs that this machine trusts and the proxies that {@code environment} names. */
   public static Network of(Map<String, String> environment) {

@@ -122,6 +122,22 @@ public final class BundleBuild {
     Manifest make() throws IOException, InterruptedException {
       DebianPackages debian = new DebianPackages(target.architecture(), environment);
       debian.check();
+      Optional<Bundle> earlier =
+          cache
+              .findBuiltWithEarlierTools(pins, target.architecture())
+              .filter(bundle -> bundle.verify().isEmpty());
+      if (earlier.isPresent()) {
+        making.reuseExceptTools(earlier.get());
+        making.tools(debian, parts);
+      } else {
+        buildAll(debian);
+      }
+      Manifest manifest = making.manifest(Source.BUILD);
+      parts.finish();
+      return manifest;
+    }
+
+    private void buildAll(DebianPackages debian) throws IOException, InterruptedException {
       GoToolchain go = GoToolchain.find(pins, target, environment);
       Making.requireSpace(cache.directory(), BUNDLE_SPACE);
       if (!Files.isDirectory(go.buildCache())) {
@@ -146,9 +162,6 @@ public final class BundleBuild {
         binaries(go);
         tools.result();
       }
-      Manifest manifest = making.manifest(Source.BUILD);
-      parts.finish();
-      return manifest;
     }
 
     /** A release without a pin gets etcd and CoreDNS of the nearest pinned release. */

@@ -27,6 +27,7 @@ import java.nio.channels.FileLockInterruptionException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -125,6 +126,25 @@ final class Making {
             0,
             "",
             image.roles()));
+  }
+
+  /** Adds every artifact of {@code earlier} except its host tools, as hard links if possible. */
+  void reuseExceptTools(Bundle earlier) throws IOException {
+    for (Artifact artifact : earlier.manifest().artifacts()) {
+      if (artifact.name().equals(HostTools.NAME)) {
+        continue;
+      }
+      Path file = file(artifact.file());
+      // An image archive can contain several artifacts.
+      if (!Files.exists(file)) {
+        try {
+          Files.createLink(file, earlier.path(artifact));
+        } catch (FileSystemException | UnsupportedOperationException noHardLinks) {
+          Files.copy(earlier.path(artifact), file, StandardCopyOption.COPY_ATTRIBUTES);
+        }
+      }
+      add(artifact);
+    }
   }
 
   private synchronized void add(Artifact artifact) {

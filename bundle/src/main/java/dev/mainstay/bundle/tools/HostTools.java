@@ -50,8 +50,17 @@ public final class HostTools {
           "usr/bin/umount",
           "usr/sbin/losetup",
           "usr/sbin/nft",
+          "usr/bin/openssl",
           "usr/bin/socat",
-          "usr/bin/nsenter");
+          "usr/bin/nsenter",
+          "usr/bin/age",
+          "usr/bin/curl");
+
+  /**
+   * The binaries that scripts call by their full path, in {@code libexec}. They are not on the
+   * PATH, because this curl does not know where a host keeps its CA certificates.
+   */
+  private static final Set<String> PRIVATE = Set.of("age", "curl");
 
   /** What the C library loads by itself, when a thread ends. */
   private static final String UNWINDER = "libgcc_s.so.1";
@@ -146,7 +155,7 @@ public final class HostTools {
       byte[] relocated =
           new ElfFile(files.content(program)).relocated(lib + "/" + target.loader(), lib);
       layer.file(
-          "bin/" + name(program),
+          (PRIVATE.contains(name(program)) ? "libexec/" : "bin/") + name(program),
           Files.write(edited.resolve(name(program)), relocated),
           EXECUTABLE);
     }

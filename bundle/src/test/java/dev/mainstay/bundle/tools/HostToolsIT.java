@@ -74,6 +74,9 @@ final class HostToolsIT {
             : List.of("chroot", root.toString());
     assertThat(run(inside, "haproxy", "-c", "-V", "-f", "/etc/haproxy.cfg")).contains("valid");
     assertThat(run(inside, "socat", "-V")).contains("socat version");
+    assertThat(run(inside, "openssl", "version")).contains("OpenSSL 3");
+    assertThat(run(inside, "../libexec/curl", "--help", "all")).contains("--aws-sigv4");
+    assertThat(run(inside, "../libexec/age", "--version")).contains("1.");
     for (String program : List.of("ip", "ss")) {
       assertThat(run(inside, program, "-V")).contains("iproute2");
     }
