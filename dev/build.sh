@@ -17,6 +17,22 @@ find_tool() {
   return 1
 }
 
+# Puts an rclone that can serve S3 on the PATH. Debian's is too old, so it comes from conda-forge or is built with Go.
+find_s3_server() {
+  local directory=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/rclone version=1.73.3
+  rclone serve --help 2> /dev/null | grep -q '^ *s3 ' && return 0
+  if [ ! -x "$directory/bin/rclone" ]; then
+    echo "mainstay: installing rclone in $directory" >&2
+    if command -v micromamba > /dev/null && micromamba create -q -y -p "$directory/conda" -c conda-forge "rclone=$version" > /dev/null; then
+      mkdir -p "$directory/bin" && ln -sf ../conda/bin/rclone "$directory/bin/rclone"
+    elif ! GOBIN=$directory/bin go install "github.com/rclone/rclone@v$version"; then
+      echo "mainstay: needs rclone 1.65 or newer to test backups: install it, or install micromamba or Go" >&2
+      return 1
+    fi
+  fi
+  PATH=$directory/bin:$PATH
+}
+
 find_maven() { find_tool mvn maven "to build itself"; }
 
 # The commit that a build is of, as mainstay --version has it after the version: " (13bf7847a9)". Nothing where git does not know.

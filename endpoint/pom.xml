@@ -30,7 +30,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- TestAuthority signs for the tests of cluster, too -->
+            <!-- the tests of cluster and e2e use TestAuthority and S3Server -->
             <id>tests</id>
             <goals>
               <goal>test-jar</goal>

@@ -43,6 +43,7 @@ final class AssembledScriptsTest {
           "admission",
           "api",
           "authorities",
+          "backup-keys",
           "certificates",
           "clients",
           "damage",
@@ -74,7 +75,7 @@ final class AssembledScriptsTest {
               "access/admin-conf",
               "addons/(dns-could-move|edits)",
               "certificates/(certificates|master-serves|serving-requests|shared-files)",
-              "etcd/(authorities|backups|look|others)",
+              "etcd/(authorities|backups|look|others|read-backup)",
               "nodes/(credentials|master-healthy)",
               "plan/(answers|budgets|lone-pods|members-healthy|ready)",
               "upgrade/(rebooted|removed-apis)"));

@@ -54,6 +54,7 @@ final class ScriptsTest {
           "etcd/compact", // what it changes is the cluster
           "etcd/disarm", // likewise
           "etcd/backups",
+          "etcd/read-backup",
           "etcd/look", // waits for the step lock, and takes it shared
           "etcd/others",
           "etcd/snapshot", // writes into a scratch folder of its own

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,15 +131,13 @@ final class GrowE2E {
   @Test
   @Tag("long")
   @Order(2)
-  void theSnapshotFromBeforeTheUpgradeCanBeRestored(@TempDir Path folder) throws IOException {
-    Path file = folder.resolve("before.db");
-    for (String name : List.of("before.db", "before.db.json")) {
-      String kept = "/var/lib/mainstay/backup/etcd-before-upgrade-*/" + name;
-      Files.write(
-          folder.resolve(name),
-          Base64.getDecoder().decode(CLUSTER.on("m1", "base64 -w0 " + kept).strip()));
-    }
-    Result restore = CLUSTER.mainstay("etcd", "restore", file.toString(), "--yes");
+  void theSnapshotFromBeforeTheUpgradeCanBeRestored() {
+    String name =
+        CLUSTER
+            .look("etcd", "backups")
+            .out()
+            .replaceFirst("(?s).* (etcd-before-upgrade-\\S+).*", "$1");
+    Result restore = CLUSTER.mainstay("etcd", "restore", name, "--yes");
     assertThat(restore.exit()).as(restore.toString()).isZero();
     CLUSTER.applyTwice();
     assertThat(CLUSTER.kubectl("-n kube-system get configmap kubeadm-config -o yaml"))

@@ -4,10 +4,12 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.provision.CheckBucket;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -21,6 +23,7 @@ import dev.mainstay.operations.run.RunError;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
 import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,7 +139,12 @@ public final class ApplyOperation implements Operation {
               .map(
                   name -> Message.of("%s is neither in the cluster file nor in the cluster.", name))
               .toList();
-      return locked(run, proposal(changes, request, notes), request.toJournal());
+      try {
+        return locked(run, proposal(changes, request, notes), request.toJournal());
+      } catch (RuntimeException | InterruptedException refused) {
+        run.close();
+        throw refused;
+      }
     }
   }
 
@@ -172,11 +180,14 @@ public final class ApplyOperation implements Operation {
         run::close);
   }
 
-  private Proposal proposal(Changes changes, ApplyRequest request, List<Message> notes) {
+  private Proposal proposal(Changes changes, ApplyRequest request, List<Message> notes)
+      throws InterruptedException {
+    List<Problem> warnings = new ArrayList<>(changes.warnings());
+    CheckBucket.problem(changes.spec(), changes.plan(), cluster.clock()).ifPresent(warnings::add);
     return new Proposal(
             changes.spec(),
             changes.plan(),
-            changes.warnings(),
+            warnings,
             List.copyOf(new TreeMap<>(changes.unreachable()).values()),
             notes,
             Optional.empty(),

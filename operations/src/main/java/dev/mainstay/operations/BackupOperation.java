@@ -1,6 +1,7 @@
 package dev.mainstay.operations;
 
 import dev.mainstay.cluster.etcd.BackupEtcd;
+import dev.mainstay.cluster.etcd.BackupSource;
 import dev.mainstay.cluster.etcd.ListBackups;
 import dev.mainstay.cluster.etcd.VerifyBackup;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -24,18 +25,30 @@ public final class BackupOperation {
     }
   }
 
-  /** The backups in the local {@code directory} and the scheduled ones on the masters. */
+  /** The backups in the local {@code directory} and those on the masters and in the bucket. */
   public ListBackups.Listed list(Path directory) throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      return new ListBackups(hosts).list(cluster.spec(), directory);
+      return new ListBackups(hosts, cluster.clock()).list(cluster.spec(), directory);
     }
   }
 
   /** Verifies {@code backup}. An encrypted backup needs the age {@code identity} file. */
   public VerifyBackup.Proof verify(Path backup, Optional<Path> identity)
       throws InterruptedException {
-    try (Hosts hosts = cluster.connect()) {
-      return new VerifyBackup(hosts).verify(cluster.spec(), backup, identity);
+    return verify(backup.toString(), identity);
+  }
+
+  /** The same for a path, a name or reference from {@link #list}, or {@code latest}. */
+  public VerifyBackup.Proof verify(String backup, Optional<Path> identity)
+      throws InterruptedException {
+    try (BackupSource source =
+            new BackupSource(cluster.spec(), cluster.home(), cluster.clock(), backup, identity);
+        Hosts hosts = cluster.connect()) {
+      Path file = source.file(hosts, false);
+      VerifyBackup.Proof proof = new VerifyBackup(hosts).verify(cluster.spec(), file, identity);
+      // a downloaded copy is about to be deleted
+      Path shown = source.isDownloaded() ? Path.of(String.valueOf(file.getFileName())) : file;
+      return new VerifyBackup.Proof(shown, proof.record(), proof.proven(), proof.open());
     }
   }
 }

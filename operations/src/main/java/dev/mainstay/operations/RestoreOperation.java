@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.etcd.BackupSource;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.MastersLeft;
 import dev.mainstay.cluster.etcd.RestoreEtcd;
@@ -52,7 +53,7 @@ public final class RestoreOperation implements Operation {
           + " command again after this run has finished.";
 
   private final ManagedCluster cluster;
-  private final Path backup;
+  private final String backup;
   private final Optional<Path> identity;
   private final Set<NodeName> replaced;
 
@@ -64,6 +65,16 @@ public final class RestoreOperation implements Operation {
    */
   public RestoreOperation(
       ManagedCluster cluster, Path backup, Optional<Path> identity, Set<NodeName> replaced) {
+    this(cluster, backup.toString(), identity, replaced);
+  }
+
+  /**
+   * The same for a backup that may be stored on a master or in the bucket.
+   *
+   * @param backup a path, a name or reference from {@link BackupOperation#list}, or {@code latest}
+   */
+  public RestoreOperation(
+      ManagedCluster cluster, String backup, Optional<Path> identity, Set<NodeName> replaced) {
     new PlanChanges.Wishes(replaced, Duration.ZERO, Set.of()).ensureKnown(cluster.spec());
     this.cluster = cluster;
     this.backup = backup;
@@ -73,15 +84,16 @@ public final class RestoreOperation implements Operation {
 
   @Override
   public Proposal plan() throws InterruptedException {
-    try (Hosts hosts = cluster.connect(replaced)) {
+    try (BackupSource source = source();
+        Hosts hosts = cluster.connect(replaced)) {
       MastersLeft masters = new MastersLeft(hosts);
       masters.refuseOtherMachines(cluster.spec());
       return switch (masters.look(cluster.spec())) {
-        case SOME -> restore(hosts, RunObserver.NONE).proposal();
+        case SOME -> restore(hosts, source, RunObserver.NONE).proposal();
         case BEGUN -> new ApplyOperation(cluster, ApplyRequest.PLAIN).plan();
         case NONE -> {
-          ClusterBackup from = ClusterBackup.open(backup, identity);
-          yield rebuild(from, ApplyOperation.changes(cluster, hosts, firstMaster(from)));
+          ClusterBackup from = ClusterBackup.open(source.file(hosts, true), identity);
+          yield rebuild(source, from, ApplyOperation.changes(cluster, hosts, firstMaster(from)));
         }
       };
     }
@@ -91,8 +103,12 @@ public final class RestoreOperation implements Operation {
   public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
       throws InterruptedException {
     PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
-    Attempt attempt = new Attempt(observer);
-    PlanResult result = runner.run(COMMAND, replaced, attempt);
+    Attempt attempt;
+    PlanResult result;
+    try (BackupSource source = source()) {
+      attempt = new Attempt(source, observer);
+      result = runner.run(COMMAND, replaced, attempt);
+    }
     if (result.isDone() && attempt.left != MastersLeft.Left.SOME) {
       if (attempt.left == MastersLeft.Left.NONE) {
         // workers that find no API server for minutes lose their pods, so do not wait for an answer
@@ -103,12 +119,18 @@ public final class RestoreOperation implements Operation {
     return runner.result();
   }
 
+  private BackupSource source() {
+    return new BackupSource(cluster.spec(), cluster.home(), cluster.clock(), backup, identity);
+  }
+
   /** Mutable: makes the first plan, and remembers which masters were left. */
   private final class Attempt implements LockedPlan.Source {
+    private final BackupSource source;
     private final RunObserver observer;
     private MastersLeft.Left left = MastersLeft.Left.SOME;
 
-    Attempt(RunObserver observer) {
+    Attempt(BackupSource source, RunObserver observer) {
+      this.source = source;
       this.observer = observer;
     }
 
@@ -123,21 +145,22 @@ public final class RestoreOperation implements Operation {
               () -> {
                 left = masters.look(cluster.spec());
                 return left == MastersLeft.Left.SOME
-                    ? restore(hosts, observer)
-                    : nothingToRestore();
+                    ? restore(hosts, source, observer)
+                    : nothingToRestore(source);
               });
       if (left != MastersLeft.Left.NONE) {
         return locked;
       }
       // the rebuild is an apply, which takes the lock itself
       locked.close();
-      ClusterBackup from = ClusterBackup.open(backup, identity);
+      ClusterBackup from = ClusterBackup.open(source.file(hosts, true), identity);
       ApplyChanges.Run run = ApplyOperation.begin(cluster, hosts, firstMaster(from), true);
-      return ApplyOperation.locked(run, rebuild(from, run.changes()), Map.of());
+      return ApplyOperation.locked(run, rebuild(source, from, run.changes()), Map.of());
     }
   }
 
-  private PreparedPlan restore(Hosts hosts, RunObserver observer) throws InterruptedException {
+  private PreparedPlan restore(Hosts hosts, BackupSource source, RunObserver observer)
+      throws InterruptedException {
     if (!replaced.isEmpty()) {
       throw new Failure.Usage(
           GeneralError.USAGE,
@@ -150,7 +173,11 @@ public final class RestoreOperation implements Operation {
     }
     RestoreEtcd restore = new RestoreEtcd(hosts, cluster.clock());
     RestoreEtcd.Restore planned =
-        restore.plan(cluster.spec(), backup, identity, RunIds.create("restore", cluster.clock()));
+        restore.plan(
+            cluster.spec(),
+            source.file(hosts, false),
+            identity,
+            RunIds.create("restore", cluster.clock()));
     String danger =
         planned.endsOnly()
             ? "This completes a restore of etcd in cluster " + cluster.spec().name() + "."
@@ -162,15 +189,15 @@ public final class RestoreOperation implements Operation {
                 planned.plan(),
                 List.of(),
                 List.of(),
-                notes(planned),
+                notes(source, planned),
                 Optional.of(danger),
-                new Proposal.Wording(success(planned), command()))
+                new Proposal.Wording(success(planned), command(source)))
             .using(List.of(planned.sha256()));
     return PreparedPlan.of(
         proposal, (listeners, stop) -> restore.run(planned, listeners, stop, observer::note));
   }
 
-  private PreparedPlan nothingToRestore() {
+  private PreparedPlan nothingToRestore(BackupSource source) {
     Message state =
         Message.from(
             "The first master has already been rebuilt. Mainstay now joins the other nodes.");
@@ -179,7 +206,7 @@ public final class RestoreOperation implements Operation {
             cluster.spec(),
             new Plan<>(List.of()),
             List.of(),
-            new Proposal.Wording(state, state, command())),
+            new Proposal.Wording(state, state, command(source))),
         (_, _) -> Map.of());
   }
 
@@ -188,7 +215,7 @@ public final class RestoreOperation implements Operation {
         PlanChanges.Wishes.rebuilding(from), Set.of(), List.of("hosts", "masters/init"));
   }
 
-  private Proposal rebuild(ClusterBackup from, Changes changes) {
+  private Proposal rebuild(BackupSource source, ClusterBackup from, Changes changes) {
     String danger =
         "Cluster %s has no master left. This rebuilds it on %s, using the backup taken at %s. The old masters must never be started again."
             .formatted(
@@ -198,27 +225,33 @@ public final class RestoreOperation implements Operation {
             changes.plan(),
             changes.warnings(),
             List.of(),
-            List.of(),
+            chosen(source),
             Optional.of(danger),
             new Proposal.Wording(
                 Message.from(
                     "The cluster is running again on one master. Mainstay now joins the other"
                         + " nodes."),
-                command()))
+                command(source)))
         .using(changes.contents());
   }
 
-  private SuggestedCommand command() {
+  private SuggestedCommand command(BackupSource source) {
     return mainstay(
         COMMAND
             + " "
-            + Shell.word(backup.toString())
+            + Shell.word(source.name())
             + identity.map(file -> " --identity " + Shell.word(file.toString())).orElse("")
             + NodeOptions.text("--replace", replaced));
   }
 
-  private static List<Message> notes(RestoreEtcd.Restore planned) {
-    List<Message> notes = new ArrayList<>();
+  private List<Message> chosen(BackupSource source) {
+    return source.name().equals(backup)
+        ? List.of()
+        : List.of(Message.of("The backup is %s.", source.name()));
+  }
+
+  private List<Message> notes(BackupSource source, RestoreEtcd.Restore planned) {
+    List<Message> notes = new ArrayList<>(chosen(source));
     if (planned.endsOnly()) {
       notes.add(
           Message.of(
@@ -236,6 +269,12 @@ public final class RestoreOperation implements Operation {
               planned.at().map(at -> " from " + at).orElse(""),
               planned.revision(),
               planned.now() == 0 ? "unknown" : String.valueOf(planned.now())));
+    }
+    if (planned.replacesEncryptionKeys() && !planned.endsOnly()) {
+      notes.add(
+          Message.from(
+              "The masters also get the keys that the backup's Secrets are encrypted with. This"
+                  + " reverts any key rotation since the backup."));
     }
     if (!planned.without().isEmpty()) {
       notes.add(

@@ -6,10 +6,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Mutable (filled by picocli): a backup file and the key that decrypts it. */
+/** Mutable (filled by picocli): a backup and the key that decrypts it. */
 public final class BackupChoice {
-  @Parameters(paramLabel = "FILE", description = "The backup file.")
-  public Path file = Path.of("");
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "A backup file, a name that `etcd backups` lists, or `latest` for the newest backup.")
+  public String file = "";
 
   @Option(
       names = "--identity",

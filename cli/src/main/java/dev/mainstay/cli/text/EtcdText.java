@@ -13,7 +13,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** etcd members and backups as tables. */
 public final class EtcdText {
@@ -68,19 +67,35 @@ public final class EtcdText {
   /** For people: one line a backup, then where they lie. */
   public static Message table(ListBackups.Listed listed, Path here) {
     Table table = new Table("CREATED", "HOST", "FILE", "SIZE", "KEYS");
-    Set<String> masters = new TreeSet<>();
+    Set<String> directories = new TreeSet<>();
     for (ListBackups.Backup backup : listed.backups()) {
       BackupRecord record = backup.record();
-      int name = backup.file().lastIndexOf('/') + 1;
-      backup.host().ifPresent(_ -> masters.add(backup.file().substring(0, name - 1)));
+      String directory =
+          backup
+              .file()
+              .substring(0, Math.max(0, backup.file().length() - backup.name().length() - 1));
+      String host =
+          switch (backup.location()) {
+            case LOCAL -> "this machine";
+            case MASTER -> {
+              directories.add("\nDirectory on the masters: " + directory);
+              yield backup.host().map(NodeName::value).orElseThrow();
+            }
+            case BUCKET -> {
+              directories.add("\nDirectory in the bucket: " + directory);
+              yield "bucket";
+            }
+          };
       table.row(
           record.at().truncatedTo(ChronoUnit.SECONDS).toString(),
-          backup.host().map(NodeName::value).orElse("this machine"),
-          backup.file().substring(name),
+          host,
+          backup.name(),
           size(record.size()),
           String.valueOf(record.keys()));
     }
-    boolean hasLocalBackup = listed.backups().stream().anyMatch(backup -> backup.host().isEmpty());
+    boolean hasLocalBackup =
+        listed.backups().stream()
+            .anyMatch(backup -> backup.location() == ListBackups.Location.LOCAL);
     return Message.of(
         "%sDirectory on this machine: %s%s%s",
         listed.backups().isEmpty() ? "" : table,
@@ -88,9 +103,7 @@ public final class EtcdText {
         hasLocalBackup
             ? ""
             : Message.of(" (no backups; run %s to create one)", mainstay("etcd backup")),
-        masters.stream()
-            .map(directory -> "\nDirectory on the masters: " + directory)
-            .collect(Collectors.joining()));
+        String.join("", directories));
   }
 
   /** Bytes in the largest unit that still tells something: {@code 5.2M}. */

@@ -70,7 +70,7 @@ public final class BackupEtcd {
    *
    * @param folder the target directory; the file is named after the cluster and the time
    * @param file an explicit target file, which overrides {@code folder}
-   * @param recipients the age recipients; empty for an unencrypted backup
+   * @param recipients the age recipients; empty for those of the cluster file, if it has any
    * @param keep how many backups of the cluster to keep in {@code folder}
    */
   public record Request(
@@ -98,7 +98,7 @@ public final class BackupEtcd {
      * it has none.
      */
     public Optional<Path> authorities() {
-      return Optional.of(BackupFile.keysOf(file)).filter(Files::exists);
+      return record.encrypted().map(_ -> BackupFile.keysOf(file)).filter(Files::exists);
     }
   }
 
@@ -109,7 +109,12 @@ public final class BackupEtcd {
    * @throws Failure.Unreachable if no master can be reached
    * @throws Failure.Usage if a recipient is none, or the file is there already
    */
-  public Made backup(ClusterSpec spec, Request request) throws InterruptedException {
+  public Made backup(ClusterSpec spec, Request asked) throws InterruptedException {
+    Request request =
+        asked.recipients().isEmpty()
+            ? new Request(
+                asked.folder(), asked.file(), spec.etcdBackup().recipients(), asked.keep())
+            : asked;
     AgeEncryption.check(request.recipients());
     Path file = request.file().orElse(request.folder().resolve(name(spec.name(), request)));
     if (Files.exists(file)) {
@@ -181,11 +186,12 @@ public final class BackupEtcd {
             record.with(
                 new BackupRecord.Encrypted(recipients, HexFormat.of().formatHex(written.digest())));
       }
+      Optional<String> keys = keys(source, record, failed);
       BackupFolder.keep(part, file);
       // those of an earlier file of this name
       Files.deleteIfExists(BackupFile.keysOf(file));
-      if (!recipients.isEmpty()) {
-        keepKeys(source, file, recipients).map(Message::from).ifPresent(failed::add);
+      if (keys.isPresent()) {
+        keepKeys(keys.get(), file, recipients);
       }
       Path json = BackupFile.recordOf(file);
       Path jsonPart = BackupFolder.part(json);
@@ -203,32 +209,48 @@ public final class BackupEtcd {
   }
 
   /**
-   * Lays the keys of the cluster beside {@code file}, encrypted: with them the backup makes the
-   * cluster anew where no master is left. Who has them is master of the cluster for good, so that
-   * they leave masters in no other form.
-   *
-   * @return why there are none, as where another authority signs
+   * The content of the {@code .pki} file; empty if the backup needs none. The CA keys grant
+   * permanent access to the cluster, so only an encrypted backup gets them.
    */
-  private Optional<String> keepKeys(NodeSpec source, Path file, List<String> recipients)
-      throws IOException, InterruptedException {
-    Output keys =
+  private Optional<String> keys(NodeSpec source, BackupRecord record, List<Message> failed)
+      throws InterruptedException {
+    boolean isEncrypted = record.encrypted().isPresent();
+    if (!isEncrypted && record.encryptionConfig().isEmpty()) {
+      return Optional.empty();
+    }
+    Output output =
         hosts
             .login(source)
-            .run(RemoteCommand.of(Scripts.script("etcd/authorities")).within(READING));
-    if (!keys.isSuccess()) {
-      return Optional.of(
-          "the cluster's CA keys are not included ("
-              + keys.tail(1)
-              + "), so this backup can be restored only while at least one master survives");
+            .run(
+                RemoteCommand.of(
+                        Scripts.script("etcd/authorities"), isEncrypted ? "all" : "encryption")
+                    .within(READING));
+    BackupKeys keys = new BackupKeys(output.isSuccess() ? output.stdout() : "");
+    if (!keys.decryptSecretsOf(record)) {
+      throw new Failure.Failed(
+          EtcdError.SNAPSHOT_TRANSFER_FAILED,
+          source.name() + ": the encryption keys for Secrets changed during the backup",
+          "Run the same command again.");
     }
+    if (isEncrypted && !keys.hasAuthorities()) {
+      failed.add(
+          Message.from(
+              "the cluster's CA keys are not included ("
+                  + output.stderr().strip()
+                  + "), so this backup can be restored only while at least one master survives"));
+    }
+    return Optional.of(output.stdout())
+        .filter(_ -> keys.hasAuthorities() || record.encryptionConfig().isPresent());
+  }
+
+  private static void keepKeys(String keys, Path file, List<String> recipients) throws IOException {
     Path beside = BackupFile.keysOf(file);
     Path part = BackupFolder.part(beside);
     try {
-      try (OutputStream out = AgeEncryption.encrypting(Files.newOutputStream(part), recipients)) {
-        out.write(keys.stdout().getBytes(StandardCharsets.US_ASCII));
+      try (OutputStream out = open(part, BackupFile.sha256(), recipients)) {
+        out.write(keys.getBytes(StandardCharsets.US_ASCII));
       }
       BackupFolder.keepAnew(part, beside);
-      return Optional.empty();
     } finally {
       Files.deleteIfExists(part);
     }

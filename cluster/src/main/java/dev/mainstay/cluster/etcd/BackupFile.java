@@ -69,11 +69,7 @@ record BackupFile(
       Path beside = recordOf(path);
       boolean encrypted = AgeEncryption.isEncrypted(path);
       if (encrypted && identity.isEmpty()) {
-        throw new Failure.Usage(
-            EtcdError.BACKUP_IDENTITY_REQUIRED,
-            path + " is encrypted",
-            "Pass `--identity FILE`, where FILE is the private key file from `age-keygen` that"
-                + " matches the backup's `--recipient`.");
+        throw needsIdentity(path.toString());
       }
       return new BackupFile(
           path,
@@ -94,6 +90,14 @@ record BackupFile(
               path + " cannot be read: " + FileErrors.reason(unreadable),
               "Check the permissions of the file.");
     }
+  }
+
+  static Failure needsIdentity(String backup) {
+    return new Failure.Usage(
+        EtcdError.BACKUP_IDENTITY_REQUIRED,
+        backup + " is encrypted",
+        "Pass `--identity FILE`, where FILE is the private key file from `age-keygen` that"
+            + " matches the backup's `--recipient`.");
   }
 
   /** The snapshot itself. */

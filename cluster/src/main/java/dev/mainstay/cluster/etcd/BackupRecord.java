@@ -31,6 +31,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param size the size of the snapshot in bytes; this and {@code sha256} refer to the unencrypted
  *     snapshot
  * @param encrypted the encryption details, if it is encrypted
+ * @param encryptionConfig the SHA-256 of the configuration that the Secrets in the snapshot are
+ *     encrypted with; the backup's {@code .pki} file contains it
  */
 public record BackupRecord(
     String cluster,
@@ -47,10 +49,47 @@ public record BackupRecord(
     int members,
     long size,
     String sha256,
-    Optional<Encrypted> encrypted) {
+    Optional<Encrypted> encrypted,
+    Optional<String> encryptionConfig) {
   private static final ObjectMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
   private static final int FORMAT = 1;
+
+  /** The record of a snapshot whose Secrets are not encrypted at rest. */
+  public BackupRecord(
+      String cluster,
+      String clusterId,
+      String etcdCluster,
+      String from,
+      String role,
+      Instant at,
+      String etcd,
+      long revision,
+      long compacted,
+      long hash,
+      long keys,
+      int members,
+      long size,
+      String sha256,
+      Optional<Encrypted> encrypted) {
+    this(
+        cluster,
+        clusterId,
+        etcdCluster,
+        from,
+        role,
+        at,
+        etcd,
+        revision,
+        compacted,
+        hash,
+        keys,
+        members,
+        size,
+        sha256,
+        encrypted,
+        Optional.empty());
+  }
 
   /**
    * The recipients and the digest of an encrypted backup.
@@ -79,7 +118,8 @@ public record BackupRecord(
         members,
         size,
         sha256,
-        Optional.of(sealed));
+        Optional.of(sealed),
+        encryptionConfig);
   }
 
   /** As JSON shows it; the file beside the backup has the same. */
@@ -106,6 +146,7 @@ public record BackupRecord(
       one.put("sha256", sealed.sha256());
       document.put("encrypted", one);
     });
+    encryptionConfig.ifPresent(digest -> document.put("encryptionConfig", digest));
     return document;
   }
 
@@ -136,7 +177,9 @@ public record BackupRecord(
               tree.path("members").asInt(),
               tree.path("size").asLong(),
               tree.path("sha256").asString(""),
-              encrypted(tree.path("encrypted"))));
+              encrypted(tree.path("encrypted")),
+              Optional.of(tree.path("encryptionConfig").asString(""))
+                  .filter(digest -> !digest.isEmpty())));
     } catch (JacksonException | DateTimeException torn) {
       return Optional.empty();
     }

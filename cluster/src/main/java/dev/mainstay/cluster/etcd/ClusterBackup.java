@@ -5,20 +5,12 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Secret;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * An etcd backup together with the cluster's CA keys ({@code FILE.pki}). This is enough to rebuild
@@ -28,17 +20,17 @@ public final class ClusterBackup {
   /** What the ids of restores begin with by which a cluster was made anew. */
   public static final String REBUILD = "rebuild-";
 
-  private static final String KEYS = "/etc/kubernetes/pki/";
-  private static final String MANIFESTS = "/etc/kubernetes/manifests/";
+  /** The file on each master with the keys that Mainstay generated to encrypt Secrets. */
+  public static final String ENCRYPTION_CONFIG = BackupKeys.ENCRYPTION_CONFIG;
 
   private final BackupRecord record;
   private final EtcdSteps.Snapshot snapshot;
-  private final List<String> files;
+  private final BackupKeys files;
 
-  private ClusterBackup(BackupRecord record, EtcdSteps.Snapshot snapshot, List<String> files) {
+  private ClusterBackup(BackupRecord record, EtcdSteps.Snapshot snapshot, BackupKeys files) {
     this.record = record;
     this.snapshot = snapshot;
-    this.files = List.copyOf(files);
+    this.files = files;
   }
 
   /**
@@ -51,13 +43,7 @@ public final class ClusterBackup {
     BackupFile file = BackupFile.open(path, identity);
     Path keys = BackupFile.keysOf(path);
     if (!Files.isRegularFile(keys)) {
-      throw new Failure.Refused(
-          EtcdError.BACKUP_KEYS_MISSING,
-          "no master is left, so the restore needs the cluster's CA keys, but "
-              + keys
-              + " is missing",
-          "Nothing was changed. Copy that file from the backup's original directory. Only"
-              + " encrypted backups (`.age`) include the keys.");
+      throw keysMissing(keys + " is missing");
     }
     BackupRecord record =
         file.record()
@@ -69,36 +55,23 @@ public final class ClusterBackup {
                     "Nothing was changed. Copy the metadata file to %s."
                         .formatted(BackupFile.recordOf(path))));
     BackupFile.Checked checked = file.verified();
-    List<String> files = read(keys, file.identities(), record);
+    BackupKeys files = BackupKeys.of(file, record.clusterId());
+    if (!files.hasAuthorities()) {
+      throw keysMissing(keys + " does not contain them");
+    }
+    // the first master gets the encryption keys for Secrets together with the CA keys
     return new ClusterBackup(
         record,
         new EtcdSteps.Snapshot(VerifyBackup.stream(file), checked, record.clusterId()),
         files);
   }
 
-  /**
-   * What lies in {@code keys}, beside the backup of which {@code record} is.
-   *
-   * @throws Failure.Refused if it cannot be read, or is another cluster's
-   */
-  static List<String> read(Path keys, List<Secret> identities, BackupRecord record) {
-    List<String> lines;
-    try (InputStream in = AgeEncryption.decrypting(Files.newInputStream(keys), identities)) {
-      lines = new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList();
-    } catch (IOException | Failure broken) {
-      throw new Failure.Refused(
-          EtcdError.BACKUP_KEYS_INVALID,
-          keys + " cannot be read: " + FileErrors.reason(broken),
-          "Check that this file was created together with the backup. Mainstay needs the keys in"
-              + " this file to rebuild a cluster that has lost all its masters.");
-    }
-    if (!lines.contains("cluster " + record.clusterId())) {
-      throw new Failure.Refused(
-          EtcdError.BACKUP_KEYS_INVALID,
-          keys + " contains the keys of a different cluster than the backup",
-          "Use the `.pki` file that was created with this backup.");
-    }
-    return lines;
+  private static Failure keysMissing(String but) {
+    return new Failure.Refused(
+        EtcdError.BACKUP_KEYS_MISSING,
+        "no master is left, so the restore needs the cluster's CA keys, but " + but,
+        "Nothing was changed. Copy that file from the backup's original directory. Only"
+            + " encrypted backups (`.age`) include the keys.");
   }
 
   public String cluster() {
@@ -115,25 +88,12 @@ public final class ClusterBackup {
 
   /** The manifests of its control plane, by their component. */
   public Map<String, String> manifests() {
-    Map<String, String> manifests = new HashMap<>();
-    for (String line : files) {
-      String[] words = line.split(" ", -1);
-      if (words.length == 3 && words[1].startsWith(MANIFESTS)) {
-        manifests.put(
-            words[1].substring(MANIFESTS.length()).replace(".yaml", ""),
-            new String(Base64.getDecoder().decode(words[2]), StandardCharsets.UTF_8));
-      }
-    }
-    return manifests;
+    return files.manifests();
   }
 
   /** The keys, {@code MODE PATH BASE64} a line. */
   public Secret keys() {
-    return Secret.of(
-        files.stream()
-            .filter(line -> line.contains(" " + KEYS))
-            .map(line -> line + "\n")
-            .collect(Collectors.joining()));
+    return files.pki();
   }
 
   /**

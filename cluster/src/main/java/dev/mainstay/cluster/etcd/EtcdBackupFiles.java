@@ -21,17 +21,18 @@ public final class EtcdBackupFiles {
   /** The three files, or that there are none. */
   public static List<HostFile> of(EtcdBackupSpec spec) {
     return spec.every()
-        .map(every -> List.of(script(every, spec.keep()), service(), timer(every)))
+        .map(every -> List.of(script(every, spec), service(), timer(every)))
         .orElse(List.of(HostFile.absent(TIMER), HostFile.absent(SERVICE), HostFile.absent(SCRIPT)));
   }
 
-  private static HostFile script(Duration every, int keep) {
+  private static HostFile script(Duration every, EtcdBackupSpec spec) {
     return new HostFile(
         SCRIPT,
         "755",
         Scripts.onHost("etcd/etcd-backup")
             .replace("@EVERY@", String.valueOf(every.toSeconds()))
-            .replace("@KEEP@", String.valueOf(keep)));
+            .replace("@KEEP@", String.valueOf(spec.keep()))
+            .replace("@RECIPIENTS@", String.join(" ", spec.recipients())));
   }
 
   private static HostFile service() {

@@ -18,11 +18,13 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
+import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -42,9 +44,15 @@ final class EtcdSteps implements StepRunner<Action> {
    * The snapshot to restore.
    *
    * @param cluster Mainstay's ID of the cluster that the snapshot must belong to
+   * @param encryptionConfig the keys for its Secrets, which replace those of the masters
    */
-  record Snapshot(Stdin bytes, BackupFile.Checked checked, String cluster) {
+  record Snapshot(
+      Stdin bytes, BackupFile.Checked checked, String cluster, Optional<Secret> encryptionConfig) {
     static final Snapshot NONE = new Snapshot(Stdin.EMPTY, new BackupFile.Checked(0, ""), "");
+
+    Snapshot(Stdin bytes, BackupFile.Checked checked, String cluster) {
+      this(bytes, checked, cluster, Optional.empty());
+    }
   }
 
   private final ClusterSpec spec;
@@ -213,6 +221,15 @@ final class EtcdSteps implements StepRunner<Action> {
 
   static boolean prepare(RemoteScripts remote, Snapshot snapshot, EtcdAction.Prepare prepare)
       throws InterruptedException {
+    if (snapshot.encryptionConfig().isPresent()) {
+      remote.feed(
+          prepare.node(),
+          "copying the backup's encryption keys",
+          "etcd/prepare-encryption",
+          snapshot.encryptionConfig().get(),
+          List.of(prepare.id()),
+          STOPPING);
+    }
     remote.run(
         prepare.node(),
         "restoring the snapshot into a new data directory",

@@ -12,40 +12,88 @@ import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
 
 /**
- * Lists the verified backups of a cluster, both in a directory on the control machine and on the
- * masters. Changes nothing and works without etcd.
+ * Lists the verified backups of a cluster, in a directory on the control machine, on the masters
+ * and in the bucket. Changes nothing and works without etcd.
  */
 public final class ListBackups {
   private static final int WINDOW = 64;
+  private static final int BUCKET_WINDOW = 16;
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   private final Hosts hosts;
+  private final Clock clock;
 
   public ListBackups(Hosts hosts) {
+    this(hosts, Clock.systemUTC());
+  }
+
+  public ListBackups(Hosts hosts, Clock clock) {
     this.hosts = hosts;
+    this.clock = clock;
+  }
+
+  /** Where a backup is stored. */
+  public enum Location {
+    LOCAL,
+    MASTER,
+    BUCKET;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   /**
    * One backup.
    *
-   * @param host the master that stores it; empty for the control machine
+   * @param host the master that stores it; empty in the other locations
+   * @param file its path, or its URL in the bucket
    */
-  public record Backup(Optional<NodeName> host, String file, BackupRecord record) {}
+  public record Backup(
+      Optional<NodeName> host, String file, BackupRecord record, Location location) {
+    /** A backup on a master, or without a host on the control machine. */
+    public Backup(Optional<NodeName> host, String file, BackupRecord record) {
+      this(host, file, record, host.isPresent() ? Location.MASTER : Location.LOCAL);
+    }
 
-  /** The backups, newest first, and the failures of the masters that could not be queried. */
+    /**
+     * The short name that {@code etcd restore} accepts. It includes the directory for the snapshots
+     * from before a change, whose files all have the same name.
+     */
+    public String name() {
+      int start = Math.max(file.lastIndexOf('/'), file.lastIndexOf(File.separatorChar)) + 1;
+      return location == Location.MASTER && file.endsWith("/before.db")
+          ? file.substring(file.lastIndexOf('/', start - 2) + 1)
+          : file.substring(start);
+    }
+
+    /** Identifies the backup even if another one has the same name. */
+    public String reference() {
+      return host.map(master -> master + ":" + file).orElse(file);
+    }
+  }
+
+  /**
+   * The backups, newest first, and the failures of the masters and the bucket that could not be
+   * queried.
+   */
   public record Listed(List<Backup> backups, List<Failure> unreachable) {
     public Listed {
       backups = List.copyOf(backups);
@@ -59,6 +107,19 @@ public final class ListBackups {
    * @param folder where on this machine; it may be missing
    */
   public Listed list(ClusterSpec spec, Path folder) throws InterruptedException {
+    List<Backup> local = here(folder);
+    try {
+      return list(spec, Stream.concat(local.stream(), inBucket(spec).stream()).toList());
+    } catch (Failure unreadable) {
+      Listed rest = list(spec, local);
+      return new Listed(
+          rest.backups(),
+          Stream.concat(rest.unreachable().stream(), Stream.of(unreadable)).toList());
+    }
+  }
+
+  /** Those of the masters' backups and of {@code others} that belong to the cluster. */
+  Listed list(ClusterSpec spec, List<Backup> others) throws InterruptedException {
     List<Backup> backups = new ArrayList<>();
     List<Failure> unreachable = new ArrayList<>();
     Set<String> ids = new HashSet<>();
@@ -67,7 +128,7 @@ public final class ListBackups {
       backups.addAll(said.backups());
       said.failure().ifPresent(unreachable::add);
     }
-    backups.addAll(here(folder));
+    backups.addAll(others);
     // a restore takes no other cluster's, also of one that had the same name before
     backups.removeIf(backup ->
         ids.isEmpty()
@@ -80,7 +141,40 @@ public final class ListBackups {
     return new Listed(backups, unreachable);
   }
 
-  private static List<Backup> here(Path folder) {
+  /**
+   * The complete backups in the bucket of all clusters with this name; empty without a bucket.
+   *
+   * @throws Failure if the bucket or its credentials cannot be read
+   */
+  List<Backup> inBucket(ClusterSpec spec) throws InterruptedException {
+    if (spec.etcdBackup().bucket().isEmpty()) {
+      return List.of();
+    }
+    try (Bucket bucket = new Bucket(spec.etcdBackup().bucket().get(), clock)) {
+      Set<String> names = new HashSet<>(bucket.list(spec.name() + "-"));
+      List<String> complete =
+          names.stream()
+              .filter(name -> name.matches("[\\w.-]+\\.db\\.age"))
+              .filter(name -> names.containsAll(List.of(name + ".json", name + ".pki")))
+              .toList();
+      return FanOut.map(complete, BUCKET_WINDOW, name -> described(bucket, name)).stream()
+          .flatMap(Optional::stream)
+          .toList();
+    }
+  }
+
+  private static Optional<Backup> described(Bucket bucket, String name) {
+    try {
+      return bucket
+          .read(name + ".json")
+          .flatMap(BackupRecord::parse)
+          .map(record -> new Backup(Optional.empty(), bucket.url(name), record, Location.BUCKET));
+    } catch (InterruptedException interrupted) {
+      throw new CancellationException();
+    }
+  }
+
+  static List<Backup> here(Path folder) {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }

@@ -67,6 +67,11 @@ public final class RestoreEtcd {
     public Restore {
       without = List.copyOf(without);
     }
+
+    /** Whether the backup's encryption keys for Secrets replace those of the masters. */
+    public boolean replacesEncryptionKeys() {
+      return internals.snapshot.encryptionConfig().isPresent();
+    }
   }
 
   /** The data that running the restore needs. */
@@ -118,7 +123,12 @@ public final class RestoreEtcd {
         planned.goesOn(),
         planned.endsOnly(),
         planned.without().stream().map(NodeSpec::name).toList(),
-        new Internals(new EtcdSteps.Snapshot(VerifyBackup.stream(file), checked, clusterId)));
+        new Internals(
+            new EtcdSteps.Snapshot(
+                VerifyBackup.stream(file),
+                checked,
+                clusterId,
+                BackupKeys.encryptionConfigOf(file, clusterId))));
   }
 
   /** The workers that let us in. */

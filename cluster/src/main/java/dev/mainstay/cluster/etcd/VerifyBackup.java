@@ -94,17 +94,7 @@ public final class VerifyBackup {
           "the metadata file %s is missing, so Mainstay cannot tell whether the snapshot was verified at backup time"
               .formatted(BackupFile.recordOf(path)));
     }
-    Path keys = BackupFile.keysOf(path);
-    if (file.record().isPresent() && file.encrypted() && Files.isRegularFile(keys)) {
-      try {
-        ClusterBackup.read(keys, file.identities(), file.record().get());
-        proven.add(
-            "the cluster's CA keys are included, so the backup can rebuild the cluster even if all"
-                + " masters are lost");
-      } catch (Failure.Refused unusable) {
-        open.add(String.valueOf(unusable.getMessage()));
-      }
-    }
+    file.record().ifPresent(record -> checkKeys(file, record, proven, open));
     EtcdView view = new ObserveEtcd(hosts).all(spec);
     Optional<Restored> restored = restore(view, file, checked);
     if (restored.isEmpty()) {
@@ -128,6 +118,24 @@ public final class VerifyBackup {
           "Pass the cluster file of that cluster with `-f`.");
     }
     return new Proof(path, file.record(), proven, open);
+  }
+
+  private static void checkKeys(
+      BackupFile file, BackupRecord record, List<String> proven, List<String> open) {
+    try {
+      if (BackupKeys.encryptionConfigOf(file, record.clusterId()).isPresent()) {
+        proven.add("the keys that the Secrets are encrypted with are included");
+      }
+      if (file.encrypted()
+          && Files.isRegularFile(BackupFile.keysOf(file.path()))
+          && BackupKeys.of(file, record.clusterId()).hasAuthorities()) {
+        proven.add(
+            "the cluster's CA keys are included, so the backup can rebuild the cluster even if all"
+                + " masters are lost");
+      }
+    } catch (Failure.Refused unusable) {
+      open.add(String.valueOf(unusable.getMessage()));
+    }
   }
 
   private static void compare(

@@ -78,14 +78,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             otherwise.add(
                 "domain: %s instead of %s"
                     .formatted(spec.domain(), name.substring(name.indexOf('.') + 1))));
-    if (StaticPod.flag(
-                backup.manifests().getOrDefault("kube-apiserver", ""), LastingSettings.ENCRYPTION)
-            .isPresent()
-        && !spec.settings().apiServerFiles().containsKey(LastingSettings.ENCRYPTION)) {
-      otherwise.add(
-          "the cluster file does not set apiServer.%s, and the Secrets in the backup cannot be decrypted without that configuration"
-              .formatted(LastingSettings.ENCRYPTION));
-    }
+    missingEncryption(spec, backup).ifPresent(otherwise::add);
     if (!otherwise.isEmpty()) {
       throw new Failure.Refused(
           NodeError.BACKUP_SETTINGS_DIFFER,
@@ -102,6 +95,26 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             .map(KubernetesName::value)
             .toList(),
         NodeSteps.traits(seen));
+  }
+
+  /** The setting without which the API server could not read the Secrets in the backup. */
+  private static Optional<String> missingEncryption(ClusterSpec spec, ClusterBackup backup) {
+    String flag = LastingSettings.ENCRYPTION;
+    Optional<String> path =
+        StaticPod.flag(backup.manifests().getOrDefault("kube-apiserver", ""), flag);
+    if (path.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isManaged = path.get().equals(ClusterBackup.ENCRYPTION_CONFIG);
+    boolean isSet =
+        isManaged
+            ? path.get().equals(spec.settings().apiServer().get(flag))
+            : spec.settings().apiServerFiles().containsKey(flag);
+    return isSet
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster file does not set %s, and the Secrets in the backup cannot be decrypted without that configuration"
+                .formatted(isManaged ? "secrets.encrypt" : "apiServer." + flag));
   }
 
   /** Of {@code seen} what its plan follows from: the host of the first master alone. */

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.etcd.BucketAccess;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
@@ -42,6 +43,9 @@ public sealed interface HostAction extends Action.OfHosts {
    *     different version than the plan
    */
   record RestoreImages(NodeSpec node, Map<Bundle, List<Artifact>> images) implements HostAction {}
+
+  /** Tests the backup bucket from a master, and installs its settings there. */
+  record ConnectBucket(NodeSpec node, BucketAccess access) implements HostAction {}
 
   /** Imports staged images into containerd. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements HostAction {}

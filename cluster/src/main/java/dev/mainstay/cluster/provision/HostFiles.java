@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.provision;
 
+import dev.mainstay.cluster.etcd.BucketAccess;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
@@ -92,6 +93,11 @@ public final class HostFiles {
         files.addAll(ApiServerSettings.files(spec));
       }
       files.addAll(EtcdBackupFiles.of(spec.etcdBackup()));
+      // with a bucket, PlanBackups writes this file
+      if (spec.etcdBackup().uploadsTo().isEmpty()
+          && facts.installed().files().containsKey(BucketAccess.PATH)) {
+        files.add(HostFile.absent(BucketAccess.PATH));
+      }
       for (MasterWatch watch : MasterWatch.values()) {
         files.addAll(watch.files());
       }
@@ -114,8 +120,8 @@ public final class HostFiles {
     files.add(HostFile.absent("/etc/sysctl.d/90-mainstay.conf"));
     files.add(containerdUnit());
     files.addAll(containerdProxy(spec, facts));
-    files.add(kubeletUnit());
-    files.add(kubeletDropIn(spec.network()));
+    files.add(keepingPrivateMode(kubeletUnit(), facts));
+    files.add(keepingPrivateMode(kubeletDropIn(spec.network()), facts));
     if (spec.network().pods().of(true).isPresent()) {
       files.add(new HostFile(IPV6, "755", Scripts.onHost("provision/ipv6")));
     }
@@ -301,6 +307,13 @@ public final class HostFiles {
             NO_PROXY="%s"
             """
                 .formatted(url, url, none)));
+  }
+
+  /** The CIS benchmark requires mode 600 for the kubelet's unit files, so that mode is no drift. */
+  private static HostFile keepingPrivateMode(HostFile file, HostFacts facts) {
+    return "600".equals(facts.installed().modes().get(file.path()))
+        ? new HostFile(file.path(), "600", file.content())
+        : file;
   }
 
   private static HostFile kubeletUnit() {

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.etcd.BucketAccess;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
@@ -38,6 +39,16 @@ public final class HostSteps {
         yield true;
       }
       case HostAction.Configure configure -> configure(configure);
+      case HostAction.ConnectBucket(NodeSpec node, BucketAccess access) -> {
+        remote.feed(
+            node,
+            "testing the backup bucket",
+            "etcd/connect-bucket",
+            access.settings(),
+            List.of(),
+            CONFIGURING);
+        yield true;
+      }
       case HostAction.ImportImages(NodeSpec node, List<Artifact> images) ->
           importImages(node, images);
     };

@@ -53,6 +53,7 @@ public final class PlanHosts {
   private final Map<String, NodeSpec> relayed;
   private final WorkerTurns workers;
   private final WorkerTurns replacing;
+  private final PlanBackups backups;
   private Set<String> disturbed = Set.of();
 
   /** What keeps the disk of the master in use before this one busy. */
@@ -83,6 +84,7 @@ public final class PlanHosts {
     this.generation = nextGeneration();
     this.lackingHosts = lackingHosts();
     this.relayed = relayed();
+    this.backups = new PlanBackups(spec.etcdBackup(), bundle);
     this.workers = new WorkerTurns(spec, facts, _ -> false);
     this.replacing = new WorkerTurns(spec, facts, _ -> false);
   }
@@ -138,6 +140,11 @@ public final class PlanHosts {
     Optional<String> configured = configure(node, host, fresh, phase, first);
     if (!images.isEmpty() && !imagesFirst) {
       importImages(IMAGES, node, images, configured.map(Set::of).orElse(before));
+    }
+    if (node.isMaster()) {
+      backups
+          .step(node, host, configured.map(Set::of).orElse(first))
+          .ifPresent(step -> draft.add(phase, step));
     }
   }
 

@@ -118,6 +118,16 @@ final class Advice {
               "Take a new snapshot or use another backup. If that fails too, check the members with"
                   + " %s.",
               mainstay("etcd members"));
+      case BACKUP_NEEDS_ENCRYPTION ->
+          Message.of(
+              "Nothing was restored. Set `secrets: {encrypt: true}` in the cluster file and run %s."
+                  + " Then run the same command again.",
+              mainstay("apply"));
+      case BUCKET_REQUEST_FAILED ->
+          Message.of(
+              "Check `etcd.backup.s3` in the cluster file. The master must be able to connect to"
+                  + " the server, and the credentials must allow it to list, read, write and delete"
+                  + " objects. Then run the same command again.");
       case OTHER_RESTORE_UNFINISHED ->
           Message.of(
               "Finish that restore or recovery first. To do so, repeat the command that started"

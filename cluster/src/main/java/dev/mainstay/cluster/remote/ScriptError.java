@@ -5,6 +5,8 @@ import dev.mainstay.model.ErrorCode;
 /** Error codes for scripts that fail on a host. */
 public enum ScriptError implements ErrorCode {
   ARTIFACT_NOT_ON_HOST,
+  BACKUP_NEEDS_ENCRYPTION,
+  BUCKET_REQUEST_FAILED,
   CERTIFICATE_NOT_VALID,
   COMPONENT_SETTINGS_REJECTED,
   CONTAINERD_DROP_IN_INVALID,

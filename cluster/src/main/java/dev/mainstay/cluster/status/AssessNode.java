@@ -168,6 +168,10 @@ final class AssessNode {
           .backup()
           .flatMap(backup -> OwnBackupHealth.problem(where, spec.etcdBackup(), backup))
           .ifPresent(problems::add);
+      health
+          .uploads()
+          .flatMap(uploads -> OwnBackupHealth.problem(where, spec.etcdBackup(), uploads))
+          .ifPresent(problems::add);
     }
     return new NodeStatus(
         where,

@@ -24,6 +24,7 @@ import java.util.Set;
  * @param pods the namespace and name of one pod for each address range in use on the host, by pod
  *     address
  * @param stalledPeers the tunnel addresses of nodes that did not respond to a full-size packet
+ * @param uploads the state of the uploads to the backup bucket; empty if the host did not respond
  */
 public record HostHealth(
     List<BackendStatus> backends,
@@ -32,12 +33,21 @@ public record HostHealth(
     boolean reachesServices,
     Optional<OwnBackup> backup,
     Map<Address, String> pods,
-    List<String> stalledPeers) {
+    List<String> stalledPeers,
+    Optional<BackupUploads> uploads) {
   /** A master, as its own proxy calls it. */
   static final String SELF = "self";
 
   static final HostHealth NONE =
-      new HostHealth(List.of(), Set.of(), false, true, Optional.empty(), Map.of(), List.of());
+      new HostHealth(
+          List.of(),
+          Set.of(),
+          false,
+          true,
+          Optional.empty(),
+          Map.of(),
+          List.of(),
+          Optional.empty());
   // the others' proxies need three probes, a second apart, to see a master that came back
   private static final Duration A_WHILE = Duration.ofSeconds(10);
 
@@ -108,7 +118,8 @@ public record HostHealth(
         text.lines().noneMatch("services silent"::equals),
         backup,
         pods,
-        stalledPeers);
+        stalledPeers,
+        Optional.of(BackupUploads.parse(text)));
   }
 
   /** {@code seconds} are empty where HAProxy does not count them: for a server without checks. */

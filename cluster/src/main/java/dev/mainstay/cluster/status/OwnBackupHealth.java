@@ -1,7 +1,10 @@
 package dev.mainstay.cluster.status;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,6 +28,38 @@ final class OwnBackupHealth {
         .map(what -> Problem.warning(StatusError.SCHEDULED_BACKUP_FAILING, master, what, ADVICE));
   }
 
+  /** The same for the uploads of {@code master}; nothing if there is no bucket. */
+  static Optional<Problem> problem(String master, EtcdBackupSpec spec, BackupUploads uploads) {
+    if (spec.bucket().isEmpty() || spec.every().isEmpty()) {
+      return Optional.empty();
+    }
+    if (!uploads.isConfigured()) {
+      return Optional.of(
+          Problem.warning(
+              StatusError.BACKUP_UPLOAD_FAILING,
+              master,
+              "etcd backups are not uploaded, because this master has no settings for the bucket",
+              Message.of("Run %s to test and install them.", mainstay("apply"))));
+    }
+    Optional<String> newest =
+        uploads
+            .age()
+            .map(age ->
+                "the newest backup in the bucket is %s old"
+                    .formatted(GoDuration.text(rounded(age))));
+    boolean isOverdue = uploads.age().filter(age -> isOverdue(age, spec.every().get())).isPresent();
+    return uploads
+        .failure()
+        .map(reason ->
+            "the upload of the etcd backup failed: " + reason + newest.map("; "::concat).orElse(""))
+        .or(() -> newest.filter(_ -> isOverdue))
+        .map(what -> Problem.warning(StatusError.BACKUP_UPLOAD_FAILING, master, what, ADVICE));
+  }
+
+  private static boolean isOverdue(Duration age, Duration every) {
+    return age.compareTo(every.multipliedBy(2).plus(LEEWAY)) > 0;
+  }
+
   private static Optional<String> what(Duration every, HostHealth.OwnBackup backup) {
     boolean isToCome = backup.age().filter(age -> age.plus(STEP).isNegative()).isPresent();
     String last =
@@ -46,7 +81,7 @@ final class OwnBackupHealth {
     }
     return backup
         .age()
-        .filter(age -> age.compareTo(every.multipliedBy(2).plus(LEEWAY)) > 0)
+        .filter(age -> isOverdue(age, every))
         .map(age ->
             "scheduled etcd backups have stopped; "
                 + last

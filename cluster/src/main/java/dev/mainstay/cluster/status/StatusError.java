@@ -6,6 +6,7 @@ import dev.mainstay.model.ErrorCode;
 public enum StatusError implements ErrorCode {
   ALL_MASTERS_UNREACHABLE,
   API_UNAVAILABLE,
+  BACKUP_UPLOAD_FAILING,
   CLUSTER_NOT_CREATED,
   CLUSTER_STATE_UNKNOWN,
   COMPONENT_UNHEALTHY,

@@ -1,7 +1,8 @@
-# Prints this cluster's verified backups of etcd that lie on this master: path, tab, description. Before them the cluster's id.
+# Prints the cluster's ID, and then the verified etcd backups on this master as PATH, a tab and the metadata. Besides scheduled backups,
+# these are the snapshots that Mainstay saved before upgrades and other changes.
 # Needs: node
 identity clusterId
-for description in /var/lib/mainstay/etcd-backups/*.db.json; do
-  backup=${description%.json}
-  if [ -f "$backup" ]; then printf '%s\t%s\n' "$backup" "$(tr -d '\n' < "$description")"; fi
+for metadata in /var/lib/mainstay/etcd-backups/*.db{,.age}.json /var/lib/mainstay/backup/etcd-*/before.db.json; do
+  backup=${metadata%.json}
+  if [ -f "$backup" ]; then printf '%s\t%s\n' "$backup" "$(tr -d '\n' < "$metadata")"; fi
 done

@@ -21,7 +21,8 @@ forget() { rm -rf $fresh $restores/snapshot.db; }
 forget
 mkdir -p -m 700 /var/lib/etcd
 need_room_for_both $restores "$3" /var/lib/etcd $(($3 + 67108864))
-trap forget EXIT
+id=$1
+trap 'forget; rm -f "$restores/encryption-$id.restored"' EXIT
 (umask 077; take_bytes "$3" $restores/snapshot.db) || fail transfer-incomplete "the snapshot did not arrive completely" 75
 [ "$(digest < $restores/snapshot.db)" = "$2" ] || die "the snapshot was corrupted in transfer (SHA-256 mismatch); nothing was changed" 65
 found=$(clusters_in $restores/snapshot.db)

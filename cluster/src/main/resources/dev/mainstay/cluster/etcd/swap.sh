@@ -9,4 +9,5 @@ case $stage in
   *) die "this master has not been stopped yet" ;;
 esac
 swap_data "$1"
+swap_encryption_config "$1"
 remember_stage "$1" "$sha256_of_restore" swapped

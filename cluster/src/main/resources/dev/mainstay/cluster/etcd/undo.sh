@@ -18,11 +18,12 @@ case $stage in
       rmdir "$aside"
       sync -f /var/lib/etcd
     fi
+    [ ! -e "$restores/encryption-$1.previous" ] || install_encryption_config "$restores/encryption-$1.previous"
     ;;
 esac
 remove_hold
 await_members "${@:2}"
 systemctl start kubelet.service
-rm -rf $fresh $restores/snapshot.db
+rm -rf $fresh $restores/snapshot.db "$restores/encryption-$1".*
 rm -f $restores/state
 echo undone

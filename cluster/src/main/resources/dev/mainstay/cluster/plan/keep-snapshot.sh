@@ -1,6 +1,6 @@
-# Takes a snapshot of this host's member, verifies it, and keeps it here under /var/lib/mainstay/backup. $1: the id of the
-# restore that it is taken before. Prints where it lies.
-# Needs: snapshot step-lock
+# Takes a verified snapshot of this host's member and saves it under /var/lib/mainstay/backup. $1: the ID of the change that follows.
+# Prints the path of the snapshot.
+# Needs: backup-keys snapshot step-lock
 one_at_a_time
 kept=/var/lib/mainstay/backup/etcd-$1
 [ ! -s "$kept/before.db.json" ] || { echo "$kept/before.db"; exit 0; }
@@ -10,6 +10,10 @@ describe_snapshot > "$scratch/snapshot.db.json"
 mkdir -p -m 700 /var/lib/mainstay/backup "$kept"
 sync "$scratch/snapshot.db"
 mv "$scratch/snapshot.db" "$kept/before.db"
+if [ -s "$scratch/encryption.yaml" ]; then
+  (umask 077 && emit_encryption_keys "$scratch/encryption.yaml" > "$kept/before.db.pki")
+  sync "$kept/before.db.pki"
+fi
 mv "$scratch/snapshot.db.json" "$kept/before.db.json"
 sync -f "$kept"
 case $1 in before-upgrade* | during-upgrade*)

@@ -1,5 +1,5 @@
 # Restores this host's etcd member in stages, so that a later run can resume.
-# Needs: clients etcd-state files node restore-paths snapshot
+# Needs: backup-keys clients etcd-state files node restore-paths snapshot
 # Calls need_room for $2 bytes in directory $1 and $4 bytes in directory $3. The two directories may be on the same file system.
 need_room_for_both() {
   if [ "$(stat -c %d "$1")" = "$(stat -c %d "$3")" ]; then
@@ -83,6 +83,25 @@ swap_data() {
   rm -rf $fresh
   sync -f /var/lib/etcd
 }
+# Replaces the encryption keys for Secrets with file $1. If that file is empty, the master has no keys afterwards.
+install_encryption_config() {
+  [ -s "$1" ] || { rm -f $encryption_config; return 0; }
+  mkdir -p -m 700 "${encryption_config%/*}"
+  (umask 077 && cat "$1" > $encryption_config.mainstay-new)
+  replace_file $encryption_config
+  sync "${encryption_config%/*}"
+}
+# Installs the encryption keys of restore $1, if its backup has any, and keeps the previous ones. It can be called again after an interruption.
+swap_encryption_config() {
+  local keys=$restores/encryption-$1
+  [ -e "$keys.restored" ] || return 0
+  if [ ! -e "$keys.previous" ]; then
+    copy_encryption_config "$keys.previous.mainstay-new"
+    replace_file "$keys.previous"
+    sync $restores
+  fi
+  install_encryption_config "$keys.restored"
+}
 # Whether directory $1 can be moved into directory $2 by a rename. The test creates a hard link to one of its files, which has the same
 # restrictions. mv cannot be the test, because it copies if it cannot rename.
 can_rename() {
@@ -107,6 +126,12 @@ lies_in() {
 # failing.
 keep_aside() {
   local aside target number
+  # The old data cannot be read without the old encryption keys.
+  if [ -s "$restores/encryption-$1.previous" ]; then
+    mkdir -p -m 700 /var/lib/mainstay/backup "/var/lib/mainstay/backup/etcd-$1"
+    mv -f "$restores/encryption-$1.previous" "/var/lib/mainstay/backup/etcd-$1/encryption-config.yaml"
+  fi
+  rm -f "$restores/encryption-$1".*
   for aside in /var/lib/etcd/mainstay-aside-"$1"*; do
     if [ -d "$aside/member" ]; then
       target=/var/lib/mainstay/backup/etcd-${aside##*mainstay-aside-} number=1

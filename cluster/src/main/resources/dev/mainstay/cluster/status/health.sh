@@ -3,6 +3,7 @@
 # its last good one was taken, - without one. "services silent" where $1, the address of the API's Service, does not answer on this
 # node: neither do others then. "pod NAMESPACE/NAME ADDRESS" for one pod of each small range of addresses that pods here have.
 # "stalled-peer ADDRESS" as stalled_peers prints it.
+# On a master that has the settings of a backup bucket: "bucket", and after its first upload "upload OK AGE REASON".
 # Needs: mtu
 set +e
 # shellcheck disable=SC2046  # words
@@ -20,6 +21,10 @@ awk -v now="$(date +%s)" '
   /^mainstay_etcd_backup_last_success_seconds/ { age = now - $2 }
   /^mainstay_etcd_backup_last_try_ok/ { ok = $2 }
   END { if (ok != "") print "backup " ok " " (age == "" ? "-" : age) }' /var/lib/mainstay/metrics/mainstay-etcd-backup.prom 2> /dev/null || true
+if [ -e /etc/mainstay/etcd-bucket.conf ]; then
+  echo bucket
+  awk -v now="$(date +%s)" '{ if ($2 != "-") $2 = now - $2; print "upload " $0 }' /var/lib/mainstay/etcd-upload 2> /dev/null
+fi
 # as the network's plugins said it when they made each pod's; after a reboot those of old ones lie there still
 for result in /var/lib/cni/results/*-eth0; do
   pod=${result%-eth0}

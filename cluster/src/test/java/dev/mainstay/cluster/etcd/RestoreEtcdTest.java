@@ -98,7 +98,9 @@ final class RestoreEtcdTest {
                     """
                         .getBytes(StandardCharsets.UTF_8))
             + "\n");
-    hosts.answer("plan/keep-snapshot", new Output(65, "", "members disagree at revision 21\n"));
+    hosts.answer(
+        "plan/keep-snapshot",
+        new Output(65, "", "the etcd members have different data at revision 21\n"));
     // here it ends, before anything is stopped
     hosts.answer("etcd/prepare", new Output(1, "", "no room\n"));
     Path file = file();

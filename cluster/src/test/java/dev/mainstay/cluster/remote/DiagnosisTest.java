@@ -83,15 +83,6 @@ final class DiagnosisTest {
   }
 
   @Test
-  void messagesOfTheInstalledPreludeAreReworded() {
-    for (Diagnosis.Installed installed : Diagnosis.INSTALLED) {
-      assertThat(Scripts.onHost("etcd/etcd-backup")).contains("die \"" + installed.printed());
-      assertThat(Diagnosis.message(failed(installed.printed()), 1)).isEqualTo(installed.shown());
-      assertThat(code(installed.printed())).isEqualTo(installed.code());
-    }
-  }
-
-  @Test
   void everyCodeHasAdviceInFullSentences() {
     for (ScriptError code : ScriptError.values()) {
       Message advice = Advice.on(code, new NodeName("m1"));

@@ -2,8 +2,13 @@ package dev.mainstay.cluster.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.SecretSource;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +59,27 @@ final class OwnBackupHealthTest {
   @Test
   void whoWantsNoneIsNotTold() {
     assertThat(said("backup 0 -", new EtcdBackupSpec(Optional.empty(), 3))).isEmpty();
+  }
+
+  private static Optional<String> uploads(String health) {
+    SecretSource key = new SecretSource.Literal("key");
+    BucketSpec bucket =
+        new BucketSpec(
+            URI.create("https://s3.example.com/b"), key, key, Optional.empty(), Optional.empty());
+    EtcdBackupSpec spec =
+        new EtcdBackupSpec(
+            Optional.of(Duration.ofHours(6)), 3, List.of("age1"), Optional.of(bucket));
+    return OwnBackupHealth.problem("m1", spec, BackupUploads.parse(health)).map(Problem::what);
+  }
+
+  @Test
+  void reportsUploadsThatFailOrHaveStopped() {
+    assertThat(uploads("bucket\n")).isEmpty();
+    assertThat(uploads("bucket\nupload 1 3600\n")).isEmpty();
+    assertThat(uploads("bucket\nupload 0 - cannot list: HTTP 403\n"))
+        .contains("the upload of the etcd backup failed: cannot list: HTTP 403");
+    assertThat(uploads("bucket\nupload 1 50400\n"))
+        .contains("the newest backup in the bucket is 14h old");
+    assertThat(uploads("").orElseThrow()).contains("has no settings for the bucket");
   }
 }

@@ -3,19 +3,77 @@ package dev.mainstay.model.file;
 import static dev.mainstay.model.file.Key.key;
 import static dev.mainstay.model.file.Key.section;
 
+import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Declares the {@code etcd} keys. */
 final class EtcdKeys {
+  private static final String RECIPIENT_EXAMPLE =
+      "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+
+  static final String S3_EXAMPLE =
+      "{url: \"https://s3.example.com/bucket/prefix\", accessKey: {env: S3_KEY}, secretKey: {env:"
+          + " S3_SECRET}}";
+
+  // The stored configuration names two fixed variables instead of the credentials. A cluster file
+  // that is recreated from it is then valid, and it is the same on every control machine.
+  private static final Key<ClusterSpec> S3 =
+      section(
+              "s3",
+              "A bucket in S3-compatible storage to which the masters upload one backup in each"
+                  + " interval. It requires `recipient`.")
+          .example(bucketExample(""))
+          .onChange("Each master tests the new settings before it uses them.")
+          .containing(
+              spec -> spec.etcdBackup().bucket(),
+              List.<Key<BucketSpec>>of(
+                  key(
+                          "url",
+                          Type.HTTP_URL,
+                          "The server, the bucket and an optional prefix, as a path-style URL.")
+                      .required()
+                      .storedAs(bucket -> bucket.url().toString()),
+                  key(
+                          "accessKey",
+                          DeliveryKeys.SECRET,
+                          "The access key ID: the text itself, `{env: NAME}` or `{file: PATH}`.")
+                      .required()
+                      .storedAs(_ -> Map.of("env", "S3_KEY")),
+                  key(
+                          "secretKey",
+                          DeliveryKeys.SECRET,
+                          "The secret access key: the text itself, `{env: NAME}` or `{file:"
+                              + " PATH}`.")
+                      .required()
+                      .storedAs(_ -> Map.of("env", "S3_SECRET")),
+                  key(
+                          "region",
+                          Type.matching("region name", "^[A-Za-z0-9_-]+$"),
+                          "The region that requests are signed for.")
+                      .defaultRule(
+                          "The region in a host name such as `s3.eu-west-1.example.com`, and"
+                              + " otherwise `us-east-1`.")
+                      .example(bucketExample("\n      region: eu-central-1"))
+                      .storedAs(BucketSpec::region),
+                  key(
+                          "ca",
+                          Type.PATH,
+                          "A PEM file with the CA certificate that signed the server's"
+                              + " certificate.")
+                      .defaultRule("The CAs that the operating system trusts.")
+                      .example(bucketExample("\n      ca: s3-ca.pem"))
+                      .notStored()));
+
   private static final Key<ClusterSpec> BACKUP =
       section(
               "backup",
               "Scheduled etcd backups: verified snapshots that each master takes and stores"
-                  + " locally.")
+                  + " locally, and optionally uploads to a bucket.")
           .onChange("The change takes effect immediately.")
           .containing(
               List.of(
@@ -27,10 +85,25 @@ final class EtcdKeys {
                       .byDefault(interval(EtcdBackupSpec.DEFAULT))
                       .example("etcd:\n  backup: {every: 6h}")
                       .storedAs(spec -> interval(spec.etcdBackup())),
-                  key("keep", Type.integer(1, 1000), "How many backups each master keeps.")
+                  key(
+                          "keep",
+                          Type.integer(1, 1000),
+                          "How many backups each master keeps, and how many are kept in the"
+                              + " bucket.")
                       .byDefault(EtcdBackupSpec.DEFAULT.keep())
                       .example("etcd:\n  backup: {keep: 28}")
-                      .storedAs(spec -> spec.etcdBackup().keep())));
+                      .storedAs(spec -> spec.etcdBackup().keep()),
+                  key(
+                          "recipient",
+                          Type.json("age public key, or list of them", "string", "array"),
+                          "The [age](https://age-encryption.org) public key that backups are"
+                              + " encrypted to. Encrypted backups include the CA keys, so they can"
+                              + " rebuild a cluster that has lost all its masters. With a list,"
+                              + " each of the keys can decrypt a backup.")
+                      .defaultRule("Backups are not encrypted.")
+                      .example("etcd:\n  backup: {recipient: " + RECIPIENT_EXAMPLE + "}")
+                      .storedAs(spec -> spec.etcdBackup().recipients()),
+                  S3));
 
   static final Key<ClusterSpec> ETCD =
       section("etcd", "Settings for the etcd members on the masters.")
@@ -55,6 +128,19 @@ final class EtcdKeys {
                       .storedAs(spec -> new TreeMap<>(spec.settings().etcd()))));
 
   private EtcdKeys() {}
+
+  private static String bucketExample(String moreKeys) {
+    return """
+    etcd:
+      backup:
+        recipient: %s
+        s3:
+          url: https://s3.example.com/bucket/prefix
+          accessKey: {env: S3_KEY}
+          secretKey: {env: S3_SECRET}%s
+    """
+        .formatted(RECIPIENT_EXAMPLE, moreKeys);
+  }
 
   private static String interval(EtcdBackupSpec backup) {
     return backup.every().map(GoDuration::text).orElse("never");

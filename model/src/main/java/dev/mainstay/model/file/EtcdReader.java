@@ -7,9 +7,12 @@ import dev.mainstay.model.components.EtcdFlags;
 import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Reads the {@code etcd} key. */
 final class EtcdReader {
@@ -18,8 +21,16 @@ final class EtcdReader {
 
   private final ManagedSettings.Values managed;
 
-  /** Reads nothing yet. */
+  private final BackupReader backups;
+
+  /** Resolves paths against the working directory. */
   EtcdReader(YamlFile yaml, ManagedSettings.Values managed) {
+    this(yaml, managed, Path::of);
+  }
+
+  /** {@code paths} resolves a path in the cluster file. */
+  EtcdReader(YamlFile yaml, ManagedSettings.Values managed, Function<String, Path> paths) {
+    this.backups = new BackupReader(yaml, paths);
     this.managed = managed;
     this.yaml = yaml;
   }
@@ -37,13 +48,18 @@ final class EtcdReader {
   private EtcdBackupSpec backup(Section etcd) {
     Section its = etcd.section("backup");
     int keep = its.number("keep").orElse(EtcdBackupSpec.DEFAULT.keep());
-    Optional<Value> value = its.get("every");
+    List<String> recipients = backups.recipients(its);
+    return new EtcdBackupSpec(every(its), keep, recipients, backups.bucket(its, recipients));
+  }
+
+  private Optional<Duration> every(Section backup) {
+    Optional<Value> value = backup.get("every");
     Optional<String> text = value.flatMap(yaml::text);
     if (value.isEmpty() || text.isEmpty()) {
-      return new EtcdBackupSpec(EtcdBackupSpec.DEFAULT.every(), keep);
+      return EtcdBackupSpec.DEFAULT.every();
     }
     if (text.get().equals("never")) {
-      return new EtcdBackupSpec(Optional.empty(), keep);
+      return Optional.empty();
     }
     Optional<Duration> every = GoDuration.parse(text.get());
     if (every.isEmpty()) {
@@ -59,6 +75,6 @@ final class EtcdReader {
           text.get() + " is too short an interval between backups",
           "Use at least " + GoDuration.text(EtcdBackupSpec.SHORTEST) + ", or \"never\".");
     }
-    return new EtcdBackupSpec(every, keep);
+    return every;
   }
 }

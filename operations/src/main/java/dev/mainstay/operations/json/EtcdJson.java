@@ -46,8 +46,20 @@ public final class EtcdJson {
   /** The output of {@code etcd backups}. */
   public record Backups(List<Backup> backups, List<ProblemJson> problems) {}
 
-  /** One backup; it has no host if it is stored on the control machine. */
-  public record Backup(@Nullable String host, String file, Map<String, Object> backup) {}
+  /**
+   * One backup.
+   *
+   * @param host the master that stores it, if a master does
+   * @param file its path, or its URL in the bucket
+   * @param location {@code local}, {@code master} or {@code bucket}
+   */
+  public record Backup(
+      @Nullable String host, String file, String location, Map<String, Object> backup) {
+    /** A backup on a master, or without a host on the control machine. */
+    public Backup(@Nullable String host, String file, Map<String, Object> backup) {
+      this(host, file, host == null ? "local" : "master", backup);
+    }
+  }
 
   /** The output of {@code etcd backup}. */
   public record Created(
@@ -85,6 +97,7 @@ public final class EtcdJson {
                 new Backup(
                     backup.host().map(NodeName::value).orElse(null),
                     backup.file(),
+                    backup.location().word(),
                     backup.record().document()))
             .toList(),
         ProblemJson.of(List.of(), listed.unreachable()));

@@ -57,7 +57,9 @@ final class EtcdBackupCommand implements Callable<Integer> {
   @Option(
       names = "--recipient",
       paramLabel = "age1...",
-      description = "Encrypt the backup for this age recipient. Can be repeated.")
+      description =
+          "Encrypt the backup for this age recipient. Can be repeated. The default is"
+              + " etcd.backup.recipient in the cluster file.")
   List<String> recipients = List.of();
 
   private final Session session;
@@ -108,13 +110,20 @@ final class EtcdBackupCommand implements Callable<Integer> {
             EtcdText.size(record.size()),
             Counts.of(record.members(), "member"),
             seconds);
-    if (recipients.isEmpty()) {
+    if (record.encrypted().isEmpty()) {
       terminal
           .err()
           .println(
               "This backup is not encrypted, so it does not include the CA keys. It can be restored"
                   + " only while a master survives. To create a backup that survives the loss of"
                   + " all masters, pass --recipient.");
+      if (record.encryptionConfig().isPresent()) {
+        terminal
+            .err()
+            .println(
+                "The backup's .pki file contains the keys that decrypt its Secrets. Keep the files"
+                    + " together, and protect both.");
+      }
     }
     made.removed().forEach(old -> terminal.err().println("Deleted " + old));
     return ExitCode.DONE;

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "backups",
     description =
-        "List the verified backups on this machine and the scheduled ones on the masters. This"
-            + " works even if etcd is down.")
+        "List the verified backups on this machine, on the masters and in the bucket, including"
+            + " the snapshots from before upgrades. This works even if all masters are down.")
 final class EtcdBackupsCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
