@@ -25,6 +25,7 @@ import java.util.Set;
  * @param pods the namespace and name of one pod for each address range in use on the host, by pod
  *     address
  * @param stalledPeers the tunnel addresses of nodes that did not respond to a full-size packet
+ * @param uploads the state of the uploads to the backup bucket; empty if the host did not respond
  */
 public record HostHealth(
     List<BackendStatus> backends,
@@ -34,7 +35,8 @@ public record HostHealth(
     Optional<OwnBackup> backup,
     Map<Address, String> pods,
     List<String> stalledPeers,
-    UpkeepReport upkeep) {
+    UpkeepReport upkeep,
+    Optional<BackupUploads> uploads) {
   /** A master, as its own proxy calls it. */
   static final String SELF = "self";
 
@@ -47,7 +49,8 @@ public record HostHealth(
           Optional.empty(),
           Map.of(),
           List.of(),
-          UpkeepReport.NONE);
+          UpkeepReport.NONE,
+          Optional.empty());
   // the others' proxies need three probes, a second apart, to see a master that came back
   private static final Duration A_WHILE = Duration.ofSeconds(10);
 
@@ -119,7 +122,8 @@ public record HostHealth(
         backup,
         pods,
         stalledPeers,
-        UpkeepReport.parse(text));
+        UpkeepReport.parse(text),
+        Optional.of(BackupUploads.parse(text)));
   }
 
   /** {@code seconds} are empty where HAProxy does not count them: for a server without checks. */

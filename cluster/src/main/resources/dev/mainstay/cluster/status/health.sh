@@ -5,6 +5,7 @@
 # "stalled-peer ADDRESS" as stalled_peers prints it.
 # "renewal AGE RESULT MESSAGE" for the last run of automatic renewal, and "renewed AGE" for its last renewal, both in seconds.
 # "repair-conflict WHAT" for each thing that the node has stopped repairing.
+# On a master that has the settings of a backup bucket: "bucket", and after its first upload "upload OK AGE REASON".
 # Needs: mtu
 set +e
 # shellcheck disable=SC2046  # words
@@ -28,6 +29,10 @@ if { read -r time result < /var/lib/mainstay/renewal/last-run; } 2> /dev/null; t
 fi
 if { read -r time < /var/lib/mainstay/renewal/last-renewal; } 2> /dev/null; then echo "renewed $((EPOCHSECONDS - time))"; fi
 for what in hosts proxy; do [ ! -e /run/mainstay/repair/$what.conflict ] || echo "repair-conflict $what"; done
+if [ -e /etc/mainstay/etcd-bucket.conf ]; then
+  echo bucket
+  awk -v now="$(date +%s)" '{ if ($2 != "-") $2 = now - $2; print "upload " $0 }' /var/lib/mainstay/etcd-upload 2> /dev/null
+fi
 # as the network's plugins said it when they made each pod's; after a reboot those of old ones lie there still
 for result in /var/lib/cni/results/*-eth0; do
   pod=${result%-eth0}
