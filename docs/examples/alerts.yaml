@@ -38,12 +38,19 @@ groups:
           summary: "The scheduled etcd backup on {{ $labels.node }} is failing."
           description: Read journalctl -u mainstay-etcd-backup on the master.
       - alert: MainstayBackupTooOld
-        expr: time() - max by (cluster) (mainstay_etcd_backup_last_success_seconds) > 2 * 86400
+        expr: min by (cluster) (abs(time() - mainstay_etcd_backup_last_success_seconds)) > 2 * 86400
         for: 1h
         labels: {severity: critical}
         annotations:
           summary: "No master of {{ $labels.cluster }} has an etcd backup from the last two days."
           description: Run mainstay etcd backup, and read journalctl -u mainstay-etcd-backup on the masters.
+      - alert: MainstayBackupUploadFailing
+        expr: mainstay_etcd_backup_upload_last_try_ok == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} cannot upload etcd backups to the bucket."
+          description: Run mainstay status to see the reason.
       - alert: MainstayProxyDown
         expr: mainstay_proxy_up == 0
         for: 5m

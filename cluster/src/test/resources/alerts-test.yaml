@@ -83,3 +83,11 @@ tests:
       - expr: count by (node) (ALERTS{alertname="MainstayMetricsStale", alertstate="firing"})
         eval_time: 2h
         exp_samples: [{labels: '{node="m1"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'mainstay_etcd_backup_upload_last_try_ok{node="m1"}', values: '0x180'}
+      - {series: 'mainstay_etcd_backup_upload_last_try_ok{node="m2"}', values: '1x180'}
+    promql_expr_test:
+      - expr: count by (node) (ALERTS{alertname="MainstayBackupUploadFailing", alertstate="firing"})
+        eval_time: 2h
+        exp_samples: [{labels: '{node="m1"}', value: 1}]

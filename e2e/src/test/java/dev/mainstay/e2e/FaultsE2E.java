@@ -63,12 +63,6 @@ final class FaultsE2E {
   }
 
   /** Replaces the top-level {@code key} of the cluster file; an empty value removes it. */
-  private static void set(String key, String value) throws IOException {
-    Path file = CLUSTER.playground.clusterFile();
-    String others = Files.readString(file).replaceFirst("(?m)^" + key + ": .*\n", "");
-    Files.writeString(file, others + (value.isEmpty() ? "" : key + ": " + value + "\n"));
-  }
-
   /** All output of a command that must exit with {@code exit}. */
   private static String output(int exit, String... arguments) {
     Result result = CLUSTER.mainstay(arguments);
@@ -90,7 +84,7 @@ final class FaultsE2E {
         "ip saddr " + CLUSTER.playground.hosts().getFirst().address() + " meta length > 1400");
     assertThat(output(5, "check"))
         .contains("the largest packet that gets through is 1400 bytes", "network: {mtu: 1400}");
-    set("network", "{mtu: 1400}");
+    CLUSTER.set("network", "{mtu: 1400}");
     output(0, "check");
     CLUSTER.applyTwice();
     assertThat(CLUSTER.on("w1", "cat /sys/class/net/flannel.1/mtu")).isEqualTo("1350\n");
@@ -105,12 +99,12 @@ final class FaultsE2E {
     String podMtus =
         "for pod in /run/netns/cni-*; do nsenter --net=$pod ip -o link show eth0; done | grep -o"
             + " 'mtu [0-9]*' | sort -u";
-    set("network", "{mtu: 1300}");
+    CLUSTER.set("network", "{mtu: 1300}");
     CLUSTER.applyTwice();
     CLUSTER.isHealthy(RECOVERY);
     assertThat(CLUSTER.on("w1", podMtus)).isEqualTo("mtu 1250\n");
     CLUSTER.on("w1", "nft delete table inet fault");
-    set("network", "");
+    CLUSTER.set("network", "");
     CLUSTER.applyTwice();
     assertThat(CLUSTER.on("w1", podMtus + "; nft list tables"))
         .startsWith("mtu 1450\n")
@@ -150,7 +144,7 @@ final class FaultsE2E {
   @Test
   @Order(5)
   void anApplyThatStartsWhileTheApiIsDownLeavesNothingToPlan() throws IOException {
-    set("kubeProxy", "{iptables: {minSyncPeriod: 2s}}");
+    CLUSTER.set("kubeProxy", "{iptables: {minSyncPeriod: 2s}}");
     CLUSTER.on(
         "m1",
         "systemctl stop kubelet; crictl ps -q --name kube-apiserver | xargs crictl stop -t 0");
@@ -253,7 +247,7 @@ final class FaultsE2E {
   void aCopyOfAManifestIsNamedAndStopsAChangeOfItsFlags() throws IOException {
     CLUSTER.on("m1", "cd " + MANIFESTS + "; cp kube-scheduler.yaml kube-scheduler.yaml.bak");
     assertThat(output(0, "status")).contains("kube-scheduler.yaml.bak defines the same static pod");
-    set("scheduler", "{v: 2}");
+    CLUSTER.set("scheduler", "{v: 2}");
     assertThat(output(6, "apply", "--yes")).contains("kube-scheduler.yaml.bak");
     CLUSTER.on("m1", "rm " + MANIFESTS + "kube-scheduler.yaml.bak");
     CLUSTER.applyTwice();
@@ -264,7 +258,7 @@ final class FaultsE2E {
   @Order(11)
   void anUpgradeNamesWhatIsInItsWayAndRecoversItsImages() throws IOException {
     DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
-    set("kubernetes", UpgradeE2E.NEXT);
+    CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
     CLUSTER.kubectl(
         "-n kube-system get configmap kube-proxy -o yaml | sed 's/strictARP: false/strictARP:"
             + " true/' | kubectl --kubeconfig /etc/kubernetes/admin.conf replace -f -");

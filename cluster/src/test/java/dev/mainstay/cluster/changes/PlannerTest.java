@@ -273,13 +273,15 @@ final class PlannerTest extends PlannerCase {
 
     Plan<Action> started = change(host("m1", Stage.PROVISIONED), host("w1", Stage.STARTED));
     assertThat(ids(started))
-        .containsExactly("hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
+        .containsExactly(
+            "hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
     assertThat(waits(started, "workers/join/w1", "hosts/clean-up/w1")).isTrue();
 
     // kubeadm ended well, but the worker was never marked: it begins again
     Plan<Action> joined = change(host("m1", Stage.PROVISIONED), host("w1", Stage.JOINED));
     assertThat(ids(joined))
-        .containsExactly("hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
+        .containsExactly(
+            "hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
 
     Plan<Action> finished = change(host("m1", Stage.PROVISIONED), host("w1", Stage.PROVISIONED));
     assertThat(finished.isEmpty()).isTrue();

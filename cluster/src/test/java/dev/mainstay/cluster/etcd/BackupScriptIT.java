@@ -97,7 +97,7 @@ final class BackupScriptIT extends ScriptSandbox {
             mainstay_etcd_backup_last_try_ok{cluster="demo",node="m1"} 0
             """);
     assertThat(result.err())
-        .contains("the metrics cannot be written into /var/lib/node_exporter/textfile_collector\n");
+        .contains("cannot write the metrics to /var/lib/node_exporter/textfile_collector\n");
   }
 
   @Test

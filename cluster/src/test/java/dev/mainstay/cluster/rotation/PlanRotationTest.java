@@ -109,7 +109,7 @@ final class PlanRotationTest {
               && SPEC.nodes().stream()
                   .noneMatch(node -> nodes.state(node, "trust").endsWith("new"));
           run++) {
-        List<Step<Action>> steps = nodes.plan(Goal.values()[random.nextInt(3)]);
+        List<Step<Action>> steps = nodes.plan(List.of(Goal.values()).get(random.nextInt(3)));
         int done = random.nextInt(steps.size() + 1);
         for (int index = 0; index <= done && index < steps.size(); index++) {
           nodes.run(steps.get(index), index == done ? "to-" : "");

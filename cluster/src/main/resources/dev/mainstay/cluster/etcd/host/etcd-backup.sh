@@ -15,7 +15,7 @@ etcdctl_here() {
   etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt \
     --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key "$@"
 }
-# Needs: node authorities backup-keys etcd-state snapshot etcd/bucket etcd/upload
+# Needs: node authorities backup-keys etcd-state metrics snapshot etcd/bucket etcd/upload
 # not a master yet, or no longer
 [ "$(cat /etc/mainstay/stage 2> /dev/null)" = provisioned ] || exit 0
 backups=/var/lib/mainstay/etcd-backups
@@ -60,22 +60,8 @@ gauges() {
   gauge mainstay_etcd_backup_upload_last_try_ok "1 if the last upload to the bucket succeeded, 0 if it failed." "$(cut -d' ' -f1 $upload_state)"
   [ "$(last_upload)" = - ] || gauge mainstay_etcd_backup_upload_last_success_seconds "When the newest backup in the bucket was taken." "$(last_upload)"
 }
-# Puts standard input whole into folder $1, for everybody to read. The folder may be a service account's, which can put a
-# link there at any moment: what is written is a file that was not there before (excl), and a name is all that is replaced.
-publish() {
-  local new=$1/.mainstay-etcd-backup.new
-  rm -f "$new" && (umask 022 && dd of="$new" conv=excl status=none) && mv -fT "$new" "$1/mainstay-etcd-backup.prom"
-}
-# Writes the metrics where node_exporter's textfile collector may read them at any moment. $1: 1 if this try went well.
-metrics() {
-  local text folder
-  text=$(gauges "$1")
-  mkdir -p -m 755 /var/lib/mainstay/metrics
-  publish /var/lib/mainstay/metrics <<< "$text"
-  for folder in /var/lib/prometheus/node-exporter /var/lib/node_exporter/textfile_collector; do
-    [ ! -d $folder ] || publish $folder <<< "$text" || echo "the metrics cannot be written into $folder" >&2
-  done
-}
+# Publishes the metrics. $1: 1 if this attempt succeeded.
+metrics() { publish_metrics mainstay-etcd-backup "$(gauges "$1")"; }
 recipients_json="\"recipients\":[\"${recipients// /\",\"}\"]"
 # Whether the backup with metadata file $1 is encrypted as a new one would be.
 has_recipients() { if [ -n "$recipients" ]; then grep -qF "$recipients_json" "$1"; else [[ $1 != *.age.json ]]; fi; }
