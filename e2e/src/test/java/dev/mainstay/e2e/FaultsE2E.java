@@ -62,7 +62,6 @@ final class FaultsE2E {
     CLUSTER.isHealthy(RECOVERY);
   }
 
-  /** Replaces the top-level {@code key} of the cluster file; an empty value removes it. */
   /** All output of a command that must exit with {@code exit}. */
   private static String output(int exit, String... arguments) {
     Result result = CLUSTER.mainstay(arguments);

@@ -74,6 +74,19 @@ etcd_runs() {
   [ -z "$(static_process etcd)" ] || return 0
   [ -e /var/lib/etcd/member/snap/db ] && ! flock -n -s /var/lib/etcd/member/snap/db true
 }
+# Publishes Prometheus metrics for the textfile collector of node_exporter.
+# Writes the metrics $2 to $1.prom in Mainstay's directory, and in the collector's usual directories if they exist.
+publish_metrics() {
+  local directory new
+  mkdir -p -m 755 /var/lib/mainstay/metrics
+  for directory in /var/lib/mainstay/metrics /var/lib/prometheus/node-exporter /var/lib/node_exporter/textfile_collector; do
+    [ -d $directory ] || continue
+    # The directory may belong to a service account, which could create a symbolic link at any time. So only a new file is written to.
+    new=$directory/.$1.new
+    rm -f "$new" && (umask 022 && dd of="$new" conv=excl status=none <<< "$2") && mv -fT "$new" "$directory/$1.prom" ||
+      echo "cannot write the metrics to $directory" >&2
+  done
+}
 # Creates the directory $scratch, which is deleted when this process exits. Also deletes those of processes that were killed.
 make_scratch() {
   local root=/var/lib/mainstay/etcd-scratch old
@@ -374,22 +387,8 @@ gauges() {
   gauge mainstay_etcd_backup_upload_last_try_ok "1 if the last upload to the bucket succeeded, 0 if it failed." "$(cut -d' ' -f1 $upload_state)"
   [ "$(last_upload)" = - ] || gauge mainstay_etcd_backup_upload_last_success_seconds "When the newest backup in the bucket was taken." "$(last_upload)"
 }
-# Puts standard input whole into folder $1, for everybody to read. The folder may be a service account's, which can put a
-# link there at any moment: what is written is a file that was not there before (excl), and a name is all that is replaced.
-publish() {
-  local new=$1/.mainstay-etcd-backup.new
-  rm -f "$new" && (umask 022 && dd of="$new" conv=excl status=none) && mv -fT "$new" "$1/mainstay-etcd-backup.prom"
-}
-# Writes the metrics where node_exporter's textfile collector may read them at any moment. $1: 1 if this try went well.
-metrics() {
-  local text folder
-  text=$(gauges "$1")
-  mkdir -p -m 755 /var/lib/mainstay/metrics
-  publish /var/lib/mainstay/metrics <<< "$text"
-  for folder in /var/lib/prometheus/node-exporter /var/lib/node_exporter/textfile_collector; do
-    [ ! -d $folder ] || publish $folder <<< "$text" || echo "the metrics cannot be written into $folder" >&2
-  done
-}
+# Publishes the metrics. $1: 1 if this attempt succeeded.
+metrics() { publish_metrics mainstay-etcd-backup "$(gauges "$1")"; }
 recipients_json="\"recipients\":[\"${recipients// /\",\"}\"]"
 # Whether the backup with metadata file $1 is encrypted as a new one would be.
 has_recipients() { if [ -n "$recipients" ]; then grep -qF "$recipients_json" "$1"; else [[ $1 != *.age.json ]]; fi; }
