@@ -63,14 +63,22 @@ final class SecurityE2E {
 
   @Test
   @Order(1)
-  void oneApplyEncryptsExistingSecretsAndTheKeyCanBeRotated() throws IOException {
+  void oneApplyEncryptsExistingSecrets() throws IOException {
     SECRETS.create("early");
     assertThat(SECRETS.storedWith()).containsExactly(Secrets.PLAIN);
     Files.writeString(FILE, Files.readString(FILE) + ENCRYPT);
     Result apply = underLoad("apply", "--yes", "-v");
-    String first = SECRETS.areEncrypted(SharedCluster.MASTERS);
+    SECRETS.areEncrypted(SharedCluster.MASTERS);
     SECRETS.keyIsOnlyOnMasters(apply);
+    SECRETS.isReadable("early", SharedCluster.MASTERS);
+    CLUSTER.applyChangesNothing();
+  }
 
+  @Test
+  @Tag("long")
+  @Order(2)
+  void theKeyIsRotatedWithoutAFailedRequest() throws IOException {
+    String first = SECRETS.areEncrypted(SharedCluster.MASTERS);
     Result rotation = underLoad("secrets", "rotate-key", "--yes", "-v");
     assertThat(SECRETS.areEncrypted(SharedCluster.MASTERS)).isNotEqualTo(first);
     SECRETS.keyIsOnlyOnMasters(rotation);
