@@ -42,7 +42,7 @@ final class UpkeepE2E {
   void mastersRenewOneAtATimeAndAWorkerReplacesItsExpiredCertificate() {
     Load load = Load.start(CLUSTER, "w1");
     Expiry.ofKubelet(CLUSTER, "w1");
- CLUSTER.on("w1", "systemctl restart --no-block mainstay-renewal.service");
+    CLUSTER.on("w1", "systemctl restart --no-block mainstay-renewal.service");
     MASTERS.forEach(
         master -> CLUSTER.on(master, "systemctl stop mainstay-renewal.{timer,service}"));
     MASTERS.forEach(master -> Expiry.ofMaster(CLUSTER, master, "20 days"));
