@@ -194,7 +194,7 @@ public final class ClusterReader {
     NetworkSpec network =
         new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues).read(entries, nodes);
     ManagedSettings managed = new ManagedSettings(name.map(ClusterName::value).orElse(""), network);
-    EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd()).read(entries);
+    EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd(), this::path).read(entries);
     ComponentSettings settings =
         new SettingsReader(yaml, componentYaml, this::path, source.isOnDisk(), managed)
             .read(entries, version, etcd.flags());

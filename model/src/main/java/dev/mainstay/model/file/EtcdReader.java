@@ -23,11 +23,6 @@ final class EtcdReader {
 
   private final BackupReader backups;
 
-  /** Resolves paths against the working directory. */
-  EtcdReader(YamlFile yaml, ManagedSettings.Values managed) {
-    this(yaml, managed, Path::of);
-  }
-
   /** {@code paths} resolves a path in the cluster file. */
   EtcdReader(YamlFile yaml, ManagedSettings.Values managed, Function<String, Path> paths) {
     this.backups = new BackupReader(yaml, paths);

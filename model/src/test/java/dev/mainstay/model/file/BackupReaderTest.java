@@ -74,6 +74,14 @@ final class BackupReaderTest {
   }
 
   @Test
+  void resolvesPathsAgainstTheClusterFile() {
+    String s3 = s3("https://s3.example.com/a").replace("}", ", ca: ca.pem}");
+    assertThat(decode("recipient: " + RECIPIENT + ", " + s3).spec().orElseThrow().etcdBackup())
+        .extracting(backup -> backup.bucket().orElseThrow().ca().orElseThrow())
+        .isEqualTo(Path.of("/files/ca.pem"));
+  }
+
+  @Test
   void findsATypoInTheRecipient() {
     assertThat(decode("recipient: " + RECIPIENT.replace("ql3z", "qlz3")).problems())
         .extracting(Problem::code)
