@@ -109,6 +109,12 @@ final class BackupKeys {
             .equals(encryptionConfig().map(config -> HostFile.sha256(config.reveal())));
   }
 
+  /** The content of the cluster's CA certificate file. */
+  Optional<String> caCertificate() {
+    return Optional.ofNullable(lines.get(PKI + "ca.crt"))
+        .map(line -> new String(content(line), StandardCharsets.UTF_8));
+  }
+
   boolean hasAuthorities() {
     return lines.containsKey(PKI + "ca.key");
   }

@@ -35,9 +35,10 @@ final class ChooseBackup {
   }
 
   /**
-   * The backup that {@code latest} stands for. That is the newest one, with three exceptions: an
+   * The backup that {@code latest} stands for. That is the newest one, with four exceptions: an
    * unfinished restore keeps its backup; a snapshot of the data that a restore discarded is never
-   * chosen; and a backup that is dated in the future counts as the oldest.
+   * chosen; neither is the outdated snapshot of a member without a leader; and a backup that is
+   * dated in the future counts as the oldest.
    *
    * @param unfinished the SHA-256 of each snapshot whose restore is unfinished
    * @throws Failure.Refused if the backups belong to several clusters with the same name
@@ -51,6 +52,7 @@ final class ChooseBackup {
     Map<String, Backup> byCluster = new TreeMap<>();
     backups.stream()
         .filter(backup -> !backup.name().matches("etcd-restore-.*/before\\.db"))
+        .filter(backup -> !isOutdated(backup.record(), backups))
         .sorted(preferred)
         .forEach(backup -> byCluster.put(backup.record().clusterId(), backup));
     if (byCluster.size() > 1) {
@@ -67,5 +69,15 @@ final class ChooseBackup {
               mainstay("etcd backups")));
     }
     return byCluster.values().stream().findFirst();
+  }
+
+  /** A member that is cut off from the others keeps taking snapshots of the same old data. */
+  private static boolean isOutdated(BackupRecord record, List<Backup> backups) {
+    return record.role().equals("alone")
+        && backups.stream()
+            .map(Backup::record)
+            .anyMatch(other ->
+                other.etcdCluster().equals(record.etcdCluster())
+                    && other.revision() > record.revision());
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An etcd backup together with the cluster's CA keys ({@code FILE.pki}). This is enough to rebuild
@@ -84,6 +86,18 @@ public final class ClusterBackup {
 
   public Instant at() {
     return record.at();
+  }
+
+  /** Whether a node whose {@code ca.crt} has this SHA-256 trusts another CA than the backup has. */
+  public boolean hasOtherCaThan(String sha256) {
+    // a master's file may have text before the certificate, which a worker's copy may lack
+    return files
+        .caCertificate()
+        .filter(pem ->
+            Stream.of(pem, pem.substring(Math.max(0, pem.indexOf("-----BEGIN"))))
+                .map(HostFile::sha256)
+                .noneMatch(sha256::equals))
+        .isPresent();
   }
 
   /** The manifests of its control plane, by their component. */

@@ -4,6 +4,7 @@ import dev.mainstay.model.ErrorCode;
 
 /** Error codes for adding, reconfiguring and removing nodes. */
 public enum NodeError implements ErrorCode {
+  BACKUP_CA_DIFFERS,
   BACKUP_SETTINGS_DIFFER,
   ENCRYPTION_NEEDS_TWO_STEPS,
   JOIN_TOKEN_MISSING,

@@ -71,6 +71,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
                     mainstay("reset")));
           });
     }
+    refuseOtherCa(seen, backup);
     List<String> otherwise = new ArrayList<>(LastingSettings.otherwise(spec, backup.manifests()));
     StaticPod.flag(backup.manifests().getOrDefault("etcd", ""), "name")
         .filter(name -> !name.endsWith("." + spec.domain()))
@@ -95,6 +96,29 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             .map(KubernetesName::value)
             .toList(),
         NodeSteps.traits(seen));
+  }
+
+  /** A backup from before or during a CA rotation would lock the surviving workers out. */
+  private static void refuseOtherCa(ClusterFacts seen, ClusterBackup backup) {
+    if (backup.manifests().getOrDefault("kube-controller-manager", "").contains("signing-ca.pem")) {
+      throw new Failure.Refused(
+          NodeError.BACKUP_CA_DIFFERS,
+          "the backup was taken during a CA rotation, so it cannot rebuild the cluster",
+          "Nothing was changed. Use a backup from before or after the rotation.");
+    }
+    for (HostFacts host : seen.hosts().values()) {
+      String ca = host.bindings().fingerprints().get("/etc/kubernetes/pki/ca.crt");
+      if (ca != null && backup.hasOtherCaThan(ca)) {
+        throw new Failure.Refused(
+            NodeError.BACKUP_CA_DIFFERS,
+            host.node() + " trusts a different CA than the one in the backup",
+            Message.of(
+                "Nothing was changed. Use a backup from after the last CA rotation. If there is"
+                    + " none, power off the surviving workers and run the same command again. Then"
+                    + " power them on, and rejoin each one with %s.",
+                mainstay("apply --replace NAME")));
+      }
+    }
   }
 
   /** The setting without which the API server could not read the Secrets in the backup. */

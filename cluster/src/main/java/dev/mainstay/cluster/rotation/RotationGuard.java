@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Refuses a CA rotation that is impossible or unsafe. A pure function. */
 final class RotationGuard {
@@ -20,6 +22,23 @@ final class RotationGuard {
   static void check(
       ClusterSpec spec, Map<NodeName, NodeRotation> seen, RotationRequest request, Instant now) {
     seen.forEach((name, node) -> checkNode(name, node, now));
+    Set<String> inFile =
+        spec.nodes().stream().map(node -> spec.dnsName(node).value()).collect(Collectors.toSet());
+    List<String> omitted =
+        seen.values().stream()
+            .flatMap(node -> node.all("node").stream())
+            .filter(name -> !inFile.contains(name))
+            .distinct()
+            .toList();
+    if (!omitted.isEmpty()) {
+      throw refusal(
+          "the cluster file omits "
+              + String.join(", ", omitted)
+              + ", which the rotation would lock out",
+          Message.of(
+              "Add the missing nodes to the cluster file, or remove them from the cluster with %s.",
+              mainstay("apply --remove NAME")));
+    }
     List<NodeRotation> prepared = seen.values().stream().filter(NodeRotation::isPrepared).toList();
     if (prepared.stream().map(node -> node.first(NodeRotation.NEW)).distinct().count() > 1
         || (!prepared.isEmpty()

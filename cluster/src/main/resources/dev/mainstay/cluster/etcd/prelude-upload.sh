@@ -48,6 +48,9 @@ prune_uploads() {
 upload_backup() {
   local taken=${1%.db.age} name other suffix
   grep -q '"caKeys":true' "$1.json" || die "the backup was not uploaded, because it has no CA keys and cannot rebuild the cluster"
+  # Such a backup would keep the other masters from uploading theirs, and push usable ones out of the bucket.
+  ! grep -q '"role":"alone"' "$1.json" || die "the backup was not uploaded, because this etcd member had no leader and its data may be outdated"
+  [ ! -e /etc/kubernetes/pki/signing-ca.pem ] || die "the backup was not uploaded, because it cannot rebuild the cluster while a CA rotation is unfinished"
   open_bucket $bucket_settings "$scratch"
   name=$bucket_own${taken##*-}-$(identity node).db.age
   list_uploads

@@ -1,7 +1,7 @@
 # Makes the first master. Standard input: MODE PATH BASE64 a line (the configuration, and the cluster's keys where it is made anew from a
 # backup). $2: what the cluster file says of kubelet. $3: the restore that prepared the backup's data here, or - for a new cluster.
 # Where there is one, $4: this node's full name; then those of nodes whose machines are gone: the data has them.
-# Needs: clients control-plane failures files input leftovers node restore secrets/write step-lock write-files
+# Needs: clients control-plane cross-signing failures files input leftovers node restore secrets/write step-lock write-files
 take_input "$1"
 one_at_a_time
 grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75
@@ -34,6 +34,7 @@ if ! kubeadm init --config /etc/mainstay/kubeadm/init.yaml --skip-token-print --
 fi
 if [ "$3" != - ]; then
   rm -f $patch
+  attach_cross_certificates /etc/kubernetes/pki
   # all masters that there were, also those that the file has no more
   gone=$(kubectl_here --request-timeout 20s get nodes -l node-role.kubernetes.io/control-plane -o name | sed 's/^node.//' | grep -vxF "$4") || gone=
   # shellcheck disable=SC2086  # a word for each

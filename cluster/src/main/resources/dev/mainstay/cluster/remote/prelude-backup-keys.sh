@@ -18,5 +18,6 @@ emit_rebuild_keys() {
   local component file
   emit_authorities
   for component in kube-apiserver kube-controller-manager etcd; do emit 600 /etc/kubernetes/manifests/$component.yaml; done
+  [ ! -s /etc/kubernetes/pki/cross-ca.pem ] || emit 644 /etc/kubernetes/pki/cross-ca.pem
   for file in /etc/mainstay/apiserver/*; do [ ! -s "$file" ] || emit 600 "$file"; done
 }

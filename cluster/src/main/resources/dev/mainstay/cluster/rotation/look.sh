@@ -1,6 +1,6 @@
 # Prints the state of this node's CA rotation, one "KEY VALUE" per line. Changes nothing, and prints no key. $1: "tokens" to list the
 # Secrets that contain a service account token.
-# Needs: clients expiry rotation/state
+# Needs: clients expiry node-names rotation/state
 [ ! -e /run/mainstay/step.lock ] || flock -s -w 600 /run/mainstay/step.lock true || fail host-busy "a step of an earlier run is still running on this host"
 echo "stage $(cat /etc/mainstay/stage 2> /dev/null)"
 echo "machine-id $(cat /etc/machine-id)"
@@ -14,6 +14,7 @@ fi
 server=/var/lib/kubelet/pki/kubelet-server-current.pem
 [ ! -s $server ] || echo "kubelet-server $(certificate_in $server | base64 -w0)"
 [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || exit 0
+cluster_nodes | sed 's/^[^ ]*/node/'
 for ca in "${all_cas[@]}"; do [ -s "$pki/$ca.key" ] || echo "lacks $pki/$ca.key"; done
 command -v openssl > /dev/null || echo "lacks openssl"
 sed 's/^/user /' /var/lib/mainstay/user-certificates 2> /dev/null || true

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -64,6 +65,16 @@ final class RebuildTest extends PlannerCase {
             "masters/init/m1/finish");
     assertThat(Plans.step(plan, "masters/init/m1").action())
         .isEqualTo(new NodeAction.Initialise(SPEC.masters().getFirst(), Optional.of(rebuild)));
+  }
+
+  @Test
+  void survivingWorkersMustTrustTheCaOfTheBackup() {
+    FakeHost worker = host("w1", Stage.PROVISIONED);
+    FakeHost[] hosts = {host("m1"), host("m2"), host("m3"), worker};
+    worker.fingerprints.put("/etc/kubernetes/pki/ca.crt", HostFile.sha256("the CA\n"));
+    assertThat(Rebuild.of(SPEC, seen(hosts), backup).backup()).isSameAs(backup);
+    worker.fingerprints.put("/etc/kubernetes/pki/ca.crt", HostFile.sha256("a rotated CA\n"));
+    refuses("w1 trusts a different CA", SPEC, backup, hosts);
   }
 
   @Test

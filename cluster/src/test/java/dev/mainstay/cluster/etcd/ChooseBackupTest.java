@@ -83,6 +83,34 @@ final class ChooseBackupTest {
   }
 
   @Test
+  void latestIsTheSnapshotOfAMemberWithoutALeaderOnlyIfNoneHasNewerData() {
+    assertThat(latest(alone(0), SCHEDULED)).contains(SCHEDULED);
+    assertThat(latest(alone(2), SCHEDULED)).contains(alone(2));
+  }
+
+  private static Backup alone(long revision) {
+    BackupRecord record =
+        new BackupRecord(
+            "demo",
+            "id",
+            "1",
+            "m3",
+            "alone",
+            NOW,
+            "3",
+            revision,
+            1,
+            1,
+            1,
+            1,
+            1,
+            "sha",
+            Optional.empty());
+    return new Backup(
+        Optional.of(new NodeName("m3")), "/var/lib/mainstay/etcd-backups/demo-m3.db", record);
+  }
+
+  @Test
   void latestResumesAnUnfinishedRestore() {
     assertThat(ChooseBackup.latest(List.of(UPLOADED, SCHEDULED), Set.of("sha-5"), NOW))
         .contains(SCHEDULED);

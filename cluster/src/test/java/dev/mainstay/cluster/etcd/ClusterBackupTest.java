@@ -20,7 +20,11 @@ final class ClusterBackupTest {
     ClusterBackup backup = ClusterBackups.in(folder, "10.96.0.0/12");
     assertThat(backup.clusterId()).isEqualTo(Fixture.ID);
     assertThat(new String(backup.keys().reveal(), StandardCharsets.US_ASCII))
-        .isEqualTo("600 /etc/kubernetes/pki/ca.key dGhlIGtleQo=\n");
+        .isEqualTo(
+"""
+644 /etc/kubernetes/pki/ca.crt dGhlIENBCg==
+600 /etc/kubernetes/pki/ca.key dGhlIGtleQo=
+""");
     assertThat(backup.manifests())
         .containsOnlyKeys("kube-apiserver")
         .containsValue(ClusterBackups.manifest("10.96.0.0/12"));

@@ -32,6 +32,7 @@ public final class ClusterBackups {
         ("cluster "
                 + Fixture.ID
                 + "\n"
+                + new HostFile("/etc/kubernetes/pki/ca.crt", "644", "the CA\n").line()
                 + new HostFile("/etc/kubernetes/pki/ca.key", "600", "the key\n").line()
                 + new HostFile(
                         "/etc/kubernetes/manifests/kube-apiserver.yaml", "600", manifest(services))

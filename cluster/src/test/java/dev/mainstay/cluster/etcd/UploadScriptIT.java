@@ -103,6 +103,8 @@ final class UploadScriptIT extends ScriptSandbox {
       echo "content of $file" > /etc/kubernetes/$file
     done
     echo provisioned > /etc/mainstay/stage
+    printf '#!/bin/sh\\ncat /run/etcd-status\\n' > /usr/local/bin/etcdctl
+    echo '{"member_id":1,"leader":1}' > /run/etcd-status
     cp SCRIPT /etc/mainstay/etcd-backup.sh
     become() {
       echo '{"clusterId":"0123abcd-0000","cluster":"demo","node":"'$1'"}' > /etc/mainstay/node.json
@@ -178,6 +180,23 @@ final class UploadScriptIT extends ScriptSandbox {
     assertThatThrownBy(
             () -> BackupKeys.encryptionConfigOf(BackupFile.open(uploaded.file(), identity), "any"))
         .hasMessageContaining("the file with their keys is missing");
+  }
+
+  @Test
+  void uploadsNothingWithoutALeaderOrDuringACaRotation() throws Exception {
+    Result result =
+        sandbox(
+            connected(RARELY, 3)
+                + """
+                touch /etc/kubernetes/pki/signing-ca.pem
+                %1$s
+                rm /etc/kubernetes/pki/signing-ca.pem
+                echo '{"member_id":1}' > /run/etcd-status
+                %1$s
+                """
+                    .formatted(BACKUP));
+    assertThat(result.err()).containsSubsequence("a CA rotation is unfinished", "had no leader");
+    assertThat(objects().toFile().list()).isNullOrEmpty();
   }
 
   @Test

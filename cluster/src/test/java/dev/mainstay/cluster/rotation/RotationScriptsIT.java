@@ -66,7 +66,8 @@ final class RotationScriptsIT extends ScriptSandbox {
     String output =
         sandbox(
                 REAL_CERTIFICATES
-                    + "echo id > /etc/machine-id\n"
+                    + "echo id > /etc/machine-id; sed -i '/ [mw][12]$/{/ m1$/!d}'"
+                    + " /var/lib/mainstay/hosts\n"
                     + situation
                     + "\n"
                     + script("rotation/look")
@@ -90,6 +91,12 @@ final class RotationScriptsIT extends ScriptSandbox {
     assertThatThrownBy(
             () -> check("issue ca ca -2day -1day basicConstraints=CA:TRUE", Goal.FINISH, false))
         .hasMessageContaining("already expired");
+  }
+
+  @Test
+  void refusesAClusterFileThatOmitsANode() {
+    assertThatThrownBy(() -> check("cp /etc/hosts /var/lib/mainstay/hosts", Goal.FINISH, false))
+        .hasMessageContaining("omits m2.demo.internal, w1.demo.internal");
   }
 
   @Test
