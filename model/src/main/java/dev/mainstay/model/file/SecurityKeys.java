@@ -23,8 +23,7 @@ final class SecurityKeys {
                       .byDefault(false)
                       .example("secrets: {encrypt: true}")
                       .onChange(
-                          "The API servers restart one at a time. Mainstay then encrypts or"
-                              + " decrypts all existing Secrets.")
+                          "The API servers restart one at a time. Mainstay then encrypts all existing Secrets, or decrypts them if you turned encryption off.")
                       .storedAs(spec -> spec.security().encryptSecrets())));
 
   static final Key<ClusterSpec> PROFILE =
@@ -32,8 +31,7 @@ final class SecurityKeys {
               "profile",
               Type.choice(Stream.of(Profile.values()).map(Profile::word).toList()),
               "A [security profile](../security.md#security-profiles). With `cis`, the cluster"
-                  + " passes the automated checks of the CIS Kubernetes Benchmark 1.12, and a"
-                  + " setting that contradicts them is an error.")
+                  + " passes the automated checks of the CIS Kubernetes Benchmark 1.12. Mainstay then rejects any setting that would fail one of these checks.")
           .defaultRule(
               "`baseline` for a new cluster. A cluster that was created before profiles existed"
                   + " keeps `none`.")
