@@ -23,12 +23,12 @@ final class RotateCaCommand implements Callable<Integer> {
   @Option(
       names = "--keep-old-ca",
       description =
-          "Stop before the old CAs are dropped, so that you can hand out new kubeconfigs first.")
+          "Stop while the old CAs are still trusted, so that you can distribute new kubeconfigs before the old ones stop working.")
   boolean keepOldCa;
 
   @Option(
       names = "--roll-back",
-      description = "Return to the old CAs. This is possible until the first node drops them.")
+      description = "Return to the old CAs. This is possible only while every node still trusts the old CAs.")
   boolean rollBack;
 
   @Option(

@@ -58,7 +58,7 @@ final class EtcdBackupCommand implements Callable<Integer> {
       names = "--recipient",
       paramLabel = "age1...",
       description =
-          "Encrypt the backup for this age recipient. Can be repeated. The default is"
+          "Encrypt the backup with this age public key. Can be repeated. The default is"
               + " etcd.backup.recipient in the cluster file.")
   List<String> recipients = List.of();
 
@@ -121,8 +121,7 @@ final class EtcdBackupCommand implements Callable<Integer> {
         terminal
             .err()
             .println(
-                "The backup's .pki file contains the keys that decrypt its Secrets. Keep the files"
-                    + " together, and protect both.");
+                "The .pki file contains the keys that decrypt the Secrets in the backup. Keep the .pki file with the backup, and protect both files.");
       }
     }
     made.removed().forEach(old -> terminal.err().println("Deleted " + old));
