@@ -50,7 +50,7 @@ public final class BundleUpdates {
     if (!missing.isEmpty()) {
       throw new Failure.Refused(
           BundleError.HOST_TOOLS_OUTDATED,
-          "%s needs %s on the masters, but the cached %s bundle of Kubernetes %s is too old to include these tools"
+          "%s needs %s on the masters, but the cached %s bundle of Kubernetes %s is too old and does not include these tools"
               .formatted(
                   key, String.join(" and ", missing), manifest.arch(), manifest.kubernetes()),
           Message.of(

@@ -19,7 +19,7 @@ public final class CertificateHealth {
   /** What to do about a CA that expires. */
   static final Message AUTHORITY =
       Message.of(
-          "Run %s before the CA expires. If it has expired, follow"
+          "Run %s before the CA expires. If the CA has already expired, follow"
               + " https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"
               + " instead.",
           mainstay("certs rotate-ca"));

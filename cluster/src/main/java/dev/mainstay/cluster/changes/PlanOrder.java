@@ -137,7 +137,7 @@ final class PlanOrder {
               .after(API_AVAILABLE, SETTINGS_STORED)
               .phase(PlanJoins.WORKERS, "join workers in parallel"),
           task(FeaturePlans::issueRecoveryTokens)
-              .phase(RecoveryTokens.PHASE, "prepare workers for automatic renewal"),
+              .phase(RecoveryTokens.PHASE, "prepare workers for automatic certificate renewal"),
           task(FeaturePlans::registerNodes)
               .phase(PlanJoins.REGISTER, "register missing nodes again"),
           task(FeaturePlans::restrictFiles)

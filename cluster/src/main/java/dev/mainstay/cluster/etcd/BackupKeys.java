@@ -63,7 +63,7 @@ final class BackupKeys {
               + " encrypted Secrets.");
     }
     if (!keys.header.contains("cluster " + clusterId)) {
-      throw invalid(path + " contains the keys of a different cluster than the backup");
+      throw invalid(path + " contains keys that do not belong to the backed-up cluster");
     }
     if (!file.record().map(keys::decryptSecretsOf).orElse(true)) {
       throw invalid(

@@ -182,7 +182,7 @@ public final class Bucket implements AutoCloseable {
         EtcdError.BUCKET_UNAVAILABLE,
         spec.url().toString(),
         "cannot read the backup bucket from this machine: " + reason,
-        "Check that the server is reachable, and that the credentials in `%1$s` may list and read objects. If the server has a private CA, set `%1$s.ca`."
+        "Check that the server is reachable, and that the credentials in `%1$s` have permission to list and read objects. If the server has a private CA, set `%1$s.ca`."
             .formatted(BucketAccess.KEY));
   }
 

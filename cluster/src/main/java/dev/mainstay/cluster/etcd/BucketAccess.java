@@ -44,7 +44,7 @@ public final class BucketAccess {
           EtcdError.BUCKET_SETTINGS_INVALID,
           "%s.%s: the value contains spaces, line breaks or non-ASCII characters"
               .formatted(KEY, key),
-          "Provide only the key itself.");
+          "Provide only the key, without any other text.");
     }
     return value;
   }

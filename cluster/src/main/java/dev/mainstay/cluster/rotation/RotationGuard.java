@@ -34,7 +34,7 @@ final class RotationGuard {
       throw refusal(
           "the cluster file omits "
               + String.join(", ", omitted)
-              + ", which the rotation would lock out",
+              + ", and the rotation would lock every omitted node out of the cluster",
           Message.of(
               "Add the missing nodes to the cluster file, or remove them from the cluster with %s.",
               mainstay("apply --remove NAME")));
@@ -45,17 +45,16 @@ final class RotationGuard {
             && spec.masters().stream()
                 .noneMatch(master -> prepared.contains(seen.get(master.name()))))) {
       throw refusal(
-          "the nodes do not take part in the same rotation",
+          "the nodes are not all part of the same CA rotation",
           Message.from(
-              "Compare /var/lib/mainstay/ca-rotation/new/ca.crt on the nodes. Remove each node"
-                  + " whose file differs from that of the masters."));
+              "Compare /var/lib/mainstay/ca-rotation/new/ca.crt on the nodes. If a node's copy differs from the masters' copy, remove that node from the cluster."));
     }
     if (request.goal() == RotationRequest.Goal.ROLL_BACK
         && prepared.stream()
             .anyMatch(node -> node.state(NodeRotation.Aspect.TRUST).endsWith(NodeRotation.NEW))) {
       throw new Failure.Refused(
           RotationError.CA_ROTATION_PAST_ROLLBACK,
-          "the CA rotation cannot be rolled back, because nodes have already dropped the old CAs",
+          "the CA rotation cannot be rolled back, because at least one node no longer trusts the old CAs",
           Message.of("Run %s to finish the rotation.", mainstay("certs rotate-ca")));
     }
     if (request.serviceAccountKey()
@@ -64,7 +63,7 @@ final class RotationGuard {
       throw refusal(
           "the unfinished rotation does not include the service account key",
           Message.of(
-              "Finish it with %s, or roll it back with %s. Then start a new rotation.",
+              "Finish that rotation with %s, or roll it back with %s. Then start a new rotation.",
               mainstay("certs rotate-ca"), mainstay("certs rotate-ca --roll-back")));
     }
   }
@@ -85,7 +84,7 @@ final class RotationGuard {
     }
     if (!ca.get().issuer().equals(ca.get().subject())) {
       throw refusal(
-          "the cluster CA is an intermediate CA of " + ca.get().issuer(),
+          "the cluster CA is an intermediate CA that was issued by " + ca.get().issuer(),
           Message.from(
               "Mainstay rotates only self-signed CAs. Get a new CA certificate from that issuer."));
     }

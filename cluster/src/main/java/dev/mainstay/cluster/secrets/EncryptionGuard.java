@@ -77,7 +77,7 @@ public final class EncryptionGuard {
           "secrets.encrypt cannot be turned on while these masters have your own encryption"
               + " configuration: "
               + own,
-          "Nothing was changed. First decrypt all Secrets with your own configuration, and apply a cluster file without `apiServer.%s`. If your file is %s, also delete it. Then turn on `secrets.encrypt`."
+          "Nothing was changed. First use your own encryption configuration to decrypt all Secrets. Next, apply a cluster file without `apiServer.%s`. If your encryption configuration is stored at %s, also delete that file from the masters. Then turn on `secrets.encrypt`."
               .formatted(EncryptionFile.FLAG, EncryptionFile.PATH));
     }
     String flag =
@@ -90,8 +90,7 @@ public final class EncryptionGuard {
           SecretsError.ENCRYPTION_CONFIGURATION_CONFLICT,
           "apiServer.%s cannot be set while these masters use keys that Mainstay manages: %s"
               .formatted(EncryptionFile.FLAG, managed),
-          "Nothing was changed. First apply a cluster file without that flag and without"
-              + " `secrets.encrypt`, which decrypts all Secrets. Then add the flag.");
+          "Nothing was changed. First apply a cluster file without that flag and without `secrets.encrypt`, so that Mainstay decrypts all Secrets. Then add the flag.");
     }
   }
 
@@ -105,24 +104,21 @@ public final class EncryptionGuard {
         .unreadableFor(current)
         .ifPresent(resource -> {
           throw twoSteps(
-              "%s does not have the first provider for %s yet, so it could not read what the other masters write"
+              "%s does not yet have the provider that the new configuration lists first for %s, so this master could not read what the other masters write"
                   .formatted(master.name(), resource),
-              "Add the new key or provider after the current one, and apply that. Then move it to"
-                  + " the first position and apply again.");
+              "Add the new key or provider after the current one, and apply that change. Then move the new entry to the first position and apply again.");
         });
     current
         .unreadableFor(wanted)
         .ifPresent(resource -> {
           throw twoSteps(
-              "the new file drops the provider with which %s still writes %s"
+              "the new encryption configuration removes the provider that %s still uses to write %s"
                   .formatted(master.name(), resource),
-              "Move the other key or provider to the first position, keep the current one after it,"
-                  + " and apply that. Rewrite the stored objects before you remove the old one.");
+              "List the new key or provider first and the current one after it, and apply that change. Then rewrite the stored objects. Only then remove the old key or provider.");
         });
     if (!allReached && !wanted.writesLike(current)) {
       throw twoSteps(
-          "the first provider cannot change while a master is unreachable, because that master may"
-              + " not have it yet",
+          "the first provider cannot change while a master is unreachable, because that master may not have the new provider yet",
           "Bring that master back, or replace or remove it. Then run the same command again.");
     }
   }

@@ -98,10 +98,9 @@ public record UpkeepReport(Optional<RenewalRun> renewal, List<String> conflicts)
         (what.equals("hosts")
                 ? "another program keeps rewriting /etc/hosts"
                 : "something keeps stopping the local proxy")
-            + "; the node gave up after three repairs in ten minutes",
+            + "; the node stopped repairing it after three repairs in ten minutes",
         Message.of(
-            "Find the cause, such as a configuration management tool. `journalctl -u"
-                + " mainstay-repair` on this node shows the times. Then run %s.",
+            "Find the cause, such as a configuration management tool. To see when the repairs happened, run `journalctl -u mainstay-repair` on this node. After you fix the cause, run %s.",
             mainstay("apply")));
   }
 }

@@ -13,7 +13,7 @@ bucket_get "$probe"
 bucket_list "$probe" > "$work/listed"
 bucket_delete "$probe"
 grep -qxF "$probe" "$work/listed" ||
-  fail bucket-request-failed "cannot list $bucket_url/$bucket_prefix: a new object is missing from the listing; the URL must start with the server, followed by the bucket"
+  fail bucket-request-failed "cannot list $bucket_url/$bucket_prefix: the test object that was just uploaded is missing from the listing; the URL must have the form https://SERVER/BUCKET, with an optional prefix at the end"
 cat "$input" > $bucket_settings.mainstay-new
 replace_file $bucket_settings
 # The outcome of the last upload was about other settings. Restarting the timer brings the next run forward.

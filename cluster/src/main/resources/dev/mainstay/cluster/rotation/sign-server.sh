@@ -9,7 +9,7 @@ base64 -d < "$input" | openssl x509 -out old.crt
 # A node must not get a certificate for names that the cluster never approved.
 openssl verify -no_check_time -purpose sslserver -CAfile $pki/ca.crt old.crt > /dev/null 2>&1 &&
   [ "$(openssl x509 -in old.crt -noout -subject -nameopt RFC2253)" = "subject=CN=system:node:$2,O=system:nodes" ] ||
-  die "the cluster did not issue the kubelet's serving certificate for $2; delete /var/lib/kubelet/pki/kubelet-server-current.pem on that node"
+  die "the kubelet's serving certificate on $2 was not issued by the cluster for that node; delete /var/lib/kubelet/pki/kubelet-server-current.pem on that node"
 cat > extensions << CONFIG
 basicConstraints = critical, CA:FALSE
 keyUsage = critical, digitalSignature

@@ -84,7 +84,7 @@ final class EncryptionGuardTest {
   void aNewKeyInTheFirstPositionIsRefusedWithoutShowingIt() {
     assertThatThrownBy(() -> change(configuration(OLD), configuration(NEW, OLD), 3))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("does not have the first provider for secrets")
+        .hasMessageContaining("does not yet have the provider that the new configuration lists first for secrets")
         .hasMessageNotContaining("bmV3");
   }
 
@@ -105,7 +105,7 @@ final class EncryptionGuardTest {
   @Test
   void droppingTheKeyThatStillWritesIsRefused() {
     assertThatThrownBy(() -> change(configuration(OLD, NEW), configuration(NEW), 3))
-        .hasMessageContaining("drops the provider");
+        .hasMessageContaining("removes the provider");
   }
 
   @Test
