@@ -59,7 +59,7 @@ final class RotationScriptsIT extends ScriptSandbox {
                     .formatted(script("rotation/sign-server")));
     assertThat(result.out()).isEqualTo("    DNS:w1, IP Address:FD00:0:0:0:0:0:0:21\n1\n");
     assertThat(result.err())
-        .startsWith("the kubelet's serving certificate on ");
+        .startsWith("the kubelet's serving certificate on w1 was not issued by the cluster");
   }
 
   private void check(String situation, Goal goal, boolean serviceAccountKey) throws Exception {

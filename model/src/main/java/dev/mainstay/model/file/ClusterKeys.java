@@ -44,8 +44,7 @@ final class ClusterKeys {
                       .defaultRule("That is ten years.")
                       .example("certificates: {caValidity: 7300d}")
                       .onChange(
-                          "The change has no effect, because the CAs are issued only when the"
-                              + " cluster is created.")
+                          "The existing CAs do not change. The new validity applies to the CAs that `mainstay certs rotate-ca` generates.")
                       .storedAs(spec -> GoDuration.text(spec.certificates().caValidity())),
                   key(
                           "certSANs",
