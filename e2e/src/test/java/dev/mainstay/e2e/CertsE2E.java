@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Result;
-import dev.mainstay.e2e.Program.Running;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,6 +118,23 @@ final class CertsE2E {
     assertThat(CLUSTER.on("w1", "systemctl list-timers --all")).doesNotContain("mainstay-renewal");
   }
 
+  /** Uses kubeadm directly, because Mainstay stops when the certificates of a master expire. */
+  private static void issueCertificates(String master, String validity) {
+    CLUSTER.on(
+        master,
+        """
+        cat > /run/short.yaml <<'EOF'
+        apiVersion: kubeadm.k8s.io/v1beta4
+        kind: ClusterConfiguration
+        kubernetesVersion: v1.36.3
+        encryptionAlgorithm: ECDSA-P256
+        certificateValidityPeriod: %s
+        EOF
+        kubeadm certs renew all --config /run/short.yaml
+        """
+            .formatted(validity));
+  }
+
   /** A second run changes nothing, and neither does apply. */
   private static void nothingIsDue() {
     Result again = CLUSTER.mainstay("certs", "renew", "--yes", "-o", "json");
@@ -132,19 +148,7 @@ final class CertsE2E {
   @Order(3)
   void aMasterWhoseCertificatesEndIsOutOfRotationAndApplyBringsItBack() throws IOException {
     disableAutomaticRenewal();
-    // by hand, because Mainstay renews all masters alike
-    CLUSTER.on(
-        "m3",
-        """
-        cat > /root/short.yaml <<'EOF'
-        apiVersion: kubeadm.k8s.io/v1beta4
-        kind: ClusterConfiguration
-        kubernetesVersion: v1.36.3
-        encryptionAlgorithm: ECDSA-P256
-        certificateValidityPeriod: 20s
-        EOF
-        kubeadm certs renew all --config /root/short.yaml
-        """);
+    issueCertificates("m3", "20s");
     String seen =
         CLUSTER.on(
             "w1",
@@ -185,22 +189,15 @@ final class CertsE2E {
   @Order(4)
   void aClusterWhoseCertificatesHaveAllEndedIsRecoveredByApply() throws IOException {
     disableAutomaticRenewal();
-    CLUSTER.set("certificates", "{renewal: manual, validity: 30s}");
-    // the run cannot verify a cluster whose certificates expire, so it is not awaited
-    Running renewal = CLUSTER.program.start(CLUSTER.with("certs", "renew", "--all", "--yes"));
-    try {
-      for (String master : MASTERS) {
-        await()
-            .atMost(Duration.ofMinutes(3))
-            .pollInterval(Duration.ofSeconds(1))
-            .until(() ->
-                CLUSTER
-                    .tryOn(master, "openssl x509 -checkend 0 -in /etc/kubernetes/pki/apiserver.crt")
-                    .stdout()
-                    .contains("will expire"));
-      }
-    } finally {
-      renewal.kill();
+    MASTERS.parallelStream().forEach(master -> issueCertificates(master, "1s"));
+    for (String master : MASTERS) {
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() ->
+              CLUSTER
+                  .tryOn(master, "openssl x509 -checkend 0 -in /etc/kubernetes/pki/apiserver.crt")
+                  .stdout()
+                  .contains("will expire"));
     }
     assertThat(
             list()
