@@ -32,7 +32,7 @@ kubeadm_on_staged() {
 staged_authorities() { (cd $staged/pki && sha256sum ca.* etcd/ca.* front-proxy-ca.* sa.*); }
 # issue_staged CONFIG NAME...
 issue_staged() {
-  local config=$1 name each authorities problems
+  local config=$1 name authorities problems
   shift
   authorities=$(staged_authorities)
   for name; do
@@ -46,10 +46,7 @@ issue_staged() {
   problems=$(
     [ "$(staged_authorities)" = "$authorities" ] || echo "the CA files have changed"
     command -v openssl > /dev/null || exit 0
-    for name; do
-      [ "$name" = all ] || { verify_staged "$name"; continue; }
-      for each in "${kubeadm_certificates[@]}"; do verify_staged "$each"; done
-    done
+    verify_staged "$@"
   )
   if [ -n "$problems" ]; then
     rm -rf $staged
@@ -58,31 +55,53 @@ issue_staged() {
   attach_cross_certificates $staged/pki
   command -v openssl > /dev/null || echo "the new certificates were not verified, because the host has no openssl"
 }
-# Prints the subject, the usages and the DNS names of the certificate in file $1, one per line.
-certificate_identity() {
-  certificate_in "$1" | openssl x509 -noout -subject -nameopt RFC2253 -ext subjectAltName,keyUsage,extendedKeyUsage,basicConstraints 2> /dev/null |
-    sed -e '/^X509v3 /d' -e 's/^ *//' -e 's/, /\n/g' | sed '/^IP Address:/d'
+# Prints "NAME PROPERTY" for the subject, each usage and each DNS name of the certificates in the files $1/NAME. $2...: the names.
+identities() {
+  local directory=$1
+  shift
+  (cd "$directory" && cat "$@") > "$directory.pem"
+  openssl storeutl -noout -text -certs "$directory.pem" | awk -v names="$*" '
+    BEGIN {split(names, name)}
+    /^[0-9]+: Certificate$/ {current = name[$1 + 1]}
+    {sub(/^ +/, "")}
+    /^Subject: / {print current, $0}
+    is_value {count = split($0, value, ", "); for (i = 1; i <= count; i++) if (value[i] !~ /^IP Address:/) print current, value[i]}
+    {is_value = /^X509v3 (Subject Alternative Name|Key Usage|Extended Key Usage|Basic Constraints):/}'
 }
-# Prints what is wrong with the staged certificate $1.
+leaf_of() { certificate_in "$1" | sed '/^-----END CERTIFICATE-----/q'; }
+# Prints what is wrong with the staged certificates $@, which are named as for renew_master. Each openssl process handles many
+# certificates, because it starts slowly.
 verify_staged() {
-  local file old new lost added output domain
-  file=$(certificate_file "${1%-for-more-names}")
-  # Only the first master has super-admin.conf.
-  [ -e "/etc/kubernetes/$file" ] || return 0
-  [ "$(certificate_in "$staged/$file" | first_certificate)" != "$(certificate_in "/etc/kubernetes/$file" | first_certificate)" ] || { echo "$file was not renewed"; return 0; }
-  output=$(certificate_in "$staged/$file" | openssl verify -partial_chain -CAfile <(openssl x509 -in "$staged/$(ca_of "$1").crt") 2>&1) ||
-    echo "$file is not valid: $(sed -n 's/^error [0-9]* at [0-9]* depth lookup: *//p' <<< "$output" | head -n 1)"
-  old=$(certificate_identity "/etc/kubernetes/$file")
-  new=$(certificate_identity "$staged/$file")
-  lost=$(grep -vxF "$new" <<< "$old") || true
-  added=$(grep -vxF "$old" <<< "$new" | grep -v ^DNS:) || true
-  if [ "$1" = apiserver-for-more-names ]; then
-    # A name that is no longer in the cluster file may disappear.
-    domain=$(own_name)
-    lost=$(awk -v domain="[.]${domain#*.}$" '!/^DNS:/ || /^DNS:(localhost$|kubernetes)/ || $0 ~ domain' <<< "$lost")
-  fi
-  [ -z "$lost" ] || echo "$file lost ${lost//$'\n'/, }"
-  [ -z "$added" ] || echo "$file gained ${added//$'\n'/, }"
+  local work=$staged.verify name names=() file ca signed old new domain=''
+  case " $* " in *' all '*) set -- "${kubeadm_certificates[@]}" "$@" ;; esac
+  case " $* " in *' apiserver-for-more-names '*) domain=$(own_name) ;; esac
+  rm -rf $work
+  mkdir -p $work/{old,new}
+  for name in "${@%-for-more-names}"; do
+    file=$(certificate_file "$name")
+    # Only the first master has super-admin.conf.
+    [ -e "/etc/kubernetes/$file" ] && [ ! -e "$work/old/$name" ] || continue
+    names+=("$name")
+    leaf_of "/etc/kubernetes/$file" > "$work/old/$name"
+    leaf_of "$staged/$file" > "$work/new/$name"
+    ! cmp -s "$work"/{old,new}/"$name" || echo "$name was not renewed"
+  done
+  for ca in pki/ca pki/etcd/ca pki/front-proxy-ca; do
+    signed=()
+    for name in "${names[@]}"; do [ "$(ca_of "$name")" != $ca ] || signed+=("$name"); done
+    [ ${#signed[@]} != 0 ] || continue
+    leaf_of "$staged/$ca.crt" > $work/ca.pem
+    (cd $work/new && openssl verify -partial_chain -CAfile ../ca.pem "${signed[@]}") > $work/result 2>&1 ||
+      echo "a certificate of $ca.crt is not valid: $(grep -v ': OK$' $work/result | head -n 3 | paste -sd ' ')"
+  done
+  old=$(identities $work/old "${names[@]}")
+  new=$(identities $work/new "${names[@]}")
+  [ -n "$old" ] || echo "openssl cannot read the certificates"
+  # A name that is no longer in the cluster file may disappear when the API server certificate gets more names.
+  grep -vxF "$new" <<< "$old" | awk -v domain="${domain#*.}" '
+    domain == "" || !/^apiserver DNS:/ || /DNS:(localhost$|kubernetes)/ || $0 ~ "[.]" domain "$" {sub(/ /, " lost "); print}'
+  grep -vxF "$old" <<< "$new" | sed '/ DNS:/d; s/ / gained /'
+  rm -r $work
 }
 # Backs up the current files, and replaces those that differ from the staged ones. The last five backups are kept.
 install_staged() {

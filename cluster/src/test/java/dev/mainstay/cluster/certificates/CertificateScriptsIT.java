@@ -48,12 +48,12 @@ final class CertificateScriptsIT extends ScriptSandbox {
       delimiter = '|',
       textBlock =
           """
-          true | apiserver | pki/apiserver.crt was not renewed
-          issue apiserver ca -1day -1hour | apiserver | pki/apiserver.crt is not valid: certificate has expired
-          issue apiserver etcd/ca -1day 1day | apiserver | pki/apiserver.crt is not valid: unable to get local issuer
-          issue apiserver ca -1day 1day subjectAltName=DNS:m1.demo.internal | apiserver | pki/apiserver.crt lost DNS:k8s.example.com
-          issue apiserver ca -1day 1day subjectAltName=DNS:k8s.example.com | apiserver-for-more-names | pki/apiserver.crt lost DNS:m1.demo.internal
-          issue apiserver ca -1day 1day basicConstraints=CA:TRUE | apiserver | pki/apiserver.crt gained CA:TRUE
+          true | apiserver | apiserver was not renewed
+          issue apiserver ca -1day -1hour | apiserver | certificate has expired
+          issue apiserver etcd/ca -1day 1day | apiserver | unable to get local issuer
+          issue apiserver ca -1day 1day subjectAltName=DNS:m1.demo.internal | apiserver | apiserver lost DNS:k8s.example.com
+          issue apiserver ca -1day 1day subjectAltName=DNS:k8s.example.com | apiserver-for-more-names | apiserver lost DNS:m1.demo.internal
+          issue apiserver ca -1day 1day basicConstraints=CA:TRUE | apiserver | apiserver gained CA:TRUE
           issue apiserver ca -1day 1day; echo other > /etc/kubernetes/pki/sa.key | apiserver | the CA files have changed
           """)
   void installsNothingThatFailsVerification(String kubeadm, String name, String message)

@@ -92,6 +92,6 @@ final class RenewalScriptIT extends ScriptSandbox {
     assertThat(check("9 days", "echo true > /run/kubeadm"))
         .endsWith(
             "failed the new certificates failed verification and were not installed:"
-                + " pki/apiserver.crt was not renewed");
+                + " apiserver was not renewed");
   }
 }
