@@ -68,7 +68,7 @@ final class CertsE2E {
     }
     assertThat(names)
         .contains("m1 super-admin.conf", "m2 apiserver", "m3 etcd-peer", "w1 kubelet-client")
-        .contains("m1 etcd-ca", "w1 kubelet-server")
+        .contains("m1 etcd-ca", "w1 kubelet-server-current")
         .hasSize(16 + 15 + 15 + 3);
     assertThat(ports).hasSize(3 * 4 + 1).contains(6443, 2379, 2380, 10250);
     assertThat(list.path("problems")).isEmpty();
