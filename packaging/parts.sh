@@ -107,8 +107,15 @@ add_runtime() {
     JAVA_HOME=runtime
     jvm
     class_path .
-    env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "${JVM[@]}" -Xshare:dump -XX:SharedClassListFile="$list" \
-      -XX:SharedArchiveFile=start.jsa -Xlog:disable -Xlog:all=error:stderr -cp "$CLASS_PATH"
+    # The JVM occasionally writes a different archive for the same input, so take the first result that it writes twice.
+    digests=
+    for _ in 1 2 3 4 5; do
+      env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "${JVM[@]}" -Xshare:dump -XX:SharedClassListFile="$list" \
+        -XX:SharedArchiveFile=start.jsa -Xlog:disable -Xlog:all=error:stderr -cp "$CLASS_PATH"
+      digest=$(sha256sum < start.jsa)
+      [[ $digests != *"$digest"* ]] || break
+      digests+=$digest
+    done
     touch -d "@$SOURCE_DATE_EPOCH" start.jsa
   )
 }
