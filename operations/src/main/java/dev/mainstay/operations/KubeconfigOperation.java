@@ -103,7 +103,7 @@ public final class KubeconfigOperation {
       return;
     }
     String advice =
-        "Choose another file with `--out`, or merge into this one with `--merge --into "
+        "Choose another file with `--out`, or merge into the existing file with `--merge --into "
             + file
             + "`.";
     if (!hasMark(file)) {

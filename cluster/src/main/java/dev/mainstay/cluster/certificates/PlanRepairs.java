@@ -78,7 +78,7 @@ final class PlanRepairs {
                             damage.describe(file::equals)
                                 + ", and no reachable node has an intact copy",
                             "Restore the file from a backup of /etc/kubernetes/pki. Generating a"
-                                + " new one would invalidate the cluster's certificates or"
+                                + " new file would invalidate the cluster's certificates or"
                                 + " tokens.")));
       }
     }

@@ -146,8 +146,8 @@ public final class ClusterLock implements Relock, AutoCloseable {
                       + " that held the lock",
                   "This usually happens when the network goes down or the control machine goes to"
                       + " sleep. Another run may have changed the cluster in the meantime. Run the"
-                      + " same command again. It inspects the cluster again and keeps the completed"
-                      + " work."));
+                      + " same command again. Mainstay inspects the cluster again and keeps the"
+                      + " completed work."));
     }
     return lost;
   }

@@ -193,8 +193,8 @@ public final class Preflight {
               ProvisionError.HOST_IN_OTHER_CLUSTER,
               where,
               "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
-              "Use a host that is not in a cluster. To reuse this one, drain and delete its node in"
-                  + " the other cluster, then stop Kubernetes on this host."));
+              "Use a host that is not in a cluster. To reuse this host, drain and delete its node"
+                  + " in the other cluster, then stop Kubernetes on this host."));
     } else if (!seen.traces().conflictingWith(node).isEmpty()) {
       problems.add(
           Problem.error(
@@ -363,8 +363,8 @@ public final class Preflight {
                   + ", although other hosts have a usable one",
               "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
-                  + ", or list that nameserver in a separate file on every host and set `kubelet:"
-                  + " {resolvConf: FILE}`."));
+                  + ", or list that nameserver in a separate file in resolv.conf format on every"
+                  + " host and set `kubelet: {resolvConf: FILE}`."));
     } else if (own.isPresent() && seen.network().nameservers() == 0) {
       problems.add(
           Problem.warning(
@@ -372,8 +372,9 @@ public final class Preflight {
               where,
               "the only nameserver is the host itself (%s), which pods cannot reach"
                   .formatted(own.get()),
-              "Pods on this host can resolve only cluster names. Put the upstream nameservers in a"
-                  + " file on every host and set `kubelet: {resolvConf: FILE}`."));
+              "Pods on this host can resolve only cluster names. On every host, list the upstream"
+                  + " nameservers in a file in resolv.conf format. Then set `kubelet: {resolvConf:"
+                  + " FILE}`."));
     } else if (own.isPresent()) {
       problems.add(
           Problem.warning(
@@ -384,8 +385,8 @@ public final class Preflight {
               "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that"
                   + " nameserver from "
                   + seen.settings().resolvConf()
-                  + ", or put the other nameservers in a file on every host and set `kubelet:"
-                  + " {resolvConf: FILE}`."));
+                  + ", or list the other nameservers in a file in resolv.conf format on every host"
+                  + " and set `kubelet: {resolvConf: FILE}`."));
     }
   }
 
@@ -400,7 +401,7 @@ public final class Preflight {
               ProvisionError.HIGH_LATENCY,
               where,
               what,
-              "Place the host closer to the masters. Above %s ms, the host's local proxy may mark healthy masters as down."
+              "Place the host closer to the masters. If the latency is above %s ms, the host's local proxy may mark healthy masters as down."
                   .formatted(most.toMillis())));
     }
     if (node.isMaster() && farthest.compareTo(BETWEEN_MEMBERS) > 0) {
@@ -409,7 +410,7 @@ public final class Preflight {
               ProvisionError.HIGH_LATENCY,
               where,
               what,
-              "Place the masters closer to each other. Above %s ms, etcd may hold unnecessary leader elections."
+              "Place the masters closer to each other. If the latency is above %s ms, etcd may hold unnecessary leader elections."
                   .formatted(BETWEEN_MEMBERS.toMillis())));
     }
   }

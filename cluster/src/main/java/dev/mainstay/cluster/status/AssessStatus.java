@@ -179,8 +179,8 @@ public final class AssessStatus {
           lack.what() + ": " + dns.trouble().strip(),
           dns.trouble().contains("Loop")
               ? "The nodes' nameserver forwards queries back to CoreDNS. On every node, create a"
-                  + " file that lists a different nameserver. Then set `kubelet: {resolvConf:"
-                  + " FILE}` in the cluster file."
+                  + " file in resolv.conf format that lists a different nameserver (`nameserver"
+                  + " ADDRESS`). Then set `kubelet: {resolvConf: FILE}` in the cluster file."
               : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details.");
     }
     return Problem.error(

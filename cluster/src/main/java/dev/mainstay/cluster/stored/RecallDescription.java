@@ -74,7 +74,7 @@ public final class RecallDescription {
     if (!identity.get().role().equals("master")) {
       throw new Failure.Failed(
           StoredError.NOT_A_MASTER,
-          "%s: this host is the worker %s of the cluster %s, but only a master can provide the configuration"
+          "%s: this host is a worker (node %s in cluster %s), but only a master can provide the stored configuration"
               .formatted(host.address(), identity.get().node(), identity.get().cluster()),
           "Pass the address of a master. This worker's /etc/hosts lists these nodes: "
               + listedNodes(parts)

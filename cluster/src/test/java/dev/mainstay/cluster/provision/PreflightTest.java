@@ -142,7 +142,7 @@ final class PreflightTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.isError()).isFalse();
-          assertThat(problem.advice()).contains("Above 100 ms, etcd");
+          assertThat(problem.advice()).contains("If the latency is above 100 ms, etcd");
         });
     FakeHost w1 = FakeHost.of(SPEC, "w1");
     w1.roundTrips = far;

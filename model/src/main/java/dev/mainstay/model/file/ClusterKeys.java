@@ -68,8 +68,8 @@ final class ClusterKeys {
                               .with("pattern", "^(" + UpgradeSpec.FORM + ")$"),
                           "How many workers may be unavailable at the same time while Mainstay"
                               + " upgrades, reboots or reconfigures them. A percentage is rounded"
-                              + " down, but the result is at least one worker. Masters always"
-                              + " change one at a time.")
+                              + " down, but the result is at least one worker. Mainstay always"
+                              + " changes masters one at a time.")
                       .byDefault(UpgradeSpec.DEFAULT.maxUnavailable())
                       .example("upgrade: {maxUnavailable: 25%}")
                       .onChange("The change takes effect immediately.")

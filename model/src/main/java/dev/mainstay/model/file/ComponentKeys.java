@@ -46,7 +46,7 @@ final class ComponentKeys {
               """
               Flags of kube-apiserver, without the leading dashes.
 
-              If a flag takes a configuration file, specify a path on the machine that runs Mainstay. Mainstay copies that file to the masters and mounts it in the API server pod. You can also specify a file that is already on the masters, if it is in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`). Mainstay does not copy files that your configuration files refer to, such as a `kubeConfigFile`. Put those in one of these directories on every master.
+              If a flag takes a configuration file, specify a path on the machine that runs Mainstay. Mainstay copies that file to the masters and mounts it in the API server pod. You can also specify a file that is already on the masters, if it is in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`). Mainstay does not copy files that your configuration files refer to, such as a `kubeConfigFile`. Put such files in one of the mounted directories on every master.
 
               To set up OIDC, use the flags `oidc-issuer-url`, `oidc-client-id`, `oidc-username-claim`, `oidc-groups-claim` and `oidc-ca-file`. The masters must reach the issuer without a proxy.\
               """)
@@ -58,7 +58,9 @@ final class ComponentKeys {
                 audit-log-maxbackup: 5 # files of 100 MB
                 authentication-config: authentication.yaml
               """)
-          .onChange(ROLLING_RESTART + " A change to the content of a file has the same effect.")
+          .onChange(
+              ROLLING_RESTART
+                  + " Editing a configuration file that a flag refers to causes the same restart.")
           .storedAs(spec -> withRelativeFiles(spec.settings().apiServer()));
 
   static final Key<ClusterSpec> CONTROLLER_MANAGER = flagsOf(Controller.MANAGER);
@@ -95,7 +97,7 @@ final class ComponentKeys {
               """
               Where containerd pulls images from.
 
-              Mainstay does not store credentials from these URLs in the cluster. If you recreate the cluster file with `mainstay init --from-cluster`, add the credentials again.\
+              If a mirror or proxy URL contains credentials, Mainstay does not store them in the cluster. If you recreate the cluster file with `mainstay init --from-cluster`, add the credentials again.\
               """)
           .onChange("containerd restarts. Pods keep running.")
           .containing(
@@ -107,9 +109,9 @@ final class ComponentKeys {
                               Type.matching("registry", "^(" + REGISTRY + ")$"),
                               Type.listOf(
                                   "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
-                          "The mirrors of each registry. `_default` applies to all other"
-                              + " registries. Mainstay has no settings for a mirror's user name and"
-                              + " password.")
+                          "The mirrors of each registry. `_default` applies to every registry that"
+                              + " is not listed. Mainstay has no settings for a mirror's user name"
+                              + " and password.")
                       .example(
                           "containerd:\n"
                               + "  registryMirrors: {docker.io: [https://mirror.example.com]}")

@@ -36,12 +36,16 @@ final class DeliveryKeys {
           key("url", Type.HTTP_URL, "The URL of the mirror, without credentials.")
               .required()
               .notStored(),
-          key("username", Type.STRING, "The user name for the mirror. It requires `password`.")
+          key(
+                  "username",
+                  Type.STRING,
+                  "The user name for the mirror. You must also set `password`.")
               .notStored(),
           key(
                   "password",
                   SECRET,
-                  "The password for the mirror: the text itself, `{env: NAME}` or `{file: PATH}`.")
+                  "The password for the mirror. Specify the value directly, or use `{env: NAME}` or"
+                      + " `{file: PATH}`.")
               .notStored());
 
   static final Key<ClusterSpec> DELIVERY =
@@ -52,7 +56,7 @@ final class DeliveryKeys {
               """
               How Kubernetes binaries and images (artifacts) are delivered to the hosts.
 
-              With `push`, the control machine (the machine that runs Mainstay) sends them to each host. With `relay`, it sends them to one host, which passes them on. With `pull`, hosts download them from `artifactMirror`. With `auto`, Mainstay uses `artifactMirror` if it is set and works. Otherwise, it chooses `relay` if the link to the hosts is slow, and `push` if it is fast.\
+              With `push`, the control machine (the machine that runs Mainstay) sends them to each host. With `relay`, the control machine sends them to one host, which forwards them to the other hosts. With `pull`, hosts download them from `artifactMirror`. With `auto`, Mainstay uses `artifactMirror` if it is set and works. Otherwise, it chooses `relay` if the link to the hosts is slow, and `push` if the link is fast.\
               """)
           .byDefault(DeliverySpec.DEFAULT.mode().word())
           .example("delivery: relay")

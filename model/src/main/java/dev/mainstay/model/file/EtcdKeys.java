@@ -45,7 +45,7 @@ final class EtcdKeys {
                           """
                           Flags of etcd, without the leading dashes. Only flags that do not affect membership are supported, such as `quota-backend-bytes`, `heartbeat-interval`, `election-timeout` and `auto-compaction-retention`.
 
-                          `listen-metrics-urls` lets Prometheus scrape etcd's metrics without a certificate. Its host must be `0.0.0.0` or `127.0.0.1`. etcd always keeps serving HTTP on 127.0.0.1:2381, which the health checks use.\
+                          `listen-metrics-urls` lets Prometheus scrape etcd's metrics without a certificate. The host in that URL must be `0.0.0.0` or `127.0.0.1`. etcd always keeps serving HTTP on 127.0.0.1:2381, which the health checks use.\
                           """)
                       .example(
                           "etcd:\n"

@@ -26,7 +26,7 @@ final class NetworkKeys {
               """
               The pod and Service networks.
 
-              If the nodes have IPv6 addresses, the cluster uses IPv6. For a dual-stack cluster, specify one IPv4 and one IPv6 network, and list first the one with the same IP family as the nodes' addresses. For dual-stack, each host needs an IPv4 and an IPv6 address on the same interface. If a host's address in the second IP family changes, run `mainstay apply --reboot NAME` so that the node uses the new address. To try IPv6 or dual-stack, run `mainstay playground up --ip-family ipv6` or `mainstay playground up --ip-family dual-stack`.\
+              If the nodes have IPv6 addresses, the cluster uses IPv6. For a dual-stack cluster, specify one IPv4 and one IPv6 network. The first network must have the same IP family as the nodes' addresses. For dual-stack, each host needs an IPv4 and an IPv6 address on the same interface. If a host's address in the second IP family changes, run `mainstay apply --reboot NAME` so that the node uses the new address. To try IPv6 or dual-stack, run `mainstay playground up --ip-family ipv6` or `mainstay playground up --ip-family dual-stack`.\
               """)
           .elsewhereCalled("networking", "clusternetwork", "cni")
           .example("network: {pods: [10.244.0.0/16, \"fd00:10:244::/56\"]}")
