@@ -39,7 +39,7 @@ final class Load {
 
   /** The same with the credentials of a pod: a service account token, and the CA as it is now. */
   static Load withToken(Cluster cluster, String host) {
-    String token = cluster.kubectl("create token default --duration 1h");
+    String token = cluster.kubectl("create token default --duration 1h").strip() + "\n";
     return start(
         cluster,
         host,
