@@ -203,7 +203,7 @@ public final class ApplyOperation implements Operation {
     }
     return Message.from(
         changes.leavesChangesByHand()
-            ? "Nothing to do. Some nodes have manual changes, which apply does not overwrite."
+            ? "Nothing to do. Some nodes have manual changes. Mainstay does not overwrite them."
             : "Nothing to do. The cluster matches the cluster file.");
   }
 

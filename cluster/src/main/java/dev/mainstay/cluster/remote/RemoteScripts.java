@@ -138,7 +138,7 @@ public final class RemoteScripts {
       if (stop.endsWaits()) {
         throw new Failure.Failed(
             GeneralError.INTERRUPTED,
-            "the run was stopped while it was waiting: " + message(output, 2),
+            "the run was stopped while a check was still failing: " + message(output, 2),
             "Run the same command again to resume.");
       }
       told.accept(output);
