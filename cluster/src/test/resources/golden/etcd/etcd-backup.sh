@@ -408,7 +408,7 @@ if [ "${1:-}" = --due ] && [ -n "$(newest)" ] && has_recipients "$(newest)"; the
   age=$(($(date +%s) - $(taken "$(newest)")))
   if [ $age -ge 0 ] && [ $age -lt $((every / 2)) ]; then
     fresh=$(newest)
-    echo "the last backup is fresh: $fresh"
+    echo "no backup is due, because the last one is recent: $fresh"
     [ -e $bucket_settings ] || [ -e $upload_state ] || exit 0
     # Its upload may have failed.
     make_scratch

@@ -208,7 +208,8 @@ public final class ApplyOperation implements Operation {
     if (!allReached) {
       return Message.of(
           "Nothing to do on the reachable hosts. The state of the other hosts is unknown.\n"
-              + "    If a machine is permanently lost, give its node the address of a new machine in the cluster file and run %s.",
+              + "    If a machine is permanently lost, give its node the address of a new machine"
+              + " in the cluster file and run %s.",
           mainstay("apply --replace NAME"));
     }
     return Message.from(

@@ -273,7 +273,9 @@ public final class RestoreOperation implements Operation {
     if (planned.replacesEncryptionKeys() && !planned.endsOnly()) {
       notes.add(
           Message.from(
-              "The masters also get the keys that the backup's Secrets are encrypted with. If you rotated the encryption key after the backup, the restore reverts that rotation."));
+              "The masters also get the keys that the backup's Secrets are encrypted with. If you"
+                  + " rotated the encryption key after the backup, the restore reverts that"
+                  + " rotation."));
     }
     if (!planned.without().isEmpty()) {
       notes.add(

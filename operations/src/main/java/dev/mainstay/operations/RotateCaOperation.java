@@ -56,7 +56,8 @@ public final class RotateCaOperation extends SinglePlanOperation {
   private Message credentials(RotateCas.Rotation rotation) {
     boolean rollsBack = request.goal() == RotationRequest.Goal.ROLL_BACK;
     return Message.of(
-        "These credentials stop working when the %s CAs are no longer trusted, so you must distribute replacements:\n"
+        "These credentials stop working when the %s CAs are no longer trusted, so you must"
+            + " distribute replacements:\n"
             + "  every administrator kubeconfig that was exported %s%s%s",
         rollsBack ? "new" : "old",
         rollsBack ? "during the rotation" : "before the rotation",
@@ -85,7 +86,8 @@ public final class RotateCaOperation extends SinglePlanOperation {
               Message.from("Nothing to do. Every certificate already comes from the new CAs."),
               Message.of(
                   "Every certificate comes from the new CAs, and the old ones are still trusted."
-                      + " Update your kubeconfig with %s, and distribute new kubeconfigs to the other users. Then run %s to remove the old CAs.",
+                      + " Update your kubeconfig with %s, and distribute new kubeconfigs to the"
+                      + " other users. Then run %s to remove the old CAs.",
                   export, mainstay(COMMAND)),
               mainstay(COMMAND + " --keep-old-ca" + key));
       case ROLL_BACK ->

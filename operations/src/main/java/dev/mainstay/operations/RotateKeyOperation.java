@@ -26,12 +26,16 @@ public final class RotateKeyOperation extends SinglePlanOperation {
     RotateKey.Rotation planned = rotate.plan(cluster.spec());
     List<Message> notes =
         planned.resumes()
-            ? List.of(Message.from("Resuming an unfinished rotation. Mainstay uses the key from that rotation and does not generate another one."))
+            ? List.of(
+                Message.from(
+                    "Resuming an unfinished rotation. Mainstay uses the key from that rotation and"
+                        + " does not generate another one."))
             : List.of();
     Proposal.Wording wording =
         new Proposal.Wording(
             Message.of(
-                "Every Secret is encrypted with the new key. Run %s to take a backup that uses the new key.",
+                "Every Secret is encrypted with the new key. Run %s to take a backup that uses the"
+                    + " new key.",
                 mainstay("etcd backup")),
             mainstay(COMMAND));
     return PreparedPlan.of(

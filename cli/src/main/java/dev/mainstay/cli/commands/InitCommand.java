@@ -47,7 +47,8 @@ public final class InitCommand implements Callable<Integer> {
       names = "--from-cluster",
       paramLabel = "ADDRESS",
       description =
-          "Recreate the cluster file from the configuration that is stored in a running cluster. ADDRESS is the address of one of its masters.")
+          "Recreate the cluster file from the configuration that is stored in a running cluster."
+              + " ADDRESS is the address of one of its masters.")
   @Nullable String fromCluster;
 
   @Option(

@@ -23,12 +23,14 @@ final class RotateCaCommand implements Callable<Integer> {
   @Option(
       names = "--keep-old-ca",
       description =
-          "Stop while the old CAs are still trusted, so that you can distribute new kubeconfigs before the old ones stop working.")
+          "Stop while the old CAs are still trusted, so that you can distribute new kubeconfigs"
+              + " before the old ones stop working.")
   boolean keepOldCa;
 
   @Option(
       names = "--roll-back",
-      description = "Return to the old CAs. This is possible only while every node still trusts the old CAs.")
+      description =
+          "Return to the old CAs. This is possible only while every node still trusts the old CAs.")
   boolean rollBack;
 
   @Option(

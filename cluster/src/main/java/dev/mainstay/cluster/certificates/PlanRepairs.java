@@ -77,7 +77,8 @@ final class PlanRepairs {
                             node.name().value(),
                             damage.describe(file::equals)
                                 + ", and no reachable node has an intact copy",
-                            "Restore the file from a backup of /etc/kubernetes/pki. Generating a new file would invalidate the cluster's certificates or"
+                            "Restore the file from a backup of /etc/kubernetes/pki. Generating a"
+                                + " new file would invalidate the cluster's certificates or"
                                 + " tokens.")));
       }
     }

@@ -218,7 +218,8 @@ public final class Changes {
                 ? "this plan contains only the repairs that the nodes need to start"
                 : isApiDown()
                     ? "no API server responds, so this plan may be incomplete"
-                    : "the API servers can verify the kubelets only after this plan has given the kubelets their serving certificates",
+                    : "the API servers can verify the kubelets only after this plan has given the"
+                        + " kubelets their serving certificates",
             Message.of("After these steps, %s plans the remaining changes.", mainstay("apply")));
     return Stream.concat(problems.stream(), Stream.of(partial)).toList();
   }

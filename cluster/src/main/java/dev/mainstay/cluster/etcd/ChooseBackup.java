@@ -58,7 +58,8 @@ final class ChooseBackup {
     if (byCluster.size() > 1) {
       throw new Failure.Refused(
           EtcdError.LATEST_BACKUP_AMBIGUOUS,
-          "the backups belong to several clusters with this name; the newest backup of each cluster is:\n"
+          "the backups belong to several clusters with this name; the newest backup of each cluster"
+              + " is:\n"
               + byCluster.values().stream()
                   .sorted(preferred.reversed())
                   .map(backup -> "%s (%s)".formatted(backup.name(), backup.record().at()))

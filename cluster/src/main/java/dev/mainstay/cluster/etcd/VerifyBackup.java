@@ -130,7 +130,8 @@ public final class VerifyBackup {
           && Files.isRegularFile(BackupFile.keysOf(file.path()))
           && BackupKeys.of(file, record.clusterId()).hasAuthorities()) {
         proven.add(
-            "the cluster's CA keys are included, so you can rebuild the cluster from this backup even if all masters are lost");
+            "the cluster's CA keys are included, so you can rebuild the cluster from this backup"
+                + " even if all masters are lost");
       }
     } catch (Failure.Refused unusable) {
       open.add(String.valueOf(unusable.getMessage()));

@@ -145,8 +145,9 @@ public final class ClusterLock implements Relock, AutoCloseable {
                   "this run lost the cluster lock, because it lost its connection to every master"
                       + " that held the lock",
                   "This usually happens when the network goes down or the control machine goes to"
-                      + " sleep. Another run may have changed the cluster in the meantime. Run the same command again. Mainstay inspects the cluster again and keeps the completed"
-                      + " work."));
+                      + " sleep. Another run may have changed the cluster in the meantime. Run the"
+                      + " same command again. Mainstay inspects the cluster again and keeps the"
+                      + " completed work."));
     }
     return lost;
   }

@@ -33,7 +33,8 @@ public final class PlanPermissions {
         "set mode 600 on the kubelet's configuration and unit files"
             + (node.isMaster() ? ", and mode 700 on " + ETCD_DATA : "")
             + (needsEtcdUser(spec, node)
-                ? "; make the system user etcd the owner of that directory, and create that user if necessary"
+                ? "; make the system user etcd the owner of that directory, and create that user if"
+                    + " necessary"
                 : "");
     return facts
         .host(node.name())

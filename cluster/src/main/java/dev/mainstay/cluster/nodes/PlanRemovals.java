@@ -136,7 +136,8 @@ public final class PlanRemovals {
                         + " cannot be removed without risking the etcd quorum: "
                         + arithmetic,
                     Message.of(
-                        "Run %s and repair the other masters first, or first add masters to the cluster file and apply that change. If a majority of the masters is"
+                        "Run %s and repair the other masters first, or first add masters to the"
+                            + " cluster file and apply that change. If a majority of the masters is"
                             + " permanently lost, run %s.",
                         mainstay("status"), mainstay("etcd recover")));
               });

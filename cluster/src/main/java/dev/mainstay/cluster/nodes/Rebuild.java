@@ -103,7 +103,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     if (backup.manifests().getOrDefault("kube-controller-manager", "").contains("signing-ca.pem")) {
       throw new Failure.Refused(
           NodeError.BACKUP_CA_DIFFERS,
-          "the cluster cannot be rebuilt from this backup, because the backup was taken during a CA rotation",
+          "the cluster cannot be rebuilt from this backup, because the backup was taken during a CA"
+              + " rotation",
           "Nothing was changed. Use a backup from before or after the rotation.");
     }
     for (HostFacts host : seen.hosts().values()) {
@@ -114,7 +115,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             host.node() + " trusts a different CA than the one in the backup",
             Message.of(
                 "Nothing was changed. Use a backup from after the last CA rotation. If there is"
-                    + " none, power off the surviving workers and run the same command again. After the restore, power the workers on and rejoin each one with %s.",
+                    + " none, power off the surviving workers and run the same command again. After"
+                    + " the restore, power the workers on and rejoin each one with %s.",
                 mainstay("apply --replace NAME")));
       }
     }

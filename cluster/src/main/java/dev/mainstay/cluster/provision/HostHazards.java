@@ -111,9 +111,9 @@ final class HostHazards {
                         ProvisionError.DISK_NEAR_EVICTION,
                         where,
                         "only %s%% of the disk that holds /var/lib is free".formatted(at),
-                        "When less than 15% of the disk is free, the kubelet rejects new pods and may evict"
-                            + " running ones. Free disk space, or set `kubelet: {evictionHard:"
-                            + " ...}` in the cluster file."));
+                        "When less than 15% of the disk is free, the kubelet rejects new pods and"
+                            + " may evict running ones. Free disk space, or set `kubelet:"
+                            + " {evictionHard: ...}` in the cluster file."));
             case "kubelet-flags" ->
                 problems.add(
                     Problem.warning(

@@ -193,8 +193,8 @@ public final class Preflight {
               ProvisionError.HOST_IN_OTHER_CLUSTER,
               where,
               "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
-              "Use a host that is not in a cluster. To reuse this host, drain and delete its node in"
-                  + " the other cluster, then stop Kubernetes on this host."));
+              "Use a host that is not in a cluster. To reuse this host, drain and delete its node"
+                  + " in the other cluster, then stop Kubernetes on this host."));
     } else if (!seen.traces().conflictingWith(node).isEmpty()) {
       problems.add(
           Problem.error(
@@ -363,8 +363,8 @@ public final class Preflight {
                   + ", although other hosts have a usable one",
               "CoreDNS cannot run on this host. Add the other hosts' nameserver to "
                   + seen.settings().resolvConf()
-                  + ", or list that nameserver in a separate file in resolv.conf format on every host and set `kubelet:"
-                  + " {resolvConf: FILE}`."));
+                  + ", or list that nameserver in a separate file in resolv.conf format on every"
+                  + " host and set `kubelet: {resolvConf: FILE}`."));
     } else if (own.isPresent() && seen.network().nameservers() == 0) {
       problems.add(
           Problem.warning(
@@ -372,7 +372,9 @@ public final class Preflight {
               where,
               "the only nameserver is the host itself (%s), which pods cannot reach"
                   .formatted(own.get()),
-              "Pods on this host can resolve only cluster names. On every host, list the upstream nameservers in a file in resolv.conf format. Then set `kubelet: {resolvConf: FILE}`."));
+              "Pods on this host can resolve only cluster names. On every host, list the upstream"
+                  + " nameservers in a file in resolv.conf format. Then set `kubelet: {resolvConf:"
+                  + " FILE}`."));
     } else if (own.isPresent()) {
       problems.add(
           Problem.warning(
@@ -383,8 +385,8 @@ public final class Preflight {
               "CoreDNS would forward queries to itself and exit with \"Loop detected\". Remove that"
                   + " nameserver from "
                   + seen.settings().resolvConf()
-                  + ", or list the other nameservers in a file in resolv.conf format on every host and set `kubelet:"
-                  + " {resolvConf: FILE}`."));
+                  + ", or list the other nameservers in a file in resolv.conf format on every host"
+                  + " and set `kubelet: {resolvConf: FILE}`."));
     }
   }
 

@@ -135,7 +135,8 @@ final class Advice {
       case BUCKET_REQUEST_FAILED ->
           Message.of(
               "Check `etcd.backup.s3` in the cluster file. The master must be able to connect to"
-                  + " the server, and the credentials must have permission to list, read, write and delete objects. Then run the same command again.");
+                  + " the server, and the credentials must have permission to list, read, write and"
+                  + " delete objects. Then run the same command again.");
       case OTHER_RESTORE_UNFINISHED ->
           Message.of(
               "Finish that restore or recovery first. To do so, repeat the command that started"

@@ -222,7 +222,10 @@ final class PlanRotation {
   private void finish(List<NodeSpec> nodes) {
     Function<NodeSpec, Work> work =
         node ->
-            new Work("delete the CAs that are no longer trusted", Disruption.NONE, new RotationAction.Finish(node));
+            new Work(
+                "delete the CAs that are no longer trusted",
+                Disruption.NONE,
+                new RotationAction.Finish(node));
     inParallel(
         "ca/finish-workers",
         "clean up the workers",

@@ -106,7 +106,9 @@ public final class RotateCas {
       throw RotationGuard.refusal(
           String.valueOf(unreachable.getMessage()),
           Message.of(
-              "Every node must be reachable, because a node that misses the rotation can no longer connect to the cluster. If a node is permanently lost, delete it from the cluster file and run %s.",
+              "Every node must be reachable, because a node that misses the rotation can no longer"
+                  + " connect to the cluster. If a node is permanently lost, delete it from the"
+                  + " cluster file and run %s.",
               mainstay("apply --remove " + node.name())));
     } catch (InterruptedException interrupted) {
       throw new CancellationException();

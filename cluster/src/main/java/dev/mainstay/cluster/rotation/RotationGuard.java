@@ -47,14 +47,16 @@ final class RotationGuard {
       throw refusal(
           "the nodes are not all part of the same CA rotation",
           Message.from(
-              "Compare /var/lib/mainstay/ca-rotation/new/ca.crt on the nodes. If a node's copy differs from the masters' copy, remove that node from the cluster."));
+              "Compare /var/lib/mainstay/ca-rotation/new/ca.crt on the nodes. If a node's copy"
+                  + " differs from the masters' copy, remove that node from the cluster."));
     }
     if (request.goal() == RotationRequest.Goal.ROLL_BACK
         && prepared.stream()
             .anyMatch(node -> node.state(NodeRotation.Aspect.TRUST).endsWith(NodeRotation.NEW))) {
       throw new Failure.Refused(
           RotationError.CA_ROTATION_PAST_ROLLBACK,
-          "the CA rotation cannot be rolled back, because at least one node no longer trusts the old CAs",
+          "the CA rotation cannot be rolled back, because at least one node no longer trusts the"
+              + " old CAs",
           Message.of("Run %s to finish the rotation.", mainstay("certs rotate-ca")));
     }
     if (request.serviceAccountKey()

@@ -76,7 +76,8 @@ final class RotationSteps {
         Thread.sleep(TOKEN_RELOAD);
       }
       case RotationAction.Publish() -> run(anyMaster, "updating the ConfigMaps", "publish");
-      case RotationAction.Finish(NodeSpec node) -> run(node, "deleting the CAs that are no longer trusted", "finish");
+      case RotationAction.Finish(NodeSpec node) ->
+          run(node, "deleting the CAs that are no longer trusted", "finish");
     }
     return true;
   }

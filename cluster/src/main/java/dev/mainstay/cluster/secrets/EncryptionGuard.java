@@ -90,7 +90,8 @@ public final class EncryptionGuard {
           SecretsError.ENCRYPTION_CONFIGURATION_CONFLICT,
           "apiServer.%s cannot be set while these masters use keys that Mainstay manages: %s"
               .formatted(EncryptionFile.FLAG, managed),
-          "Nothing was changed. First apply a cluster file without that flag and without `secrets.encrypt`, so that Mainstay decrypts all Secrets. Then add the flag.");
+          "Nothing was changed. First apply a cluster file without that flag and without"
+              + " `secrets.encrypt`, so that Mainstay decrypts all Secrets. Then add the flag.");
     }
   }
 
@@ -106,7 +107,8 @@ public final class EncryptionGuard {
           throw twoSteps(
               "%s does not yet have the provider that the new configuration lists first for %s, so this master could not read what the other masters write"
                   .formatted(master.name(), resource),
-              "Add the new key or provider after the current one, and apply that change. Then move the new entry to the first position and apply again.");
+              "Add the new key or provider after the current one, and apply that change. Then move"
+                  + " the new entry to the first position and apply again.");
         });
     current
         .unreadableFor(wanted)
@@ -114,11 +116,14 @@ public final class EncryptionGuard {
           throw twoSteps(
               "the new encryption configuration removes the provider that %s still uses to write %s"
                   .formatted(master.name(), resource),
-              "List the new key or provider first and the current one after it, and apply that change. Then rewrite the stored objects. Only then remove the old key or provider.");
+              "List the new key or provider first and the current one after it, and apply that"
+                  + " change. Then rewrite the stored objects. Only then remove the old key or"
+                  + " provider.");
         });
     if (!allReached && !wanted.writesLike(current)) {
       throw twoSteps(
-          "the first provider cannot change while a master is unreachable, because that master may not have the new provider yet",
+          "the first provider cannot change while a master is unreachable, because that master may"
+              + " not have the new provider yet",
           "Bring that master back, or replace or remove it. Then run the same command again.");
     }
   }

@@ -17,7 +17,8 @@ import java.util.Set;
 
 /** Reports masters whose encryption keys differ from each other or from the cluster file. */
 public final class EncryptionHealth {
-  private static final Message REPAIR = Message.of("Run %s to repair the encryption configuration.", mainstay("apply"));
+  private static final Message REPAIR =
+      Message.of("Run %s to repair the encryption configuration.", mainstay("apply"));
 
   private EncryptionHealth() {}
 
@@ -77,7 +78,8 @@ public final class EncryptionHealth {
       return keys.isEmpty()
           ? Optional.empty()
           : Optional.of(
-              "the cluster file turns off the encryption of Secrets, but the masters still have encryption keys");
+              "the cluster file turns off the encryption of Secrets, but the masters still have"
+                  + " encryption keys");
     }
     String plain =
         masters.names(state ->

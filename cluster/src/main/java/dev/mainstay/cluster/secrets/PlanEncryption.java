@@ -125,7 +125,10 @@ public final class PlanEncryption {
           "etcd contains Secrets that are encrypted with a key that no reachable master has: "
               + missing,
           Message.of(
-              "Nothing was changed. Do not restart the API servers, because a running one may hold the last copy of the key in memory. If an unreachable master still has the key, copy %s from that master to a reachable master. Otherwise, restore a backup with %s.",
+              "Nothing was changed. Do not restart the API servers, because a running one may hold"
+                  + " the last copy of the key in memory. If an unreachable master still has the"
+                  + " key, copy %s from that master to a reachable master. Otherwise, restore a"
+                  + " backup with %s.",
               EncryptionFile.PATH, mainstay("etcd restore FILE")));
     }
   }
@@ -274,7 +277,12 @@ public final class PlanEncryption {
     for (NodeSpec master : loading) {
       List<String> file = distributed(Objects.requireNonNull(masters.states().get(master)));
       steps.add(
-          restart("load", master, "can decrypt Secrets with any of the encryption keys", file, last(steps, after)));
+          restart(
+              "load",
+              master,
+              "can decrypt Secrets with any of the encryption keys",
+              file,
+              last(steps, after)));
     }
     for (NodeSpec master : switching) {
       steps.add(

@@ -188,8 +188,9 @@ public final class AssessStatus {
           lack.where(),
           lack.what() + ": " + dns.trouble().strip(),
           dns.trouble().contains("Loop")
-              ? "The nodes' nameserver forwards queries back to CoreDNS. On every node, create a file in resolv.conf format that lists a different nameserver (`nameserver ADDRESS`). Then set `kubelet: {resolvConf:"
-                  + " FILE}` in the cluster file."
+              ? "The nodes' nameserver forwards queries back to CoreDNS. On every node, create a"
+                  + " file in resolv.conf format that lists a different nameserver (`nameserver"
+                  + " ADDRESS`). Then set `kubelet: {resolvConf: FILE}` in the cluster file."
               : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details.");
     }
     return Problem.error(

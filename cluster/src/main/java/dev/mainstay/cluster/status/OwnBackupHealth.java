@@ -39,7 +39,9 @@ final class OwnBackupHealth {
               StatusError.BACKUP_UPLOAD_FAILING,
               master,
               "etcd backups are not uploaded, because this master has no settings for the bucket",
-              Message.of("Run %s to test the bucket settings and install them on this master.", mainstay("apply"))));
+              Message.of(
+                  "Run %s to test the bucket settings and install them on this master.",
+                  mainstay("apply"))));
     }
     Optional<String> newest =
         uploads

@@ -100,7 +100,9 @@ public record UpkeepReport(Optional<RenewalRun> renewal, List<String> conflicts)
                 : "something keeps stopping the local proxy")
             + "; the node stopped repairing it after three repairs in ten minutes",
         Message.of(
-            "Find the cause, such as a configuration management tool. To see when the repairs happened, run `journalctl -u mainstay-repair` on this node. After you fix the cause, run %s.",
+            "Find the cause, such as a configuration management tool. To see when the repairs"
+                + " happened, run `journalctl -u mainstay-repair` on this node. After you fix the"
+                + " cause, run %s.",
             mainstay("apply")));
   }
 }

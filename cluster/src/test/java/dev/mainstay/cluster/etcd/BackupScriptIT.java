@@ -131,7 +131,9 @@ final class BackupScriptIT extends ScriptSandbox {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     String fresh = left(now.toString().replaceAll("[:-]", ""), record(now.toString()));
     assertThat(sandbox(ownBackup(Duration.ofDays(365), 3) + folders + future + fresh + due).out())
-        .startsWith("no backup is due, because the last one is recent: /var/lib/mainstay/etcd-backups/demo-m1-2")
+        .startsWith(
+            "no backup is due, because the last one is recent:"
+                + " /var/lib/mainstay/etcd-backups/demo-m1-2")
         .endsWith("exit 0\n");
   }
 

@@ -84,7 +84,8 @@ final class EncryptionGuardTest {
   void aNewKeyInTheFirstPositionIsRefusedWithoutShowingIt() {
     assertThatThrownBy(() -> change(configuration(OLD), configuration(NEW, OLD), 3))
         .isInstanceOf(Failure.Refused.class)
-        .hasMessageContaining("does not yet have the provider that the new configuration lists first for secrets")
+        .hasMessageContaining(
+            "does not yet have the provider that the new configuration lists first for secrets")
         .hasMessageNotContaining("bmV3");
   }
 

@@ -76,7 +76,8 @@ public final class CisRules {
               yaml.error(
                   ProfileError.PROFILE_CONFLICT,
                   value,
-                  "contradicts `profile: cis`; with that profile, this setting must " + rule.requirement(),
+                  "contradicts `profile: cis`; with that profile, this setting must "
+                      + rule.requirement(),
                   "Change or remove this setting, or remove `profile: cis`."));
     }
   }

@@ -44,7 +44,8 @@ final class ClusterKeys {
                       .defaultRule("That is ten years.")
                       .example("certificates: {caValidity: 7300d}")
                       .onChange(
-                          "The existing CAs do not change. The new validity applies to the CAs that `mainstay certs rotate-ca` generates.")
+                          "The existing CAs do not change. The new validity applies to the CAs that"
+                              + " `mainstay certs rotate-ca` generates.")
                       .storedAs(spec -> GoDuration.text(spec.certificates().caValidity())),
                   key(
                           "certSANs",
@@ -52,16 +53,23 @@ final class ClusterKeys {
                           "Additional names and addresses at which clients reach the API server.")
                       .example("certificates: {certSANs: [k8s.example.com, 203.0.113.10]}")
                       .onChange(
-                          "If you add a name, the API server certificate is reissued on one master at a time. Removing a name does not reissue the certificate, so the removed name stays in the certificate until you add another name.")
+                          "If you add a name, the API server certificate is reissued on one master"
+                              + " at a time. Removing a name does not reissue the certificate, so"
+                              + " the removed name stays in the certificate until you add another"
+                              + " name.")
                       .storedAs(spec -> spec.certificates().certSANs()),
                   key(
                           "renewal",
                           Type.choice(List.of("automatic", "manual")),
                           "With `automatic`, each node [renews its own"
-                              + " certificates](../tasks/certificates.md#automatic-renewal) before they expire. With `manual`, certificates are renewed only when you run `mainstay apply` or `mainstay certs renew`.")
+                              + " certificates](../tasks/certificates.md#automatic-renewal) before"
+                              + " they expire. With `manual`, certificates are renewed only when"
+                              + " you run `mainstay apply` or `mainstay certs renew`.")
                       .byDefault("automatic")
                       .example("certificates: {renewal: manual}")
-                      .onChange("Mainstay installs the renewal timer on every node for `automatic`, and removes the timer for `manual`.")
+                      .onChange(
+                          "Mainstay installs the renewal timer on every node for `automatic`, and"
+                              + " removes the timer for `manual`.")
                       .storedAs(spec -> spec.certificates().renewal().word())));
 
   private static final Key<ClusterSpec> UPGRADE =
@@ -74,7 +82,8 @@ final class ClusterKeys {
                               .with("pattern", "^(" + UpgradeSpec.FORM + ")$"),
                           "How many workers may be unavailable at the same time while Mainstay"
                               + " upgrades, reboots or reconfigures them. A percentage is rounded"
-                              + " down, but the result is at least one worker. Mainstay always changes masters one at a time.")
+                              + " down, but the result is at least one worker. Mainstay always"
+                              + " changes masters one at a time.")
                       .byDefault(UpgradeSpec.DEFAULT.maxUnavailable())
                       .example("upgrade: {maxUnavailable: 25%}")
                       .onChange("The change takes effect immediately.")

@@ -58,7 +58,9 @@ final class ComponentKeys {
                 audit-log-maxbackup: 5 # files of 100 MB
                 authentication-config: authentication.yaml
               """)
-          .onChange(ROLLING_RESTART + " Editing a configuration file that a flag refers to causes the same restart.")
+          .onChange(
+              ROLLING_RESTART
+                  + " Editing a configuration file that a flag refers to causes the same restart.")
           .storedAs(spec -> withRelativeFiles(spec.settings().apiServer()));
 
   static final Key<ClusterSpec> CONTROLLER_MANAGER = flagsOf(Controller.MANAGER);
@@ -107,8 +109,9 @@ final class ComponentKeys {
                               Type.matching("registry", "^(" + REGISTRY + ")$"),
                               Type.listOf(
                                   "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
-                          "The mirrors of each registry. `_default` applies to every registry that is not listed. Mainstay has no settings for a mirror's user name and"
-                              + " password.")
+                          "The mirrors of each registry. `_default` applies to every registry that"
+                              + " is not listed. Mainstay has no settings for a mirror's user name"
+                              + " and password.")
                       .example(
                           "containerd:\n"
                               + "  registryMirrors: {docker.io: [https://mirror.example.com]}")

@@ -36,12 +36,16 @@ final class DeliveryKeys {
           key("url", Type.HTTP_URL, "The URL of the mirror, without credentials.")
               .required()
               .notStored(),
-          key("username", Type.STRING, "The user name for the mirror. You must also set `password`.")
+          key(
+                  "username",
+                  Type.STRING,
+                  "The user name for the mirror. You must also set `password`.")
               .notStored(),
           key(
                   "password",
                   SECRET,
-                  "The password for the mirror. Specify the value directly, or use `{env: NAME}` or `{file: PATH}`.")
+                  "The password for the mirror. Specify the value directly, or use `{env: NAME}` or"
+                      + " `{file: PATH}`.")
               .notStored());
 
   static final Key<ClusterSpec> DELIVERY =

@@ -25,7 +25,8 @@ final class EtcdKeys {
   private static final Key<ClusterSpec> S3 =
       section(
               "s3",
-              "An S3-compatible bucket for backups. The masters upload one backup per backup interval (`every`). You must also set `recipient`.")
+              "An S3-compatible bucket for backups. The masters upload one backup per backup"
+                  + " interval (`every`). You must also set `recipient`.")
           .example(bucketExample(""))
           .onChange("Each master tests the new settings before it uses them.")
           .containing(
@@ -40,13 +41,15 @@ final class EtcdKeys {
                   key(
                           "accessKey",
                           DeliveryKeys.SECRET,
-                          "The access key ID. Specify the value directly, or use `{env: NAME}` or `{file: PATH}`.")
+                          "The access key ID. Specify the value directly, or use `{env: NAME}` or"
+                              + " `{file: PATH}`.")
                       .required()
                       .storedAs(_ -> Map.of("env", "S3_KEY")),
                   key(
                           "secretKey",
                           DeliveryKeys.SECRET,
-                          "The secret access key. Specify the value directly, or use `{env: NAME}` or `{file: PATH}`.")
+                          "The secret access key. Specify the value directly, or use `{env: NAME}`"
+                              + " or `{file: PATH}`.")
                       .required()
                       .storedAs(_ -> Map.of("env", "S3_SECRET")),
                   key(
@@ -54,13 +57,15 @@ final class EtcdKeys {
                           Type.matching("region name", "^[A-Za-z0-9_-]+$"),
                           "The region of the bucket. Mainstay uses it to sign S3 requests.")
                       .defaultRule(
-                          "The region in the host name of `url`, as in `s3.eu-west-1.example.com`. If the host name contains no region, the default is `us-east-1`.")
+                          "The region in the host name of `url`, as in `s3.eu-west-1.example.com`."
+                              + " If the host name contains no region, the default is `us-east-1`.")
                       .example(bucketExample("\n      region: eu-central-1"))
                       .storedAs(BucketSpec::region),
                   key(
                           "ca",
                           Type.PATH,
-                          "A PEM file with the CA certificate that signed the storage server's TLS certificate.")
+                          "A PEM file with the CA certificate that signed the storage server's TLS"
+                              + " certificate.")
                       .defaultRule("The CAs that the operating system trusts.")
                       .example(bucketExample("\n      ca: s3-ca.pem"))
                       .notStored()));
@@ -92,7 +97,11 @@ final class EtcdKeys {
                   key(
                           "recipient",
                           Type.json("age public key, or list of them", "string", "array"),
-                          "The [age](https://age-encryption.org) public key that Mainstay encrypts backups with. An encrypted backup includes the cluster's CA keys, so you can use it to rebuild a cluster that has lost all its masters. If you list several public keys, the private key of any one of them can decrypt a backup.")
+                          "The [age](https://age-encryption.org) public key that Mainstay encrypts"
+                              + " backups with. An encrypted backup includes the cluster's CA keys,"
+                              + " so you can use it to rebuild a cluster that has lost all its"
+                              + " masters. If you list several public keys, the private key of any"
+                              + " one of them can decrypt a backup.")
                       .defaultRule("Backups are not encrypted.")
                       .example("etcd:\n  backup: {recipient: " + RECIPIENT_EXAMPLE + "}")
                       .storedAs(spec -> spec.etcdBackup().recipients()),

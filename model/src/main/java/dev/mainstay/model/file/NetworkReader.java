@@ -105,7 +105,8 @@ final class NetworkReader {
                 ClusterFileError.INVALID_VALUE,
                 value,
                 "\"" + word + "\" is not a supported network plugin",
-                "Use `flannel`. For another pod network, use `none` and list that network's manifests in network.manifests.");
+                "Use `flannel`. For another pod network, use `none` and list that network's"
+                    + " manifests in network.manifests.");
       }
     }
     for (Value value : its.get("manifests").stream().toList()) {
@@ -229,7 +230,8 @@ final class NetworkReader {
             ClusterFileError.POD_NETWORK_TOO_SMALL,
             at,
             what,
-            "The remaining nodes get no podCIDR. Make sure that your network plugin assigns pod addresses itself.");
+            "The remaining nodes get no podCIDR. Make sure that your network plugin assigns pod"
+                + " addresses itself.");
       } else if (entries.has("network")) {
         yaml.error(ClusterFileError.POD_NETWORK_TOO_SMALL, at, what, "Choose a larger network.");
       } else {

@@ -21,8 +21,9 @@ final class NodeKeys {
           + " the Node. Entries that were added in other ways, such as with `kubectl`, are kept.";
   private static final String JOIN_OR_LEAVE =
       "An added node joins the cluster, a removed node leaves it, and a node with a new address is"
-          + " reconfigured for that address. You cannot change the role (master or worker) of a node in place. To change the role, remove the node with `mainstay apply --remove NAME`,"
-          + " then add it again with the other role.";
+          + " reconfigured for that address. You cannot change the role (master or worker) of a"
+          + " node in place. To change the role, remove the node with `mainstay apply --remove"
+          + " NAME`, then add it again with the other role.";
 
   /** A taint is stored in its short form, so these keys are only read. */
   static final List<Key<String>> TAINT =

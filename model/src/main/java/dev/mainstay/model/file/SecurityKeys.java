@@ -23,7 +23,8 @@ final class SecurityKeys {
                       .byDefault(false)
                       .example("secrets: {encrypt: true}")
                       .onChange(
-                          "The API servers restart one at a time. Mainstay then encrypts all existing Secrets, or decrypts them if you turned encryption off.")
+                          "The API servers restart one at a time. Mainstay then encrypts all"
+                              + " existing Secrets, or decrypts them if you turned encryption off.")
                       .storedAs(spec -> spec.security().encryptSecrets())));
 
   static final Key<ClusterSpec> PROFILE =
@@ -31,7 +32,8 @@ final class SecurityKeys {
               "profile",
               Type.choice(Stream.of(Profile.values()).map(Profile::word).toList()),
               "A [security profile](../security.md#security-profiles). With `cis`, the cluster"
-                  + " passes the automated checks of the CIS Kubernetes Benchmark 1.12. Mainstay then rejects any setting that would fail one of these checks.")
+                  + " passes the automated checks of the CIS Kubernetes Benchmark 1.12. Mainstay"
+                  + " then rejects any setting that would fail one of these checks.")
           .defaultRule(
               "`baseline` for a new cluster. A cluster that was created before profiles existed"
                   + " keeps `none`.")

@@ -30,7 +30,8 @@ final class SecurityReader {
                   flag,
                   EncryptionFile.FLAG
                       + " is set by Mainstay itself, because secrets.encrypt is true",
-                  "To keep your own encryption configuration, remove `secrets.encrypt`. To let Mainstay manage the encryption, remove this flag."));
+                  "To keep your own encryption configuration, remove `secrets.encrypt`. To let"
+                      + " Mainstay manage the encryption, remove this flag."));
     }
     Optional<Profile> profile =
         entries.text("profile").map(word -> Profile.valueOf(word.toUpperCase(Locale.ROOT)));

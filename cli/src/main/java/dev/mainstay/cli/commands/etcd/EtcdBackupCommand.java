@@ -121,7 +121,8 @@ final class EtcdBackupCommand implements Callable<Integer> {
         terminal
             .err()
             .println(
-                "The .pki file contains the keys that decrypt the Secrets in the backup. Keep the .pki file with the backup, and protect both files.");
+                "The .pki file contains the keys that decrypt the Secrets in the backup. Keep the"
+                    + " .pki file with the backup, and protect both files.");
       }
     }
     made.removed().forEach(old -> terminal.err().println("Deleted " + old));

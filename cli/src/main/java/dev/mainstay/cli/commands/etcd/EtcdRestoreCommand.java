@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
     name = "restore",
     description =
         "Restore etcd from a backup on all masters. Everything written since the backup is lost,"
-            + " but the previous data is kept on the masters. If no master is left, this command rebuilds the cluster from an encrypted backup.")
+            + " but the previous data is kept on the masters. If no master is left, this command"
+            + " rebuilds the cluster from an encrypted backup.")
 final class EtcdRestoreCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
   @Mixin BackupChoice backup = new BackupChoice();
