@@ -34,11 +34,14 @@ final class LostMastersE2E {
         PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
     Path file = CLUSTER.playground.clusterFile();
     try (BackupBucket bucket = new BackupBucket(CLUSTER, directory)) {
-      Files.writeString(file, bucket.settings(), StandardOpenOption.APPEND);
+      Files.writeString(
+          file, bucket.settings() + "secrets: {encrypt: true}\n", StandardOpenOption.APPEND);
       CLUSTER.applyTwice();
       CLUSTER.on("m1", "/etc/mainstay/etcd-backup.sh");
       CLUSTER.kubectl("create secret generic newest --from-literal key=value");
-      CLUSTER.on("m1", "/etc/mainstay/etcd-backup.sh");
+      // it uploads the only backup that has the new CAs and the Secret
+      Result rotated = CLUSTER.mainstay("certs", "rotate-ca", "--yes");
+      assertThat(rotated.exit()).as(rotated.toString()).isZero();
       String authority = CLUSTER.on("m1", "cat /etc/kubernetes/pki/ca.crt");
 
       CLUSTER.anotherMachine("m1");

@@ -114,6 +114,12 @@ final class PlanRotation {
       trust("ca/drop", "trust only the " + goal + " CAs", dropping, goal);
       single(
           "ca/publish", "update the ConfigMaps that publish the CAs", new RotationAction.Publish());
+      if (spec.etcdBackup().uploadsTo().isPresent()) {
+        single(
+            "ca/backup",
+            "upload a backup with the " + goal + " CAs",
+            new RotationAction.UploadBackup());
+      }
       finish(nodes);
     }
     if (!phases.isEmpty()) {

@@ -33,6 +33,9 @@ sealed interface RotationAction extends Action.OfRotation {
   /** Updates the ConfigMaps that publish the CAs. */
   record Publish() implements RotationAction {}
 
+  /** Uploads a backup, because those in the bucket contain the dropped CAs. */
+  record UploadBackup() implements RotationAction {}
+
   /** Deletes the files of the rotation from a node. */
   record Finish(NodeSpec node) implements RotationAction {}
 }

@@ -76,6 +76,7 @@ final class RotationSteps {
         Thread.sleep(TOKEN_RELOAD);
       }
       case RotationAction.Publish() -> run(anyMaster, "updating the ConfigMaps", "publish");
+      case RotationAction.UploadBackup() -> run(anyMaster, "uploading a backup", "backup");
       case RotationAction.Finish(NodeSpec node) ->
           run(node, "deleting the CAs that are no longer trusted", "finish");
     }

@@ -63,7 +63,9 @@ final class PlanRotationTest {
             of(reissue.node()).put("kubelet", prefix + reissue.generation());
         case RotationAction.Finish(NodeSpec node) ->
             states.put(node, new HashMap<>(Map.of("ca", of(node).getOrDefault("trust", ""))));
-        case RotationAction.Publish _, RotationAction.RefreshTokens _ -> {}
+        case RotationAction.Publish _,
+            RotationAction.UploadBackup _,
+            RotationAction.RefreshTokens _ -> {}
       }
     }
 
