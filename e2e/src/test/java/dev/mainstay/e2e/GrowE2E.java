@@ -90,8 +90,13 @@ final class GrowE2E {
     String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");
     assertThat(CLUSTER.status().path("state").asString("")).isIn("healthy", "degraded");
     String proxy = CLUSTER.on("w1", "systemctl show -p MainPID mainstay-proxy");
+    assertThat(CLUSTER.mainstay("plan").out()).contains("install automatic certificate renewal");
     CLUSTER.applyTwice();
     CLUSTER.isHealthy();
+    CLUSTER.on("w1", "systemctl is-active mainstay-renewal.timer");
+    assertThat(CLUSTER.on("m1", "ps -ww -o args= -C kube-apiserver"))
+        .as("only new clusters get the baseline profile")
+        .doesNotContain("--profiling");
     assertThat(CLUSTER.on("w1", "systemctl show -p MainPID mainstay-proxy"))
         .as("no session is lost for the HAProxy that Mainstay brings now")
         .isEqualTo(proxy);

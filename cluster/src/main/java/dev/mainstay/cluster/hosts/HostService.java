@@ -8,13 +8,16 @@ import java.util.stream.Stream;
  * A script that systemd runs on a host without the control machine.
  *
  * @param name the unit is {@code mainstay-NAME}, and its script is {@code /etc/mainstay/NAME.sh}
+ * @param purpose what a plan calls it
  * @param hasTimer whether a timer starts it; otherwise it runs all the time
  */
-public record HostService(String name, boolean hasTimer) {
-  public static final HostService RENEWAL = new HostService("renewal", true);
-  public static final HostService DEFRAG = new HostService("defrag", true);
-  public static final HostService METRICS = new HostService("metrics", true);
-  public static final HostService REPAIR = new HostService("repair", false);
+public record HostService(String name, String purpose, boolean hasTimer) {
+  public static final HostService RENEWAL =
+      new HostService("renewal", "automatic certificate renewal", true);
+  public static final HostService DEFRAG =
+      new HostService("defrag", "automatic etcd defragmentation", true);
+  public static final HostService METRICS = new HostService("metrics", "Prometheus metrics", true);
+  public static final HostService REPAIR = new HostService("repair", "self-repair", false);
   public static final List<HostService> ALL = List.of(RENEWAL, DEFRAG, METRICS, REPAIR);
 
   /** The unit that must be enabled and active, as an observation names it. */

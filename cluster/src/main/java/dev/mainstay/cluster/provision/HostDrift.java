@@ -14,11 +14,13 @@ import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -208,6 +210,30 @@ public record HostDrift(
         && kernel.isEmpty()
         && !unsettled
         && !hasNewDropIns;
+  }
+
+  /** What a plan does about it. Services that {@code host} gains or loses are named as a whole. */
+  String describe(HostFacts host) {
+    List<String> repaired = new ArrayList<>(phrases());
+    Map<String, List<String>> byVerb = new LinkedHashMap<>();
+    for (HostService service : HostService.ALL) {
+      boolean isInstalled = host.installed().files().containsKey(service.unitFile());
+      if (files.stream()
+          .anyMatch(
+              file -> file.path().equals(service.unitFile()) && file.isAbsent() == isInstalled)) {
+        byVerb
+            .computeIfAbsent(isInstalled ? "remove" : "install", _ -> new ArrayList<>())
+            .add(service.purpose());
+        repaired.removeAll(service.paths());
+        repaired.removeIf(unit -> service.unitFile().endsWith("/" + unit));
+      }
+    }
+    if (!repaired.isEmpty()) {
+      byVerb.put("repair", repaired);
+    }
+    return byVerb.entrySet().stream()
+        .map(verb -> verb.getKey() + " " + String.join(", ", verb.getValue()))
+        .collect(Collectors.joining("; "));
   }
 
   /** What is not as it should be, a phrase each; the hosts block first. */

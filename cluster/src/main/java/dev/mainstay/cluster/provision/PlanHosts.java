@@ -300,7 +300,7 @@ public final class PlanHosts {
                 fresh
                     ? "update /etc/hosts, write %s files and units, and start containerd and the local proxy"
                         .formatted(drift.files().size())
-                    : "repair " + String.join(", ", drift.phrases()),
+                    : drift.describe(host),
                 fresh || !drift.disturbsNode() ? Disruption.NONE : Disruption.NODE,
                 after,
                 new HostAction.Configure(
