@@ -113,7 +113,6 @@ final class FaultsE2E {
   @Test
   @Order(3)
   void kubeletsAreProbed() {
-
     assertThat(CLUSTER.kubectl("get --raw /api/v1/nodes/w1.faults.internal/proxy/healthz"))
         .isEqualTo("ok");
     dropOnWorker("tcp dport 10250");

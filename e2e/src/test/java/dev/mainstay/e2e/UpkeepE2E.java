@@ -26,6 +26,8 @@ final class UpkeepE2E {
   private static final List<String> MASTERS = SharedCluster.MASTERS;
   private static final String KUBELET_CLIENT = "/var/lib/kubelet/pki/kubelet-client-current.pem";
 
+  private static final String KUBELET_SERVER = "/var/lib/kubelet/pki/kubelet-server-current.pem";
+
   private static void awaitOn(String host, Duration limit, String script) {
     await(host + ": " + script)
         .atMost(limit)
@@ -45,6 +47,8 @@ final class UpkeepE2E {
     CLUSTER.on("w1", "systemctl restart --no-block mainstay-renewal.service");
     MASTERS.forEach(
         master -> CLUSTER.on(master, "systemctl stop mainstay-renewal.{timer,service}"));
+    // without its serving certificate, a kubelet requests one as it does at each rotation
+    CLUSTER.on("m2", "rm " + KUBELET_SERVER + "; systemctl restart kubelet");
     MASTERS.forEach(master -> Expiry.ofMaster(CLUSTER, master, "20 days"));
     MASTERS.parallelStream()
         .forEach(master -> CLUSTER.on(master, "systemctl start mainstay-renewal.timer"));
@@ -71,6 +75,9 @@ final class UpkeepE2E {
             .toList();
     assertThat(turns).hasSize(6).isSorted();
 
+    awaitOn("m2", Duration.ofMinutes(2), isFresh(KUBELET_SERVER));
+    assertThat(CLUSTER.kubectl("get --raw /api/v1/nodes/m2.shared.internal/proxy/healthz"))
+        .isEqualTo("ok");
     awaitOn("w1", Duration.ofMinutes(4), isFresh(KUBELET_CLIENT));
     CLUSTER.on(
         "w1",
