@@ -154,12 +154,8 @@ public final class Preflight {
                     ? ProvisionError.HOST_IS_OTHER_NODE
                     : ProvisionError.HOST_IN_OTHER_CLUSTER,
                 where,
-                "is already the "
-                    + identity.role()
-                    + " "
-                    + identity.node()
-                    + " of the cluster "
-                    + identity.cluster(),
+                "already belongs to cluster %s, as %s %s"
+                    .formatted(identity.cluster(), identity.role(), identity.node()),
                 identity.cluster().equals(spec.name().value())
                     ? Message.of(
                         "Check the address in the cluster file. The name and role of a node are"

@@ -558,17 +558,17 @@ final class PreflightTest {
     assertThat(
             master(host ->
                 host.identity = Optional.of(new NodeIdentity("x", "prod", "m7", "worker", ""))))
-        .containsExactly("is already the worker m7 of the cluster prod");
+        .containsExactly("already belongs to cluster prod, as worker m7");
     assertThat(
             master(host ->
                 host.identity =
                     Optional.of(new NodeIdentity(Fixture.ID, "demo", "m2", "master", ""))))
-        .containsExactly("is already the master m2 of the cluster demo");
+        .containsExactly("already belongs to cluster demo, as master m2");
     assertThat(
             master(host ->
                 host.identity =
                     Optional.of(new NodeIdentity(Fixture.ID, "demo", "m1", "worker", ""))))
-        .containsExactly("is already the worker m1 of the cluster demo");
+        .containsExactly("already belongs to cluster demo, as worker m1");
   }
 
   @Test

@@ -18,10 +18,13 @@ final class DeliveryKeys {
           key("env", Type.STRING, "The environment variable that contains the secret.").notStored(),
           key("file", Type.PATH, "The file that contains the secret.")
               .example(
-                  "upstream:\n"
-                      + "  mirrors:\n"
-                      + "    ghcr.io: {url: \"https://mirror.example.com/ghcr\", username: ci,"
-                      + " password: {file: password.txt}}")
+                  """
+                  etcd:
+                    backup:
+                      recipient: %s
+                      s3: {url: "https://s3.example.com/bucket", accessKey: {file: key.txt}, secretKey: {file: secret.txt}}
+                  """
+                      .formatted(EtcdKeys.RECIPIENT_EXAMPLE))
               .notStored());
 
   /** The type of every key that holds a secret. {@link SecretReader} reads it. */
