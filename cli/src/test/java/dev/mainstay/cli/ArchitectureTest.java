@@ -128,14 +128,17 @@ final class ArchitectureTest {
           Map.entry("proxy", List.of("hosts", "remote")),
           Map.entry("upkeep", List.of("hosts", "remote")),
           Map.entry("plan", List.of("observe", "hosts", "remote")),
-          Map.entry("etcd", List.of("plan", "observe", "hosts", "remote")),
+          Map.entry("bucket", List.of("remote")),
+          Map.entry("etcd", List.of("bucket", "plan", "observe", "hosts", "remote")),
           Map.entry("stored", List.of("observe", "hosts", "remote")),
           Map.entry("addons", List.of("stored", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry(
               "certificates", List.of("etcd", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry(
               "provision",
-              List.of("upkeep", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
+              List.of(
+                  "upkeep", "bucket", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm",
+                  "remote")),
           Map.entry(
               "nodes",
               List.of("stored", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),

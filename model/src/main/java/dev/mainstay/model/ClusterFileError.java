@@ -4,6 +4,7 @@ package dev.mainstay.model;
 public enum ClusterFileError implements ErrorCode {
   BUCKET_NEEDS_RECIPIENT,
   INVALID_BACKUP_RECIPIENT,
+  PROFILE_CONFLICT,
   INVALID_FLAG,
   ANONYMOUS_AUTH_REQUIRED,
   NESTED_FILE_REFERENCE,

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Secret;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
  */
 final class BackupKeys {
   private static final String PKI = "/etc/kubernetes/pki/";
-  static final String ENCRYPTION_CONFIG = PKI + "encryption/config.yaml";
+
   private static final String MANIFESTS = "/etc/kubernetes/manifests/";
 
   /** The line of each file, by its path. */
@@ -120,7 +121,8 @@ final class BackupKeys {
   }
 
   Optional<Secret> encryptionConfig() {
-    return Optional.ofNullable(lines.get(ENCRYPTION_CONFIG)).map(line -> new Secret(content(line)));
+    return Optional.ofNullable(lines.get(EncryptionFile.PATH))
+        .map(line -> new Secret(content(line)));
   }
 
   /** The manifests of the control plane, by component. */

@@ -22,9 +22,6 @@ public final class ClusterBackup {
   /** What the ids of restores begin with by which a cluster was made anew. */
   public static final String REBUILD = "rebuild-";
 
-  /** The file on each master with the keys that Mainstay generated to encrypt Secrets. */
-  public static final String ENCRYPTION_CONFIG = BackupKeys.ENCRYPTION_CONFIG;
-
   private final BackupRecord record;
   private final EtcdSteps.Snapshot snapshot;
   private final BackupKeys files;

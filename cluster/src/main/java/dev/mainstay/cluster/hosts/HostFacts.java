@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
@@ -11,9 +12,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -296,14 +295,7 @@ public record HostFacts(
   /** The same for a host that was given the digests of {@code blocks}. */
   public static HostFacts parse(
       NodeName node, String fingerprint, String text, long from, long to, KnownBlocks blocks) {
-    Map<String, List<String>> all = new HashMap<>();
-    for (String line : text.split("\n", -1)) {
-      int space = line.indexOf(' ');
-      if (space > 0) {
-        all.computeIfAbsent(line.substring(0, space), key -> new ArrayList<>())
-            .add(line.substring(space + 1).strip());
-      }
-    }
+    Map<String, List<String>> all = KeyedLines.parse(text);
     if (!all.containsKey("end")) {
       throw new IllegalArgumentException("the output of the inspection script is truncated");
     }

@@ -14,6 +14,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.components.EncryptionFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +131,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     if (path.isEmpty()) {
       return Optional.empty();
     }
-    boolean isManaged = path.get().equals(ClusterBackup.ENCRYPTION_CONFIG);
+    boolean isManaged = path.get().equals(EncryptionFile.PATH);
     boolean isSet =
         isManaged
             ? path.get().equals(spec.settings().apiServer().get(flag))

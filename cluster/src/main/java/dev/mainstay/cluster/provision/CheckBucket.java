@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.provision;
 
-import dev.mainstay.cluster.etcd.Bucket;
-import dev.mainstay.cluster.etcd.EtcdError;
+import dev.mainstay.cluster.bucket.Bucket;
+import dev.mainstay.cluster.bucket.BucketError;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.BucketSpec;
@@ -39,7 +39,7 @@ public final class CheckBucket {
           plan.steps().stream()
               .filter(step -> step.action() instanceof HostAction.ConnectBucket)
               .count();
-      if (failure.code() == EtcdError.BUCKET_ACCESS_DENIED && masters == spec.masters().size()) {
+      if (failure.code() == BucketError.BUCKET_ACCESS_DENIED && masters == spec.masters().size()) {
         throw new Failure.PreflightFailed(
             failure.code(),
             String.valueOf(failure.getMessage()),

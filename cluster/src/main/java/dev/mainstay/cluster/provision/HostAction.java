@@ -2,7 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.etcd.BucketAccess;
+import dev.mainstay.cluster.bucket.BucketAccess;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;

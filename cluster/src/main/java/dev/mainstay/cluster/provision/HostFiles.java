@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.provision;
 
-import dev.mainstay.cluster.etcd.BucketAccess;
+import dev.mainstay.cluster.bucket.BucketAccess;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;

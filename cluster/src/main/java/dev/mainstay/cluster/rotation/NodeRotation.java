@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.rotation;
 
 import dev.mainstay.cluster.certificates.Certificate;
+import dev.mainstay.cluster.remote.KeyedLines;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * One node's state in a CA rotation, as {@code rotation/look.sh} prints it.
@@ -36,14 +36,7 @@ record NodeRotation(Map<String, List<String>> values) {
   }
 
   static NodeRotation parse(String text) {
-    return new NodeRotation(
-        text.lines()
-            .map(line -> line.split(" ", 2))
-            .filter(words -> words.length == 2)
-            .collect(
-                Collectors.groupingBy(
-                    words -> words[0],
-                    Collectors.mapping(words -> words[1], Collectors.toList()))));
+    return new NodeRotation(KeyedLines.parse(text));
   }
 
   List<String> all(String key) {

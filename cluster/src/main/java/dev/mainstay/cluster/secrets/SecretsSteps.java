@@ -8,6 +8,7 @@ import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.ControlPlane;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.secrets.SecretsAction.Restart;
 import dev.mainstay.engine.Apply.Progress;
@@ -153,22 +154,15 @@ public final class SecretsSteps {
   }
 
   private EncryptionState inspect(NodeSpec master) throws InterruptedException {
-    return EncryptionState.parse(
-        remote
-            .run(
-                master,
-                "inspecting the encryption configuration",
-                "secrets/state",
-                List.of(),
-                Stdin.EMPTY,
-                SHORT)
-            .lines()
-            .map(line -> line.split(" ", 2))
-            .filter(words -> words.length == 2)
-            .collect(
-                Collectors.groupingBy(
-                    words -> words[0], Collectors.mapping(words -> words[1], Collectors.toList()))),
-        "");
+    String output =
+        remote.run(
+            master,
+            "inspecting the encryption configuration",
+            "secrets/state",
+            List.of(),
+            Stdin.EMPTY,
+            SHORT);
+    return EncryptionState.parse(KeyedLines.parse(output), "");
   }
 
   /** The provider lines of the keys among {@code providers}. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.bundle.tools.HostTools;
+import dev.mainstay.cluster.bucket.BucketAccess;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.endpoint.S3Server;
 import dev.mainstay.model.Architecture;

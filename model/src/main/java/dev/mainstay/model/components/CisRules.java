@@ -1,6 +1,6 @@
 package dev.mainstay.model.components;
 
-import dev.mainstay.model.ProfileError;
+import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.util.List;
@@ -74,7 +74,7 @@ public final class CisRules {
           .filter(value -> YamlFile.firstScalar(value).filter(rule.accepts().negate()).isPresent())
           .ifPresent(value ->
               yaml.error(
-                  ProfileError.PROFILE_CONFLICT,
+                  ClusterFileError.PROFILE_CONFLICT,
                   value,
                   "contradicts `profile: cis`; with that profile, this setting must "
                       + rule.requirement(),

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.etcd;
+package dev.mainstay.cluster.bucket;
 
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.BucketSpec;
@@ -41,7 +41,7 @@ public final class BucketAccess {
     String value = source.reveal(KEY + "." + key, System.getenv()).strip();
     if (!value.matches("[!-~]+")) {
       throw new Failure.InvalidFile(
-          EtcdError.BUCKET_SETTINGS_INVALID,
+          BucketError.BUCKET_SETTINGS_INVALID,
           "%s.%s: the value contains spaces, line breaks or non-ASCII characters"
               .formatted(KEY, key),
           "Provide only the key, without any other text.");
@@ -61,7 +61,7 @@ public final class BucketAccess {
       problem = "cannot be read: " + FileErrors.reason(unreadable);
     }
     throw new Failure.InvalidFile(
-        EtcdError.BUCKET_SETTINGS_INVALID,
+        BucketError.BUCKET_SETTINGS_INVALID,
         "%s.ca: %s %s".formatted(KEY, file, problem),
         "Specify the CA certificate of the storage server. Paths are relative to the cluster"
             + " file.");

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.etcd;
+package dev.mainstay.cluster.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +32,7 @@ final class BucketIT {
         Clock.systemUTC());
   }
 
-  private static void fails(String url, String secret, EtcdError code) {
+  private static void fails(String url, String secret, BucketError code) {
     try (Bucket bucket = bucket(url, secret)) {
       assertThatThrownBy(bucket::check)
           .isInstanceOfSatisfying(Failure.class, its -> assertThat(its.code()).isEqualTo(code))
@@ -45,7 +46,8 @@ final class BucketIT {
     for (int i = 0; i < 1100; i++) {
       Files.writeString(objects.resolve("demo-" + i), "object " + i);
     }
-    byte[] large = BackupFileTest.snapshot(1_000_000);
+    byte[] large = new byte[1_000_000];
+    new Random(1).nextBytes(large);
     Files.write(objects.resolve("other"), large);
     try (S3Server server = new S3Server("127.0.0.1", directory);
         Bucket bucket = bucket(server.url() + "/bucket/k8s/prod", S3Server.SECRET_KEY)) {
@@ -66,9 +68,9 @@ final class BucketIT {
         Bucket empty = bucket(server.url() + "/bucket/new/prefix", S3Server.SECRET_KEY)) {
       url = server.url();
       empty.check();
-      fails(url + "/bucket", "wrong-secret", EtcdError.BUCKET_ACCESS_DENIED);
-      fails(url + "/other", S3Server.SECRET_KEY, EtcdError.BUCKET_ACCESS_DENIED);
+      fails(url + "/bucket", "wrong-secret", BucketError.BUCKET_ACCESS_DENIED);
+      fails(url + "/other", S3Server.SECRET_KEY, BucketError.BUCKET_ACCESS_DENIED);
     }
-    fails(url + "/bucket", S3Server.SECRET_KEY, EtcdError.BUCKET_UNAVAILABLE);
+    fails(url + "/bucket", S3Server.SECRET_KEY, BucketError.BUCKET_UNAVAILABLE);
   }
 }

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.etcd;
+package dev.mainstay.cluster.bucket;
 
 import dev.mainstay.bundle.download.Network;
 import dev.mainstay.model.BucketSpec;
@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 /**
  * Lists and reads the objects in the backup bucket from the control machine, which never writes to
  * it. Names do not include the bucket's prefix. Methods throw {@link Failure.Failed} with {@link
- * EtcdError#BUCKET_ACCESS_DENIED} or {@link EtcdError#BUCKET_UNAVAILABLE}.
+ * BucketError#BUCKET_ACCESS_DENIED} or {@link BucketError#BUCKET_UNAVAILABLE}.
  */
 public final class Bucket implements AutoCloseable {
   /** A plan waits this long for a server that is down. */
@@ -74,7 +74,7 @@ public final class Bucket implements AutoCloseable {
   }
 
   /** The names of the objects that start with {@code start}. */
-  List<String> list(String start) throws InterruptedException {
+  public List<String> list(String start) throws InterruptedException {
     List<String> names = new ArrayList<>();
     Optional<String> token = Optional.empty();
     do {
@@ -95,12 +95,12 @@ public final class Bucket implements AutoCloseable {
   }
 
   /** The URL of the object {@code name}, which must not need escaping. */
-  String url(String name) {
+  public String url(String name) {
     return spec.url() + "/" + name;
   }
 
   /** The content of a small object; empty if it does not exist. */
-  Optional<String> read(String name) throws InterruptedException {
+  public Optional<String> read(String name) throws InterruptedException {
     return text(url(name));
   }
 
@@ -109,7 +109,7 @@ public final class Bucket implements AutoCloseable {
    *
    * @throws IOException only if writing fails
    */
-  void download(String name, OutputStream out) throws IOException, InterruptedException {
+  public void download(String name, OutputStream out) throws IOException, InterruptedException {
     try (InputStream in =
         get(url(name)).orElseThrow(() -> unavailable(name + " no longer exists"))) {
       for (byte[] part = next(in, BUFFER); part.length > 0; part = next(in, BUFFER)) {
@@ -164,7 +164,7 @@ public final class Bucket implements AutoCloseable {
     String reason = ("HTTP " + response.statusCode() + " " + code).strip();
     if (WRONG_SETTINGS.contains(code)) {
       throw new Failure.Failed(
-          EtcdError.BUCKET_ACCESS_DENIED,
+          BucketError.BUCKET_ACCESS_DENIED,
           spec.url().toString(),
           "the server rejects the bucket's settings: " + reason,
           "Check the URL, the region and the credentials in `" + BucketAccess.KEY + "`.");
@@ -179,7 +179,7 @@ public final class Bucket implements AutoCloseable {
 
   private Failure unavailable(String reason) {
     return new Failure.Failed(
-        EtcdError.BUCKET_UNAVAILABLE,
+        BucketError.BUCKET_UNAVAILABLE,
         spec.url().toString(),
         "cannot read the backup bucket from this machine: " + reason,
         "Check that the server is reachable, and that the credentials in `%1$s` have permission to list and read objects. If the server has a private CA, set `%1$s.ca`."

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.etcd;
+package dev.mainstay.cluster.bucket;
 
 import dev.mainstay.cluster.remote.HostFile;
 import java.net.URI;

@@ -1,0 +1,25 @@
+package dev.mainstay.cluster.remote;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Parses the output of a script that prints one {@code KEY VALUE} per line. */
+public final class KeyedLines {
+  private KeyedLines() {}
+
+  /** The values of each key, in the order of the output. A line without a space is ignored. */
+  public static Map<String, List<String>> parse(String text) {
+    Map<String, List<String>> values = new HashMap<>();
+    for (String line : text.split("\n", -1)) {
+      int space = line.indexOf(' ');
+      if (space > 0) {
+        values
+            .computeIfAbsent(line.substring(0, space), _ -> new ArrayList<>())
+            .add(line.substring(space + 1).strip());
+      }
+    }
+    return values;
+  }
+}
