@@ -180,7 +180,7 @@ serve_kubelets() {
   # An apply approves requests itself.
   ! is_cluster_locked || return 0
   [ "$(relay)" = 200 ] || { check_again_after_boot; return 0; }
-  silent=$(silent_nodes) || postpone "the API server does not respond"
+  silent=$(silent_nodes) || { check_again_soon; postpone "the API server does not respond"; }
   if [ -n "$silent" ]; then
     check_again_after_boot
     publish_recovery_tokens <<< "$silent"
