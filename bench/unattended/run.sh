@@ -75,8 +75,7 @@ if [[ $parts = *' renewal '* ]]; then
   # No host is running that could be asked whether its certificates have expired.
   sleep 125
   start=$SECONDS
-  for host in m1 m2 m3 w1 w2; do playground start $host > /dev/null 2>&1 & done
-  wait
+  for host in m1 m2 m3 w1 w2; do quietly playground start $host; done
   await m1 kubectl --request-timeout 3s get --raw /readyz
   echo "| from power-on with expired certificates until the API is ready | $((SECONDS - start)) s | |"
 fi

@@ -64,8 +64,8 @@ final class CisE2E {
     succeeds("etcd", "backup", "--out", backup());
 
     Files.writeString(FILE, file + HARDENED);
-    Result apply = succeeds("apply", "--yes");
-    assertThat(apply.out())
+    Result apply = succeeds("apply", "--yes", "-v");
+    assertThat(apply.err())
         .containsSubsequence("certificates/serving", "kubelet-certificate-authority");
     isHardened();
     CLUSTER.applyChangesNothing();

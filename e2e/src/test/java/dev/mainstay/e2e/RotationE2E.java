@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.e2e.Program.Running;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -163,5 +164,9 @@ final class RotationE2E {
     assertThat(workloads()).isEqualTo(workloads);
     SharedCluster.withSecondWorker();
     CLUSTER.isHealthy();
+    // the next classes expect one worker
+    Path file = CLUSTER.playground.clusterFile();
+    Files.writeString(file, Files.readString(file).replaceFirst("(?m)^  w2: .*\n", ""));
+    succeed("apply", "--yes", "--remove", "w2");
   }
 }
