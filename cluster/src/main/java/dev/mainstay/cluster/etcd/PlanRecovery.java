@@ -175,8 +175,8 @@ final class PlanRecovery {
                         step(
                             REBUILD + "/" + begun.name(),
                             begun.name().value(),
-                            "start etcd with the rebuilt data; run the same command again"
-                                + " afterwards to finish the recovery",
+                            "start etcd with the rebuilt data; the recovery then needs a second run"
+                                + " of this command",
                             Disruption.NONE,
                             Set.of(),
                             new EtcdAction.Rebuild(
