@@ -58,7 +58,10 @@ CONFIG
 }
 # Keeps commands away from this host, and makes sure that none has changed the certificates since they were read.
 lock_host() {
-  if is_master; then take_cluster_lock "certificate renewal" || postpone "a command holds the cluster lock"; fi
+  if is_master && ! take_cluster_lock "certificate renewal"; then
+    check_again_soon
+    postpone "a command holds the cluster lock"
+  fi
   one_at_a_time 60
   [ "$(validity_periods)" = "$periods" ] || { check_again_soon; exit 0; }
 }
