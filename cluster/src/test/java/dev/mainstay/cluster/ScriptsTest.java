@@ -35,6 +35,7 @@ final class ScriptsTest {
           "observe/deleted-nodes",
           "nodes/credentials",
           "etcd/authorities",
+          "rotation/backup", // the backup script takes the lock itself
           "plan/lone-pods",
           "plan/connect-peers", // closes connections and changes no file
           "plan/delete-nodes", // what it changes is the cluster, as the next ones do
