@@ -62,7 +62,7 @@ public final class BundleCommand {
     }
   }
 
-  @Command(name = "fetch", description = "Download the released binaries and images from upstream.")
+  @Command(name = "fetch", description = "Download the official binaries and images from the upstream projects.")
   static final class Fetch implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     @Mixin BundleChoice choice = new BundleChoice();

@@ -34,9 +34,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "connect",
     description =
-        "Serve an API endpoint on 127.0.0.1 that fails over between masters, until Ctrl-C. It"
-            + " connects directly to each master whose port 6443 is reachable, and through SSH to"
-            + " the others.")
+        "Serve a Kubernetes API endpoint on 127.0.0.1 that fails over between masters, and write a kubeconfig for it. The endpoint connects directly to each master whose port 6443 is reachable, and through SSH to the other masters. It runs until you press Ctrl-C.")
 public final class ConnectCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

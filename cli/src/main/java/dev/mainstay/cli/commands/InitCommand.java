@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "init",
     description =
-        "Write a commented cluster file to start from, or recover the file of a running cluster. An"
+        "Write a commented template for a cluster file, or recreate the cluster file of a running cluster. An"
             + " existing file is never overwritten.")
 public final class InitCommand implements Callable<Integer> {
   /** An IPv6 address with a port is in brackets. */
@@ -73,8 +73,7 @@ public final class InitCommand implements Callable<Integer> {
       names = "--ssh-jump",
       paramLabel = "[USER@]ADDRESS[:PORT]",
       description =
-          "The jump host through which to reach the master given with --from-cluster. Mainstay uses"
-              + " the same SSH key for both.")
+          "The jump host through which to reach the master given with --from-cluster. Mainstay uses the same SSH key for the jump host and the master.")
   @Nullable String sshJump;
 
   private final Session session;

@@ -23,8 +23,7 @@ final class RotateCaCommand implements Callable<Integer> {
   @Option(
       names = "--keep-old-ca",
       description =
-          "Stop while the old CAs are still trusted, so that you can distribute new kubeconfigs"
-              + " before the old ones stop working.")
+          "Pause the rotation while the cluster still trusts the old CAs. You can then distribute new kubeconfigs before the old kubeconfigs stop working. To finish, run the command again without this option.")
   boolean keepOldCa;
 
   @Option(

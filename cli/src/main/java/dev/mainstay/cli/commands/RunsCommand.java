@@ -32,7 +32,7 @@ public final class RunsCommand {
 
   @Command(
       name = "runs",
-      description = "List, show and resume the runs that were started from this machine.",
+      description = "List, show and resume the runs that were started from this machine. A run is one execution of a command that changes the cluster, such as apply.",
       synopsisSubcommandLabel = "COMMAND")
   static final class Group {}
 
@@ -116,8 +116,7 @@ public final class RunsCommand {
   @Command(
       name = "resume",
       description =
-          "Resume the last apply if it did not succeed, with the same options. It inspects the"
-              + " hosts and does what is left.")
+          "Resume the last apply if it did not succeed. Mainstay reuses the options of that apply, inspects the hosts and performs the remaining steps.")
   static final class ResumeRun implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     private final Session session;

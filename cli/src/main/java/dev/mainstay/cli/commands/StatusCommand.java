@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description =
-        "Show the health of nodes, etcd, proxies and certificates. Exits with 0 if the cluster is"
+        "Show the health of nodes, etcd, certificates and the local proxies through which nodes reach the API servers. Exits with 0 if the cluster is"
             + " healthy, 11 if it is degraded and 12 if it is down.")
 public final class StatusCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
@@ -29,8 +29,8 @@ public final class StatusCommand implements Callable<Integer> {
   @Option(
       names = {"-w", "--watch"},
       description =
-          "Refresh the status until Ctrl-C and report changes. With -o json, print one line per"
-              + " refresh. A terminal gets a full-screen view unless --no-color is given.")
+          "Keep refreshing the status and report changes, until you press Ctrl-C. With -o json, print one line per"
+              + " refresh. In a terminal, the status is shown full-screen unless you pass --no-color.")
   boolean watch;
 
   private final Session session;

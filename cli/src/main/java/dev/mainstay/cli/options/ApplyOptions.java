@@ -15,8 +15,7 @@ public final class ApplyOptions {
       names = "--replace",
       paramLabel = "NAME",
       description =
-          "Reinstall node NAME on the machine at the address that the cluster file specifies. This"
-              + " can be a new machine or the same one. The old node is removed from the cluster"
+          "Reinstall node NAME on the machine at its address in the cluster file. That machine can be a new one or the node's current one. The old node is removed from the cluster"
               + " first.")
   List<String> replace = List.of();
 
@@ -24,8 +23,7 @@ public final class ApplyOptions {
       names = "--reboot",
       paramLabel = "NAME",
       description =
-          "Reboot the host of node NAME. A worker is drained first; a master is rebooted only while"
-              + " the others are healthy. Can be repeated.")
+          "Reboot the host of node NAME. A worker is drained first. A master is rebooted only while the other masters are healthy. Can be repeated.")
   List<String> reboot = List.of();
 
   @Option(
@@ -48,8 +46,7 @@ public final class ApplyOptions {
       names = "--only",
       paramLabel = "PHASE",
       description =
-          "Run only this phase of the plan (such as masters/join), or all phases of a group (such"
-              + " as masters). Can be repeated. The run is refused if a selected step depends on a"
+          "Run only some of the phases that `mainstay plan` lists. PHASE is one phase (such as masters/join) or a group of phases (such as masters). Can be repeated. Mainstay refuses to start if a selected step depends on a"
               + " step that is not selected.")
   List<String> only = List.of();
 

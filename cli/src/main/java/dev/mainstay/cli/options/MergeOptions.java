@@ -33,7 +33,7 @@ public final class MergeOptions {
   @Option(
       names = "--replace",
       description =
-          "With --merge: replace the entries of an earlier cluster that had the same name.")
+          "With --merge: overwrite kubeconfig entries that belong to an earlier cluster with the same name.")
   boolean replace;
 
   /**

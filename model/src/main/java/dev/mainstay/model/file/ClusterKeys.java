@@ -29,17 +29,16 @@ final class ClusterKeys {
                   key(
                           "validity",
                           Type.DURATION,
-                          "How long certificates are valid before they expire. The minimum is 15"
-                              + " seconds, and the maximum is `caValidity`.")
+                          "The validity period of certificates, after which they expire. The minimum is 15 seconds. The maximum is the validity period of the CAs, `caValidity`.")
                       .byDefault(GoDuration.text(CertificateSpec.DEFAULT.validity()))
                       .defaultRule("That is 365 days.")
                       .example("certificates: {validity: 90d}")
-                      .onChange("The new validity applies from the next renewal.")
+                      .onChange("Each certificate gets the new validity period when it is next renewed.")
                       .storedAs(spec -> GoDuration.text(spec.certificates().validity())),
                   key(
                           "caValidity",
                           Type.DURATION,
-                          "How long the CA certificates are valid before they expire.")
+                          "The validity period of the CA certificates, after which they expire.")
                       .byDefault(GoDuration.text(CertificateSpec.DEFAULT.caValidity()))
                       .defaultRule("That is ten years.")
                       .example("certificates: {caValidity: 7300d}")
@@ -50,7 +49,7 @@ final class ClusterKeys {
                   key(
                           "certSANs",
                           Type.listOf("list of DNS names and IP addresses", Type.STRING),
-                          "Additional names and addresses at which clients reach the API server.")
+                          "Additional DNS names and IP addresses at which clients reach the API server. Mainstay adds them to the API server certificate as subject alternative names (SANs).")
                       .example("certificates: {certSANs: [k8s.example.com, 203.0.113.10]}")
                       .onChange(
                           "If you add a name, the API server certificate is reissued on one master"
@@ -68,8 +67,7 @@ final class ClusterKeys {
                       .byDefault("automatic")
                       .example("certificates: {renewal: manual}")
                       .onChange(
-                          "Mainstay installs the renewal timer on every node for `automatic`, and"
-                              + " removes the timer for `manual`.")
+                          "If you switch to `automatic`, Mainstay installs a systemd timer on every node to renew the certificates. If you switch to `manual`, Mainstay removes the timer.")
                       .storedAs(spec -> spec.certificates().renewal().word())));
 
   private static final Key<ClusterSpec> UPGRADE =
@@ -80,7 +78,7 @@ final class ClusterKeys {
                           "maxUnavailable",
                           Type.json("number or percentage", "integer", "string")
                               .with("pattern", "^(" + UpgradeSpec.FORM + ")$"),
-                          "How many workers may be unavailable at the same time while Mainstay"
+                          "The number of workers that may be unavailable at the same time while Mainstay"
                               + " upgrades, reboots or reconfigures them. A percentage is rounded"
                               + " down, but the result is at least one worker. Mainstay always"
                               + " changes masters one at a time.")
@@ -140,7 +138,7 @@ final class ClusterKeys {
               .required()
               .elsewhereCalled("version", "versions", "kubernetesversion", "kubeversion")
               .example("kubernetes: " + KubernetesVersion.DEFAULT)
-              .onChange("Mainstay performs a rolling upgrade while the cluster stays in use.")
+              .onChange("Mainstay performs a rolling upgrade. You can keep using the cluster during the upgrade.")
               .storedAs(spec -> spec.kubernetes().toString()),
           SshKeys.OF_CLUSTER,
           NodeKeys.MASTERS,

@@ -33,7 +33,7 @@ final class ComponentKeys {
               """
               Fields of the [KubeletConfiguration](https://kubernetes.io/docs/reference/config-api/kubelet-config.v1beta1/) for all nodes.
 
-              Swap must be off on every host unless you set `failSwapOn: false`, which also disables Mainstay's swap check.\
+              By default, swap must be off on every host, and Mainstay checks that it is. To allow swap, set `failSwapOn: false`. Mainstay then skips this check.\
               """)
           .example("kubelet: {maxPods: 200}")
           .onChange("The kubelets restart node by node. Pods keep running.")
@@ -46,9 +46,9 @@ final class ComponentKeys {
               """
               Flags of kube-apiserver, without the leading dashes.
 
-              If a flag takes a configuration file, specify a path on the machine that runs Mainstay. Mainstay copies that file to the masters and mounts it in the API server pod. You can also specify a file that is already on the masters, if it is in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`). Mainstay does not copy files that your configuration files refer to, such as a `kubeConfigFile`. Put such files in one of the mounted directories on every master.
+              If a flag takes a configuration file, specify a path on the machine that runs Mainstay. Mainstay copies that file to the masters and mounts it in the API server pod. You can also specify a file that is already on the masters, if it is in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`). A configuration file can refer to other files, for example in a `kubeConfigFile` field. Mainstay does not copy those other files, so put them in one of the mounted directories on every master.
 
-              To set up OIDC, use the flags `oidc-issuer-url`, `oidc-client-id`, `oidc-username-claim`, `oidc-groups-claim` and `oidc-ca-file`. The masters must reach the issuer without a proxy.\
+              To set up OIDC, use the flags `oidc-issuer-url`, `oidc-client-id`, `oidc-username-claim`, `oidc-groups-claim` and `oidc-ca-file`. The masters must be able to reach the issuer without a proxy.\
               """)
           .example(
               """
@@ -60,7 +60,7 @@ final class ComponentKeys {
               """)
           .onChange(
               ROLLING_RESTART
-                  + " Editing a configuration file that a flag refers to causes the same restart.")
+                  + " The API servers also restart in this way when you apply a change to a configuration file that a flag refers to.")
           .storedAs(spec -> withRelativeFiles(spec.settings().apiServer()));
 
   static final Key<ClusterSpec> CONTROLLER_MANAGER = flagsOf(Controller.MANAGER);
@@ -95,9 +95,9 @@ final class ComponentKeys {
       section(
               "containerd",
               """
-              Where containerd pulls images from.
+              Settings for how containerd pulls images: registry mirrors and a proxy.
 
-              If a mirror or proxy URL contains credentials, Mainstay does not store them in the cluster. If you recreate the cluster file with `mainstay init --from-cluster`, add the credentials again.\
+              Mainstay stores a copy of the cluster file in the cluster, but leaves out any credentials in mirror and proxy URLs. If you recreate the cluster file from that copy with `mainstay init --from-cluster`, add the credentials again.\
               """)
           .onChange("containerd restarts. Pods keep running.")
           .containing(
@@ -109,9 +109,7 @@ final class ComponentKeys {
                               Type.matching("registry", "^(" + REGISTRY + ")$"),
                               Type.listOf(
                                   "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
-                          "The mirrors of each registry. `_default` applies to every registry that"
-                              + " is not listed. Mainstay has no settings for a mirror's user name"
-                              + " and password.")
+                          "The mirror URLs for each registry. Mirrors that you list under the key `_default` apply to every registry that has no entry of its own. There are no separate keys for a mirror's user name and password.")
                       .example(
                           "containerd:\n"
                               + "  registryMirrors: {docker.io: [https://mirror.example.com]}")

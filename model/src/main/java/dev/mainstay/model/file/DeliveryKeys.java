@@ -57,9 +57,9 @@ final class DeliveryKeys {
               Type.choice(
                   Stream.of(DeliverySpec.Mode.values()).map(DeliverySpec.Mode::word).toList()),
               """
-              How Kubernetes binaries and images (artifacts) are delivered to the hosts.
+              The method that Mainstay uses to deliver Kubernetes binaries and images (artifacts) to the hosts.
 
-              With `push`, the control machine (the machine that runs Mainstay) sends them to each host. With `relay`, the control machine sends them to one host, which forwards them to the other hosts. With `pull`, hosts download them from `artifactMirror`. With `auto`, Mainstay uses `artifactMirror` if it is set and works. Otherwise, it chooses `relay` if the link to the hosts is slow, and `push` if the link is fast.\
+              With `push`, the control machine (the machine that runs Mainstay) sends them to each host. With `relay`, the control machine sends them to one host, which forwards them to the other hosts. With `pull`, the hosts download them from the web server that you specify in `artifactMirror`. With `auto`, Mainstay chooses `pull` if `artifactMirror` is set and that server works. Otherwise, Mainstay chooses `relay` if the control machine's connection to the hosts is slow, and `push` if it is fast.\
               """)
           .byDefault(DeliverySpec.DEFAULT.mode().word())
           .example("delivery: relay")
@@ -70,8 +70,7 @@ final class DeliveryKeys {
       key(
               "artifactMirror",
               Type.HTTP_URL,
-              "The URL from which hosts download artifacts: a directory with the files that"
-                  + " `mainstay bundle export` writes.")
+              "The URL from which the hosts download binaries and images. It must point to a directory on a web server that contains the files that `mainstay bundle export` writes.")
           .example("artifactMirror: https://mirror.example.com/mainstay")
           .onChange("The change takes effect immediately.")
           .storedAs(spec -> spec.delivery().mirror().map(ClusterFileText::withoutCredentials));
@@ -90,16 +89,15 @@ final class DeliveryKeys {
           mirror("security.debian.org", "the Debian security archive"));
 
   static final Key<ClusterSpec> UPSTREAM =
-      section("upstream", "Which releases the control machine downloads, and from where.")
+      section("upstream", "Settings for the binaries and images that Mainstay downloads to the control machine. You can choose the versions of containerd and runc, and download from mirrors instead of public servers such as dl.k8s.io.")
           .containing(
               List.of(
-                  section("versions", "Releases to use instead of Mainstay's default releases.")
-                      .onChange("The release is installed node by node. Pods keep running.")
+                  section("versions", "The versions of containerd and runc to install instead of Mainstay's defaults.")
+                      .onChange("Mainstay installs the new version node by node. Pods keep running.")
                       .containing(VERSIONS),
                   section(
                           "mirrors",
-                          "Servers that the control machine downloads from instead of the upstream"
-                              + " hosts. Each key is the name of the upstream host to replace.")
+                          "Mirrors that the control machine downloads from instead of the public upstream servers. Each key is the host name of an upstream server, and its value is the mirror to use for that server.")
                       .onChange("The next download uses the new setting.")
                       .containing(MIRRORS)));
 
@@ -110,7 +108,7 @@ final class DeliveryKeys {
             component,
             Type.matching("version", "^v?" + major + "\\.[0-9]+\\.[0-9]+(-(rc|beta)\\.[0-9]+)?$"),
             "A " + major + ".x release of " + component + ".")
-        .defaultRule("Mainstay's default release for the Kubernetes version.")
+        .defaultRule("The release that Mainstay selects for the cluster's Kubernetes version.")
         .example("upstream:\n  versions: {%s: %s}".formatted(component, example))
         .storedAs(
             spec -> Optional.ofNullable(spec.delivery().upstream().versions().get(component)));

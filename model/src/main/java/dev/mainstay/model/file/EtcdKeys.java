@@ -25,8 +25,7 @@ final class EtcdKeys {
   private static final Key<ClusterSpec> S3 =
       section(
               "s3",
-              "An S3-compatible bucket for backups. The masters upload one backup per backup"
-                  + " interval (`every`). You must also set `recipient`.")
+              "An S3-compatible bucket for backups. In each backup interval (`every`), one master uploads its backup, and the other masters skip their upload. You must also set `recipient`.")
           .example(bucketExample(""))
           .onChange("Each master tests the new settings before it uses them.")
           .containing(
@@ -35,7 +34,7 @@ final class EtcdKeys {
                   key(
                           "url",
                           Type.HTTP_URL,
-                          "The server, the bucket and an optional prefix, as a path-style URL.")
+                          "The path-style URL of the bucket, in the form `https://SERVER/BUCKET/PREFIX`. The prefix is optional.")
                       .required()
                       .storedAs(bucket -> bucket.url().toString()),
                   key(
@@ -73,24 +72,21 @@ final class EtcdKeys {
   private static final Key<ClusterSpec> BACKUP =
       section(
               "backup",
-              "Scheduled etcd backups: verified snapshots that each master takes and stores"
-                  + " locally, and optionally uploads to a bucket.")
+              "Settings for scheduled etcd backups. Each master takes an etcd snapshot, verifies it and stores it on its own disk. The masters can also upload backups to an S3 bucket.")
           .onChange("The change takes effect immediately.")
           .containing(
               List.of(
                   key(
                           "every",
                           Type.either(Type.DURATION, Type.choice(List.of("never"))),
-                          "The interval between backups, at least five minutes. `never` disables"
-                              + " them.")
+                          "The interval between backups. The minimum is five minutes. `never` disables scheduled backups.")
                       .byDefault(interval(EtcdBackupSpec.DEFAULT))
                       .example("etcd:\n  backup: {every: 6h}")
                       .storedAs(spec -> interval(spec.etcdBackup())),
                   key(
                           "keep",
                           Type.integer(1, 1000),
-                          "How many backups each master keeps, and how many are kept in the"
-                              + " bucket.")
+                          "The number of backups that each master keeps. If you configure a bucket, the masters keep the same number of backups there.")
                       .byDefault(EtcdBackupSpec.DEFAULT.keep())
                       .example("etcd:\n  backup: {keep: 28}")
                       .storedAs(spec -> spec.etcdBackup().keep()),
@@ -118,9 +114,9 @@ final class EtcdKeys {
                               "mapping of flags to values",
                               Type.json("string or integer", "string", "integer")),
                           """
-                          Flags of etcd, without the leading dashes. Only flags that do not affect membership are supported, such as `quota-backend-bytes`, `heartbeat-interval`, `election-timeout` and `auto-compaction-retention`.
+                          Flags of etcd, without the leading dashes. Mainstay supports only flags that do not affect etcd membership. Supported flags include `quota-backend-bytes`, `heartbeat-interval`, `election-timeout` and `auto-compaction-retention`.
 
-                          `listen-metrics-urls` lets Prometheus scrape etcd's metrics without a certificate. The host in that URL must be `0.0.0.0` or `127.0.0.1`. etcd always keeps serving HTTP on 127.0.0.1:2381, which the health checks use.\
+                          `listen-metrics-urls` lets Prometheus scrape etcd's metrics without a certificate. The host in that URL must be `0.0.0.0` or `127.0.0.1`. Whichever URL you set, etcd also serves HTTP on 127.0.0.1:2381, because the health checks use that address.\
                           """)
                       .example(
                           "etcd:\n"

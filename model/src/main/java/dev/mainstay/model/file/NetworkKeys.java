@@ -24,9 +24,9 @@ final class NetworkKeys {
       section(
               "network",
               """
-              The pod and Service networks.
+              Settings for the pod and Service networks.
 
-              If the nodes have IPv6 addresses, the cluster uses IPv6. For a dual-stack cluster, specify one IPv4 and one IPv6 network. The first network must have the same IP family as the nodes' addresses. For dual-stack, each host needs an IPv4 and an IPv6 address on the same interface. If a host's address in the second IP family changes, run `mainstay apply --reboot NAME` so that the node uses the new address. To try IPv6 or dual-stack, run `mainstay playground up --ip-family ipv6` or `mainstay playground up --ip-family dual-stack`.\
+              If the nodes have IPv6 addresses, the cluster uses IPv6. For a dual-stack cluster, list one IPv4 and one IPv6 network in `pods`, in `services`, or in both. The first network in the list must have the same IP family as the node addresses in the cluster file. Each host of a dual-stack cluster also needs a second address, in the other IP family, on the same interface. If this second address changes, run `mainstay apply --reboot NAME` so that the node uses the new address. To try IPv6 or dual-stack on test hosts on your own machine, run `mainstay playground up --ip-family ipv6` or `mainstay playground up --ip-family dual-stack`.\
               """)
           .elsewhereCalled("networking", "clusternetwork", "cni")
           .example("network: {pods: [10.244.0.0/16, \"fd00:10:244::/56\"]}")
@@ -38,7 +38,7 @@ final class NetworkKeys {
                           """
                           The address range of pods. Each node gets a /24 of it, or a /64 with IPv6.
 
-                          With flannel, an IPv4 range can be from /8 (largest) to /22 (smallest). With `plugin: none`, it can be as small as /24. A /24 has room for only one node's `podCIDR`, so your network plugin must then assign pod addresses itself.\
+                          With flannel, the default network plugin, an IPv4 range can be from /8 (largest) to /22 (smallest). If you provide your own network plugin (`plugin: none`), the range can be as small as /24. A /24 has room for only one node's `podCIDR`, so with a range that small, your network plugin must assign pod addresses itself.\
                           """)
                       .byDefault(NetworkSpec.DEFAULT_PODS.toString())
                       .defaultRule(
@@ -81,7 +81,7 @@ final class NetworkKeys {
 
                           flannel connects all pods and **ignores NetworkPolicies**. If you need NetworkPolicies, set this key to `none` and provide another network plugin. You must decide before you create the cluster.
 
-                          With `none` and no `manifests`, Mainstay creates the cluster without a pod network. Until you install one, nodes stay NotReady and `mainstay status` reports a degraded cluster.\
+                          If you choose `none` and do not list your plugin's manifests in `network.manifests`, Mainstay creates the cluster without a pod network. Until you install one, nodes stay NotReady and `mainstay status` reports a degraded cluster.\
                           """)
                       .byDefault(NetworkSpec.Plugin.FLANNEL.word())
                       .elsewhereCalled("cni", "provider")
@@ -91,7 +91,7 @@ final class NetworkKeys {
                   key(
                           "manifests",
                           Type.listOf("list of paths", Type.PATH),
-                          "The manifests of your own pod network. Mainstay applies them in order."
+                          "The manifest files that install your own network plugin. Mainstay applies them in the order that you list them."
                               + " This key requires `plugin: none`.")
                       .example("network: {plugin: none, manifests: [calico.yaml]}")
                       .onChange("Mainstay applies the changed manifests.")
@@ -100,12 +100,11 @@ final class NetworkKeys {
                   key(
                           "mtu",
                           Type.integer(576, 65_535),
-                          "The largest IP packet that passes between nodes, in bytes. Pods get a"
-                              + " smaller MTU, to leave room for flannel's headers. With IPv6, this"
-                              + " key must be at least 1350.")
+                          "The MTU of the network between the nodes: the size in bytes of the largest IP packet that it can carry. Pods get a"
+                              + " smaller MTU, to leave room for flannel's headers. With IPv6, the value must be at least 1350.")
                       .defaultRule("The MTU of the nodes' interfaces.")
                       .example("network: {mtu: 1400}")
-                      .onChange("flannel restarts. Running pods get the new MTU without a restart.")
+                      .onChange("flannel restarts. Your running pods get the new MTU and do not need to restart.")
                       .storedAs(spec -> spec.network().mtu().stream().boxed().findFirst())));
 
   private NetworkKeys() {}

@@ -20,10 +20,8 @@ final class NodeKeys {
       "Mainstay updates the Node. An entry that you remove from the cluster file is removed from"
           + " the Node. Entries that were added in other ways, such as with `kubectl`, are kept.";
   private static final String JOIN_OR_LEAVE =
-      "An added node joins the cluster, a removed node leaves it, and a node with a new address is"
-          + " reconfigured for that address. You cannot change the role (master or worker) of a"
-          + " node in place. To change the role, remove the node with `mainstay apply --remove"
-          + " NAME`, then add it again with the other role.";
+      "If you add a node to the file, it joins the cluster. If you delete a node from the file, Mainstay removes it from the cluster after you confirm. If you change a node's address, Mainstay reconfigures the node for the new address. You cannot change the role (master or worker) of a"
+          + " node in place. To change the role, delete the node from the file and run `mainstay apply --remove NAME`. Then add the node again with the other role.";
 
   /** A taint is stored in its short form, so these keys are only read. */
   static final List<Key<String>> TAINT =
@@ -39,14 +37,13 @@ final class NodeKeys {
           key(
                   "address",
                   Type.HOST,
-                  "The address at which the other nodes reach this node. All nodes use IPv4, or all"
-                      + " use IPv6.")
+                  "The address at which the other nodes reach this node. The addresses of all nodes must be in the same IP family: IPv4 or IPv6.")
               .required()
               .elsewhereCalled("ip", "host", "hostname", "ipaddress", "privateaddress")
               .example("masters:\n  m1: {address: 192.0.2.11}")
               .onChange("Mainstay reconfigures the node for the new address.")
               .storedAs(member -> member.node().address().value()),
-          key("ssh", Type.mapping(SshKeys.LOGIN), "The SSH settings that differ for this node.")
+          key("ssh", Type.mapping(SshKeys.LOGIN), "SSH settings for this node only. They override the top-level `ssh` settings.")
               .defaultRule("The top-level `ssh` settings.")
               .example("masters:\n  m1: {address: 192.0.2.11, ssh: {port: 2222}}")
               .onChange("The change takes effect immediately.")
@@ -57,7 +54,7 @@ final class NodeKeys {
           key(
                   "hostKey",
                   Type.STRING,
-                  "The host's public SSH key. Mainstay trusts this key without asking.")
+                  "The public SSH host key of the node. Mainstay trusts this key without asking you to confirm it.")
               .example(
                   "masters:\n"
                       + "  m1:\n"
@@ -70,7 +67,7 @@ final class NodeKeys {
                   "labels",
                   Type.mapOf("mapping of keys to values", Type.SCALAR),
                   """
-                  Labels for the Node.
+                  Labels for the Node object.
 
                   If you replace the node's machine, the new Node keeps the labels, annotations and taints of the old one, including those that were set with `kubectl`.\
                   """)
@@ -80,7 +77,7 @@ final class NodeKeys {
           key(
                   "annotations",
                   Type.mapOf("mapping of keys to values", Type.SCALAR),
-                  "Annotations for the Node.")
+                  "Annotations for the Node object.")
               .example("masters:\n  m1: {address: 192.0.2.11, annotations: {example.com/rack: r7}}")
               .onChange(UPDATES_NODE)
               .storedAs(member -> new TreeMap<>(member.node().marks().annotations())),
@@ -92,7 +89,7 @@ final class NodeKeys {
                           Type.matching("taint", "^[^:]+:(" + String.join("|", EFFECTS) + ")$"),
                           Type.mapping(TAINT))),
                   """
-                  Taints for the Node. On a master they replace the `control-plane` taint, so `taints: []` makes a master schedulable for all pods.
+                  Taints for the Node object. On a master, this list replaces the default `control-plane` taint, so `taints: []` makes a master schedulable for all pods.
 
                   A schedulable master keeps the label that excludes it from load balancers. To let such a master receive traffic for Services of type LoadBalancer, remove the label: run `kubectl label node NODE node.kubernetes.io/exclude-from-external-load-balancers-`.\
                   """)

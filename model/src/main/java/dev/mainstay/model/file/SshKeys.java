@@ -29,7 +29,7 @@ final class SshKeys {
           key(
                   "user",
                   Type.STRING,
-                  "The account on the jump host. It is not inherited from `ssh.user`.")
+                  "The user account on the jump host. `ssh.user` does not apply to the jump host.")
               .byDefault(SshSpec.DEFAULT_USER)
               .defaultRule("A `User` in ssh_config overrides this default.")
               .elsewhereCalled("username", "sshuser", "sshusername")
@@ -41,8 +41,8 @@ final class SshKeys {
           key(
                   "key",
                   Type.PATH,
-                  "The private key for the jump host. It is not inherited from `ssh.key`.")
-              .defaultRule("The keys that `ssh` would use.")
+                  "The private key file for logging in to the jump host. `ssh.key` does not apply to the jump host.")
+              .defaultRule("The keys that the `ssh` command would use.")
               .elsewhereCalled("keypath", "keyfile", "identityfile", "privatekey")
               .notStored());
 
@@ -51,7 +51,7 @@ final class SshKeys {
           key(
                   "user",
                   Type.STRING,
-                  "The account to log in as. An account other than root needs sudo.")
+                  "The user account that Mainstay logs in as. An account other than root must be able to use sudo.")
               .byDefault(SshSpec.DEFAULT_USER)
               .defaultRule("A `User` in ssh_config overrides this default.")
               .elsewhereCalled("username", "sshuser", "sshusername")
@@ -72,16 +72,15 @@ final class SshKeys {
           key(
                   "key",
                   Type.PATH,
-                  "The private key file, or the `.pub` file of a key in the SSH agent.")
-              .defaultRule("The keys that `ssh` would use.")
+                  "The private key file for logging in to the hosts. To use a key from the SSH agent, specify that key's `.pub` file instead.")
+              .defaultRule("The keys that the `ssh` command would use.")
               .elsewhereCalled("keypath", "keyfile", "identityfile", "privatekey")
               .example("ssh: {key: ~/.ssh/id_ed25519}")
               .notStored(),
           key(
                   "address",
                   Type.HOST,
-                  "The address that Mainstay connects to with SSH, if it differs from the node's"
-                      + " `address`. You can set this key only in a node's own `ssh` settings.")
+                  "The address that Mainstay connects to with SSH. Set it if Mainstay must use a different address than the one at which the other nodes reach the node. You can set it only under a node, as in the example, and not in the top-level `ssh` settings.")
               .defaultRule("The node's `address`.")
               .elsewhereCalled("ip", "host", "hostname", "ipaddress", "privateaddress")
               .example("masters:\n  m1: {address: 10.0.0.11, ssh: {address: 203.0.113.11}}")
@@ -91,8 +90,7 @@ final class SshKeys {
       key(
               "ssh",
               Type.mapping(LOGIN),
-              "How Mainstay logs in to the hosts. `~/.ssh/config` supplies the settings that are"
-                  + " not set here.")
+              "The SSH settings that Mainstay uses to log in to the hosts. If you omit a setting, Mainstay looks it up in your ssh_config (`~/.ssh/config`).")
           .onChange("The change takes effect immediately.")
           .storedAs(spec -> Key.write(LOGIN, new Login(shared(spec), SshSpec.DEFAULT)));
 

@@ -26,9 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "backup",
     description =
-        "Take a snapshot from a healthy follower and download it. The snapshot is verified by"
-            + " restoring it into a temporary directory and comparing it with the running members."
-            + " It contains every Secret of the cluster.")
+        "Take a snapshot from a healthy etcd follower and download it. To verify the snapshot, Mainstay restores it into a temporary directory and compares the result with the running members. The snapshot contains every Secret of the cluster.")
 final class EtcdBackupCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
@@ -36,8 +34,8 @@ final class EtcdBackupCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       description = {
-        "Write the backup to this directory. The default is beside the cluster file:",
-        ".mainstay/CLUSTER/etcd"
+        "Write the backup to this directory. The default is next to the cluster file:",
+        ".mainstay/CLUSTER/etcd, where CLUSTER is the name of the cluster."
       })
   @Nullable Path folder;
 
@@ -51,7 +49,7 @@ final class EtcdBackupCommand implements Callable<Integer> {
       names = "--keep",
       paramLabel = "N",
       description =
-          "Afterwards, delete all but the N newest backups of this cluster in the directory.")
+          "After the backup, keep only the N newest backups of this cluster in the backup directory, and delete the older ones.")
   @Nullable Integer keep;
 
   @Option(

@@ -11,8 +11,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "defrag",
     description =
-        "Reclaim space in the etcd database: compact old revisions, then defragment one member at a"
-            + " time, the leader last. This also clears the alarm of a full database.")
+        "Reclaim space in the etcd database: compact old revisions, then defragment one member at a time, ending with the leader. This also clears the NOSPACE alarm that etcd raises when its database is full.")
 final class EtcdDefragCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
     name = "verify",
     description =
         "Verify a backup: check its checksums and metadata, and restore it into a temporary"
-            + " directory on a master. Reports what was and was not verified.")
+            + " directory on a master. The output lists what was and was not verified.")
 final class EtcdVerifyCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
