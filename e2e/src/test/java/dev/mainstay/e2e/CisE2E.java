@@ -38,12 +38,6 @@ final class CisE2E {
     CLUSTER.down();
   }
 
-  private static Result succeeds(String... arguments) {
-    Result result = CLUSTER.mainstay(arguments);
-    assertThat(result.exit()).as(result.toString()).isZero();
-    return result;
-  }
-
   private static void isHardened() {
     CisChecks.pass(CLUSTER, MASTERS, NODES);
     SECRETS.areEncrypted(MASTERS);
@@ -59,12 +53,12 @@ final class CisE2E {
   void oneApplyHardensARunningCluster() throws IOException {
     String file = Files.readString(FILE);
     Files.writeString(FILE, file + "profile: none\n");
-    succeeds("apply", "--yes");
+    CLUSTER.succeeds("apply", "--yes");
     SECRETS.create("early");
-    succeeds("etcd", "backup", "--out", backup());
+    CLUSTER.succeeds("etcd", "backup", "--out", backup());
 
     Files.writeString(FILE, file + HARDENED);
-    Result apply = succeeds("apply", "--yes", "-v");
+    Result apply = CLUSTER.succeeds("apply", "--yes", "-v");
     assertThat(apply.err())
         .containsSubsequence("certificates/serving", "kubelet-certificate-authority");
     isHardened();
@@ -76,7 +70,7 @@ final class CisE2E {
   @Tag("long")
   @Order(2)
   void itStaysHardenedAfterRestoringAnOlderBackup() {
-    succeeds("etcd", "restore", backup(), "--yes");
+    CLUSTER.succeeds("etcd", "restore", backup(), "--yes");
     CisChecks.pass(CLUSTER, MASTERS, NODES);
     assertThat(SECRETS.storedWith()).contains(Secrets.PLAIN);
     CLUSTER.applyTwice();
@@ -111,7 +105,7 @@ final class CisE2E {
   @Tag("long")
   @Order(5)
   void aResetDeletesTheKeyAndTheEtcdUser() {
-    succeeds("reset", "--yes");
+    CLUSTER.succeeds("reset", "--yes");
     assertThat(
             CLUSTER.on(
                 "m1",

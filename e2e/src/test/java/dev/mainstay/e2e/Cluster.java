@@ -97,6 +97,13 @@ final class Cluster {
     Files.writeString(file, value.isEmpty() ? text : text + key + ": " + value + "\n");
   }
 
+  /** Runs a command that must succeed. */
+  Result succeeds(String... arguments) {
+    Result result = mainstay(arguments);
+    assertThat(result.exit()).as(result.toString()).isZero();
+    return result;
+  }
+
   /** The interface of this machine that leads to the hosts. */
   String bridge() {
     return Program.local(

@@ -2,7 +2,6 @@ package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import dev.mainstay.playground.PlaygroundProgress;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that is hardened from its creation. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -45,8 +45,24 @@ final class HardenedStartE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(2)
+  void aBackupFromBeforeAKeyRotationCanBeRestored(@TempDir Path directory) {
+    List<String> masters = List.of("m1");
+    Secrets secrets = new Secrets(CLUSTER);
+    String key = secrets.areEncrypted(masters);
+    String backup = directory.resolve("backup.db").toString();
+    CLUSTER.succeeds("etcd", "backup", "--out", backup);
+    CLUSTER.succeeds("secrets", "rotate-key", "--yes");
+    assertThat(secrets.areEncrypted(masters)).isNotEqualTo(key);
+    secrets.isReadable("first", masters);
+    CLUSTER.succeeds("etcd", "restore", backup, "--yes");
+    assertThat(secrets.areEncrypted(masters)).isEqualTo(key);
+    secrets.isReadable("first", masters);
+  }
+
+  @Test
+  @Tag("long")
+  @Order(3)
   void aMasterThatJoinsIsHardenedAndHasTheKey() throws IOException {
     NodeName second = new NodeName("m2");
     CLUSTER.playground.add(Role.MASTER, second, PreparedHost.OPTIONS);
@@ -56,8 +72,7 @@ final class HardenedStartE2E {
         Files.readString(file)
             .replace(
                 "masters:\n", "masters:\n  " + CLUSTER.playground.line(second).strip() + "\n"));
-    Result joined = CLUSTER.mainstay("apply", "--yes", "--accept-new-host-keys");
-    assertThat(joined.exit()).as(joined.toString()).isZero();
+    CLUSTER.succeeds("apply", "--yes", "--accept-new-host-keys");
     CLUSTER.applyChangesNothing();
     List<String> masters = List.of("m1", "m2");
     CisChecks.pass(CLUSTER, masters, List.of("m1", "m2", "w1"));

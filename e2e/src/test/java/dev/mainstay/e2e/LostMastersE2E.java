@@ -40,8 +40,7 @@ final class LostMastersE2E {
       CLUSTER.on("m1", "/etc/mainstay/etcd-backup.sh");
       CLUSTER.kubectl("create secret generic newest --from-literal key=value");
       // it uploads the only backup that has the new CAs and the Secret
-      Result rotated = CLUSTER.mainstay("certs", "rotate-ca", "--yes");
-      assertThat(rotated.exit()).as(rotated.toString()).isZero();
+      CLUSTER.succeeds("certs", "rotate-ca", "--yes");
       String authority = CLUSTER.on("m1", "cat /etc/kubernetes/pki/ca.crt");
 
       CLUSTER.anotherMachine("m1");

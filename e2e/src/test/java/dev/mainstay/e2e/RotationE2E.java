@@ -26,15 +26,9 @@ final class RotationE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
 
   private static Result rotate(String... options) {
-    return succeed(
+    return CLUSTER.succeeds(
         Stream.concat(Stream.of("certs", "rotate-ca", "--yes"), Stream.of(options))
             .toArray(String[]::new));
-  }
-
-  private static Result succeed(String... arguments) {
-    Result result = CLUSTER.mainstay(arguments);
-    assertThat(result.exit()).as(result.toString()).isZero();
-    return result;
   }
 
   /** Every CA and service account file of every node, one per line. */
@@ -61,7 +55,7 @@ final class RotationE2E {
   void podsKeepWorkingAndTheOldCasAreNoLongerTrusted() {
     List<String> before = authorities();
     Path user = CLUSTER.playground.clusterFile().resolveSibling("ada.conf");
-    succeed("kubeconfig", "--user", "ada", "--out", user.toString());
+    CLUSTER.succeeds("kubeconfig", "--user", "ada", "--out", user.toString());
     CLUSTER.on("m2", "mkdir /run/old; cp -r /etc/kubernetes/{pki,admin.conf} /run/old");
     String workloads = workloads();
     Load load = Load.withToken(CLUSTER, "w1");
@@ -155,7 +149,7 @@ final class RotationE2E {
                 .stderr())
         .containsAnyOf("Unauthorized", "provide credentials");
     // a renewal must keep the cross-signed certificates
-    succeed("certs", "renew", "--all", "--yes");
+    CLUSTER.succeeds("certs", "renew", "--all", "--yes");
     CLUSTER.on(
         "m2",
         "openssl s_client -connect 127.0.0.1:6443 -verify_return_error -CAfile /run/old/pki/ca.crt"
@@ -167,6 +161,6 @@ final class RotationE2E {
     // the next classes expect one worker
     Path file = CLUSTER.playground.clusterFile();
     Files.writeString(file, Files.readString(file).replaceFirst("(?m)^  w2: .*\n", ""));
-    succeed("apply", "--yes", "--remove", "w2");
+    CLUSTER.succeeds("apply", "--yes", "--remove", "w2");
   }
 }

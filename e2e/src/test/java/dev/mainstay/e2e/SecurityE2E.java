@@ -16,8 +16,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Secures a running cluster. Encryption stays on, so that later classes restore, move, replace and
- * upgrade the masters of an encrypted cluster.
+ * Secures a running cluster. After the long tests, encryption stays on, so that later classes
+ * restore, move, replace and upgrade the masters of an encrypted cluster.
  */
 @Order(SharedCluster.ORDER + 3)
 @ExtendWith(SharedCluster.class)
@@ -62,6 +62,7 @@ final class SecurityE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(1)
   void oneApplyEncryptsExistingSecrets() throws IOException {
     SECRETS.create("early");
