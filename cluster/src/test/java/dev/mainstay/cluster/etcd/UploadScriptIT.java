@@ -297,7 +297,7 @@ final class UploadScriptIT extends ScriptSandbox {
                 + METRICS
                 + "ls %s | grep -c 2020; start_s3\n".formatted(objects())
                 + BACKUP
-                + " --due | cut -c1-8\n"
+                + " --due | cut -c1-9\n"
                 + METRICS);
     assertThat(result.out())
         .as(result.err())
@@ -308,8 +308,8 @@ final class UploadScriptIT extends ScriptSandbox {
             last_try_ok 1
             upload_last_try_ok 0
             3
-            the last
-            uploaded
+            no backup
+            uploaded\s
             last_try_ok 1
             upload_last_try_ok 1
             """);
