@@ -62,7 +62,9 @@ public final class BundleCommand {
     }
   }
 
-  @Command(name = "fetch", description = "Download the official binaries and images from the upstream projects.")
+  @Command(
+      name = "fetch",
+      description = "Download the official binaries and images from the upstream projects.")
   static final class Fetch implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     @Mixin BundleChoice choice = new BundleChoice();

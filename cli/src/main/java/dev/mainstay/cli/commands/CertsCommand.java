@@ -48,7 +48,9 @@ public final class CertsCommand {
   @Command(
       name = "list",
       description =
-          "List the certificates and kubeconfigs of every node with their expiry dates. Also check that each TLS port presents the certificate that is stored on disk. This works even if the API is down.")
+          "List the certificates and kubeconfigs of every node with their expiry dates. Also check"
+              + " that each TLS port presents the certificate that is stored on disk. This works"
+              + " even if the API is down.")
   static final class ListAll implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
 
@@ -98,7 +100,8 @@ public final class CertsCommand {
   @Command(
       name = "renew",
       description =
-          "Renew the certificates that are about to expire, one master at a time, and verify that the components present the new certificates. The CAs stay the same.")
+          "Renew the certificates that are about to expire, one master at a time, and verify that"
+              + " the components present the new certificates. The CAs stay the same.")
   static final class Renew implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
 
@@ -113,7 +116,8 @@ public final class CertsCommand {
     @Option(
         names = "--all",
         description =
-            "Renew every certificate that kubeadm issued. The kubelets' certificates are not included, because the kubelets rotate them automatically.")
+            "Renew every certificate that kubeadm issued. The kubelets' certificates are not"
+                + " included, because the kubelets rotate them automatically.")
     boolean all;
 
     private final Session session;

@@ -34,7 +34,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "connect",
     description =
-        "Serve a Kubernetes API endpoint on 127.0.0.1 that fails over between masters, and write a kubeconfig for it. The endpoint connects directly to each master whose port 6443 is reachable, and through SSH to the other masters. It runs until you press Ctrl-C.")
+        "Serve a Kubernetes API endpoint on 127.0.0.1 that fails over between masters, and write a"
+            + " kubeconfig for it. The endpoint connects directly to each master whose port 6443 is"
+            + " reachable, and through SSH to the other masters. It runs until you press Ctrl-C.")
 public final class ConnectCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

@@ -54,7 +54,9 @@ import picocli.CommandLine.Parameters;
       "  all-masters-in-turn     master-down for each master, one at a time",
       "  proxy-restart [NAME]    restart the local proxy (default: on every node)",
       "",
-      "A timer on the host reverts the fault even if the machine that runs Mainstay fails. Mainstay refuses to start the drill (exit code 6) if the cluster is not healthy or cannot tolerate the fault."
+      "A timer on the host reverts the fault even if the machine that runs Mainstay fails. Mainstay"
+          + " refuses to start the drill (exit code 6) if the cluster is not healthy or cannot"
+          + " tolerate the fault."
     })
 public final class DrillCommand implements Callable<Integer> {
   private static final Duration SHORTEST = Duration.ofSeconds(3);

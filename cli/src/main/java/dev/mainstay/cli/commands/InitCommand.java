@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "init",
     description =
-        "Write a commented template for a cluster file, or recreate the cluster file of a running cluster. An"
-            + " existing file is never overwritten.")
+        "Write a commented template for a cluster file, or recreate the cluster file of a running"
+            + " cluster. An existing file is never overwritten.")
 public final class InitCommand implements Callable<Integer> {
   /** An IPv6 address with a port is in brackets. */
   private static final Pattern JUMP =
@@ -73,7 +73,8 @@ public final class InitCommand implements Callable<Integer> {
       names = "--ssh-jump",
       paramLabel = "[USER@]ADDRESS[:PORT]",
       description =
-          "The jump host through which to reach the master given with --from-cluster. Mainstay uses the same SSH key for the jump host and the master.")
+          "The jump host through which to reach the master given with --from-cluster. Mainstay uses"
+              + " the same SSH key for the jump host and the master.")
   @Nullable String sshJump;
 
   private final Session session;

@@ -25,7 +25,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "kubeconfig",
     description =
-        "Print a kubeconfig, write it to a file, or merge it into your existing kubeconfig. By default, it contains the administrator's credentials. With --user, it contains short-lived credentials instead.")
+        "Print a kubeconfig, write it to a file, or merge it into your existing kubeconfig. By"
+            + " default, it contains the administrator's credentials. With --user, it contains"
+            + " short-lived credentials instead.")
 public final class KubeconfigCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

@@ -23,7 +23,9 @@ final class RotateCaCommand implements Callable<Integer> {
   @Option(
       names = "--keep-old-ca",
       description =
-          "Pause the rotation while the cluster still trusts the old CAs. You can then distribute new kubeconfigs before the old kubeconfigs stop working. To finish, run the command again without this option.")
+          "Pause the rotation while the cluster still trusts the old CAs. You can then distribute"
+              + " new kubeconfigs before the old kubeconfigs stop working. To finish, run the"
+              + " command again without this option.")
   boolean keepOldCa;
 
   @Option(

@@ -32,7 +32,9 @@ public final class RunsCommand {
 
   @Command(
       name = "runs",
-      description = "List, show and resume the runs that were started from this machine. A run is one execution of a command that changes the cluster, such as apply.",
+      description =
+          "List, show and resume the runs that were started from this machine. A run is one"
+              + " execution of a command that changes the cluster, such as apply.",
       synopsisSubcommandLabel = "COMMAND")
   static final class Group {}
 
@@ -116,7 +118,8 @@ public final class RunsCommand {
   @Command(
       name = "resume",
       description =
-          "Resume the last apply if it did not succeed. Mainstay reuses the options of that apply, inspects the hosts and performs the remaining steps.")
+          "Resume the last apply if it did not succeed. Mainstay reuses the options of that apply,"
+              + " inspects the hosts and performs the remaining steps.")
   static final class ResumeRun implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     private final Session session;

@@ -21,16 +21,18 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description =
-        "Show the health of nodes, etcd, certificates and the local proxies through which nodes reach the API servers. Exits with 0 if the cluster is"
-            + " healthy, 11 if it is degraded and 12 if it is down.")
+        "Show the health of nodes, etcd, certificates and the local proxies through which nodes"
+            + " reach the API servers. Exits with 0 if the cluster is healthy, 11 if it is degraded"
+            + " and 12 if it is down.")
 public final class StatusCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
   @Option(
       names = {"-w", "--watch"},
       description =
-          "Keep refreshing the status and report changes, until you press Ctrl-C. With -o json, print one line per"
-              + " refresh. In a terminal, the status is shown full-screen unless you pass --no-color.")
+          "Keep refreshing the status and report changes, until you press Ctrl-C. With -o json,"
+              + " print one line per refresh. In a terminal, the status is shown full-screen unless"
+              + " you pass --no-color.")
   boolean watch;
 
   private final Session session;

@@ -15,7 +15,8 @@ public final class ApplyOptions {
       names = "--replace",
       paramLabel = "NAME",
       description =
-          "Reinstall node NAME on the machine at its address in the cluster file. That machine can be a new one or the node's current one. The old node is removed from the cluster"
+          "Reinstall node NAME on the machine at its address in the cluster file. That machine can"
+              + " be a new one or the node's current one. The old node is removed from the cluster"
               + " first.")
   List<String> replace = List.of();
 
@@ -23,7 +24,8 @@ public final class ApplyOptions {
       names = "--reboot",
       paramLabel = "NAME",
       description =
-          "Reboot the host of node NAME. A worker is drained first. A master is rebooted only while the other masters are healthy. Can be repeated.")
+          "Reboot the host of node NAME. A worker is drained first. A master is rebooted only while"
+              + " the other masters are healthy. Can be repeated.")
   List<String> reboot = List.of();
 
   @Option(
@@ -46,8 +48,9 @@ public final class ApplyOptions {
       names = "--only",
       paramLabel = "PHASE",
       description =
-          "Run only some of the phases that `mainstay plan` lists. PHASE is one phase (such as masters/join) or a group of phases (such as masters). Can be repeated. Mainstay refuses to start if a selected step depends on a"
-              + " step that is not selected.")
+          "Run only some of the phases that `plan` lists. PHASE is one phase (such as"
+              + " masters/join) or a group of phases (such as masters). Can be repeated. Mainstay"
+              + " refuses to start if a selected step depends on a step that is not selected.")
   List<String> only = List.of();
 
   /**

@@ -50,7 +50,9 @@ public final class GlobalOptions {
   @Option(
       names = "--playground",
       paramLabel = "NAME",
-      description = "Act on the playground NAME, a test cluster on this machine. Its cluster file is used instead of -f.")
+      description =
+          "Act on the playground NAME, a test cluster on this machine. Its cluster file is used"
+              + " instead of -f.")
   public @Nullable String playground;
 
   @Option(

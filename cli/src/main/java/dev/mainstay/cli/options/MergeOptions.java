@@ -33,7 +33,8 @@ public final class MergeOptions {
   @Option(
       names = "--replace",
       description =
-          "With --merge: overwrite kubeconfig entries that belong to an earlier cluster with the same name.")
+          "With --merge: overwrite kubeconfig entries that belong to an earlier cluster with the"
+              + " same name.")
   boolean replace;
 
   /**

@@ -29,11 +29,14 @@ final class ClusterKeys {
                   key(
                           "validity",
                           Type.DURATION,
-                          "The validity period of certificates, after which they expire. The minimum is 15 seconds. The maximum is the validity period of the CAs, `caValidity`.")
+                          "The validity period of certificates, after which they expire. The"
+                              + " minimum is 15 seconds. The maximum is the validity period of the"
+                              + " CAs, `caValidity`.")
                       .byDefault(GoDuration.text(CertificateSpec.DEFAULT.validity()))
                       .defaultRule("That is 365 days.")
                       .example("certificates: {validity: 90d}")
-                      .onChange("Each certificate gets the new validity period when it is next renewed.")
+                      .onChange(
+                          "Each certificate gets the new validity period when it is next renewed.")
                       .storedAs(spec -> GoDuration.text(spec.certificates().validity())),
                   key(
                           "caValidity",
@@ -49,7 +52,9 @@ final class ClusterKeys {
                   key(
                           "certSANs",
                           Type.listOf("list of DNS names and IP addresses", Type.STRING),
-                          "Additional DNS names and IP addresses at which clients reach the API server. Mainstay adds them to the API server certificate as subject alternative names (SANs).")
+                          "Additional DNS names and IP addresses at which clients reach the API"
+                              + " server. Mainstay adds them to the API server certificate as"
+                              + " subject alternative names (SANs).")
                       .example("certificates: {certSANs: [k8s.example.com, 203.0.113.10]}")
                       .onChange(
                           "If you add a name, the API server certificate is reissued on one master"
@@ -67,7 +72,9 @@ final class ClusterKeys {
                       .byDefault("automatic")
                       .example("certificates: {renewal: manual}")
                       .onChange(
-                          "If you switch to `automatic`, Mainstay installs a systemd timer on every node to renew the certificates. If you switch to `manual`, Mainstay removes the timer.")
+                          "If you switch to `automatic`, Mainstay installs a systemd timer on every"
+                              + " node to renew the certificates. If you switch to `manual`,"
+                              + " Mainstay removes the timer.")
                       .storedAs(spec -> spec.certificates().renewal().word())));
 
   private static final Key<ClusterSpec> UPGRADE =
@@ -78,10 +85,10 @@ final class ClusterKeys {
                           "maxUnavailable",
                           Type.json("number or percentage", "integer", "string")
                               .with("pattern", "^(" + UpgradeSpec.FORM + ")$"),
-                          "The number of workers that may be unavailable at the same time while Mainstay"
-                              + " upgrades, reboots or reconfigures them. A percentage is rounded"
-                              + " down, but the result is at least one worker. Mainstay always"
-                              + " changes masters one at a time.")
+                          "The number of workers that may be unavailable at the same time while"
+                              + " Mainstay upgrades, reboots or reconfigures them. A percentage is"
+                              + " rounded down, but the result is at least one worker. Mainstay"
+                              + " always changes masters one at a time.")
                       .byDefault(UpgradeSpec.DEFAULT.maxUnavailable())
                       .example("upgrade: {maxUnavailable: 25%}")
                       .onChange("The change takes effect immediately.")
@@ -138,7 +145,9 @@ final class ClusterKeys {
               .required()
               .elsewhereCalled("version", "versions", "kubernetesversion", "kubeversion")
               .example("kubernetes: " + KubernetesVersion.DEFAULT)
-              .onChange("Mainstay performs a rolling upgrade. You can keep using the cluster during the upgrade.")
+              .onChange(
+                  "Mainstay performs a rolling upgrade. You can keep using the cluster during the"
+                      + " upgrade.")
               .storedAs(spec -> spec.kubernetes().toString()),
           SshKeys.OF_CLUSTER,
           NodeKeys.MASTERS,

@@ -60,7 +60,8 @@ final class ComponentKeys {
               """)
           .onChange(
               ROLLING_RESTART
-                  + " The API servers also restart in this way when you apply a change to a configuration file that a flag refers to.")
+                  + " The API servers also restart in this way when you apply a change to a"
+                  + " configuration file that a flag refers to.")
           .storedAs(spec -> withRelativeFiles(spec.settings().apiServer()));
 
   static final Key<ClusterSpec> CONTROLLER_MANAGER = flagsOf(Controller.MANAGER);
@@ -109,7 +110,10 @@ final class ComponentKeys {
                               Type.matching("registry", "^(" + REGISTRY + ")$"),
                               Type.listOf(
                                   "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
-                          "The mirror URLs for each registry. Mirrors that you list under the key `_default` apply to every registry that has no entry of its own. There are no separate keys for a mirror's user name and password.")
+                          "The mirror URLs for each registry. Mirrors that you list under the key"
+                              + " `_default` apply to every registry that has no entry of its own."
+                              + " There are no separate keys for a mirror's user name and"
+                              + " password.")
                       .example(
                           "containerd:\n"
                               + "  registryMirrors: {docker.io: [https://mirror.example.com]}")

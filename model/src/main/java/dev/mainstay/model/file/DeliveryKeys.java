@@ -70,7 +70,9 @@ final class DeliveryKeys {
       key(
               "artifactMirror",
               Type.HTTP_URL,
-              "The URL from which the hosts download binaries and images. It must point to a directory on a web server that contains the files that `mainstay bundle export` writes.")
+              "The URL from which the hosts download binaries and images. It must point to a"
+                  + " directory on a web server that contains the files that `mainstay bundle"
+                  + " export` writes.")
           .example("artifactMirror: https://mirror.example.com/mainstay")
           .onChange("The change takes effect immediately.")
           .storedAs(spec -> spec.delivery().mirror().map(ClusterFileText::withoutCredentials));
@@ -89,15 +91,25 @@ final class DeliveryKeys {
           mirror("security.debian.org", "the Debian security archive"));
 
   static final Key<ClusterSpec> UPSTREAM =
-      section("upstream", "Settings for the binaries and images that Mainstay downloads to the control machine. You can choose the versions of containerd and runc, and download from mirrors instead of public servers such as dl.k8s.io.")
+      section(
+              "upstream",
+              "Settings for the binaries and images that Mainstay downloads to the control machine."
+                  + " You can choose the versions of containerd and runc, and download from mirrors"
+                  + " instead of public servers such as dl.k8s.io.")
           .containing(
               List.of(
-                  section("versions", "The versions of containerd and runc to install instead of Mainstay's defaults.")
-                      .onChange("Mainstay installs the new version node by node. Pods keep running.")
+                  section(
+                          "versions",
+                          "The versions of containerd and runc to install instead of Mainstay's"
+                              + " defaults.")
+                      .onChange(
+                          "Mainstay installs the new version node by node. Pods keep running.")
                       .containing(VERSIONS),
                   section(
                           "mirrors",
-                          "Mirrors that the control machine downloads from instead of the public upstream servers. Each key is the host name of an upstream server, and its value is the mirror to use for that server.")
+                          "Mirrors that the control machine downloads from instead of the public"
+                              + " upstream servers. Each key is the host name of an upstream"
+                              + " server, and its value is the mirror to use for that server.")
                       .onChange("The next download uses the new setting.")
                       .containing(MIRRORS)));
 

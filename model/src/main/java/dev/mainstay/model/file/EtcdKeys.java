@@ -25,7 +25,9 @@ final class EtcdKeys {
   private static final Key<ClusterSpec> S3 =
       section(
               "s3",
-              "An S3-compatible bucket for backups. In each backup interval (`every`), one master uploads its backup, and the other masters skip their upload. You must also set `recipient`.")
+              "An S3-compatible bucket for backups. In each backup interval (`every`), one master"
+                  + " uploads its backup, and the other masters skip their upload. You must also"
+                  + " set `recipient`.")
           .example(bucketExample(""))
           .onChange("Each master tests the new settings before it uses them.")
           .containing(
@@ -34,7 +36,8 @@ final class EtcdKeys {
                   key(
                           "url",
                           Type.HTTP_URL,
-                          "The path-style URL of the bucket, in the form `https://SERVER/BUCKET/PREFIX`. The prefix is optional.")
+                          "The path-style URL of the bucket, in the form"
+                              + " `https://SERVER/BUCKET/PREFIX`. The prefix is optional.")
                       .required()
                       .storedAs(bucket -> bucket.url().toString()),
                   key(
@@ -72,21 +75,25 @@ final class EtcdKeys {
   private static final Key<ClusterSpec> BACKUP =
       section(
               "backup",
-              "Settings for scheduled etcd backups. Each master takes an etcd snapshot, verifies it and stores it on its own disk. The masters can also upload backups to an S3 bucket.")
+              "Settings for scheduled etcd backups. Each master takes an etcd snapshot, verifies it"
+                  + " and stores it on its own disk. The masters can also upload backups to an S3"
+                  + " bucket.")
           .onChange("The change takes effect immediately.")
           .containing(
               List.of(
                   key(
                           "every",
                           Type.either(Type.DURATION, Type.choice(List.of("never"))),
-                          "The interval between backups. The minimum is five minutes. `never` disables scheduled backups.")
+                          "The interval between backups. The minimum is five minutes. `never`"
+                              + " disables scheduled backups.")
                       .byDefault(interval(EtcdBackupSpec.DEFAULT))
                       .example("etcd:\n  backup: {every: 6h}")
                       .storedAs(spec -> interval(spec.etcdBackup())),
                   key(
                           "keep",
                           Type.integer(1, 1000),
-                          "The number of backups that each master keeps. If you configure a bucket, the masters keep the same number of backups there.")
+                          "The number of backups that each master keeps. If you configure a bucket,"
+                              + " the masters keep the same number of backups there.")
                       .byDefault(EtcdBackupSpec.DEFAULT.keep())
                       .example("etcd:\n  backup: {keep: 28}")
                       .storedAs(spec -> spec.etcdBackup().keep()),

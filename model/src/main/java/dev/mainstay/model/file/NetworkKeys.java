@@ -91,8 +91,9 @@ final class NetworkKeys {
                   key(
                           "manifests",
                           Type.listOf("list of paths", Type.PATH),
-                          "The manifest files that install your own network plugin. Mainstay applies them in the order that you list them."
-                              + " This key requires `plugin: none`.")
+                          "The manifest files that install your own network plugin. Mainstay"
+                              + " applies them in the order that you list them. This key requires"
+                              + " `plugin: none`.")
                       .example("network: {plugin: none, manifests: [calico.yaml]}")
                       .onChange("Mainstay applies the changed manifests.")
                       .storedAs(
@@ -100,11 +101,15 @@ final class NetworkKeys {
                   key(
                           "mtu",
                           Type.integer(576, 65_535),
-                          "The MTU of the network between the nodes: the size in bytes of the largest IP packet that it can carry. Pods get a"
-                              + " smaller MTU, to leave room for flannel's headers. With IPv6, the value must be at least 1350.")
+                          "The MTU of the network between the nodes: the size in bytes of the"
+                              + " largest IP packet that it can carry. Pods get a smaller MTU, to"
+                              + " leave room for flannel's headers. With IPv6, the value must be at"
+                              + " least 1350.")
                       .defaultRule("The MTU of the nodes' interfaces.")
                       .example("network: {mtu: 1400}")
-                      .onChange("flannel restarts. Your running pods get the new MTU and do not need to restart.")
+                      .onChange(
+                          "flannel restarts. Your running pods get the new MTU and do not need to"
+                              + " restart.")
                       .storedAs(spec -> spec.network().mtu().stream().boxed().findFirst())));
 
   private NetworkKeys() {}

@@ -20,8 +20,12 @@ final class NodeKeys {
       "Mainstay updates the Node. An entry that you remove from the cluster file is removed from"
           + " the Node. Entries that were added in other ways, such as with `kubectl`, are kept.";
   private static final String JOIN_OR_LEAVE =
-      "If you add a node to the file, it joins the cluster. If you delete a node from the file, Mainstay removes it from the cluster after you confirm. If you change a node's address, Mainstay reconfigures the node for the new address. You cannot change the role (master or worker) of a"
-          + " node in place. To change the role, delete the node from the file and run `mainstay apply --remove NAME`. Then add the node again with the other role.";
+      "If you add a node to the file, it joins the cluster. If you delete a node from the file,"
+          + " Mainstay removes it from the cluster after you confirm. If you change a node's"
+          + " address, Mainstay reconfigures the node for the new address. You cannot change the"
+          + " role (master or worker) of a node in place. To change the role, delete the node from"
+          + " the file and run `mainstay apply --remove NAME`. Then add the node again with the"
+          + " other role.";
 
   /** A taint is stored in its short form, so these keys are only read. */
   static final List<Key<String>> TAINT =
@@ -37,13 +41,17 @@ final class NodeKeys {
           key(
                   "address",
                   Type.HOST,
-                  "The address at which the other nodes reach this node. The addresses of all nodes must be in the same IP family: IPv4 or IPv6.")
+                  "The address at which the other nodes reach this node. The addresses of all nodes"
+                      + " must be in the same IP family: IPv4 or IPv6.")
               .required()
               .elsewhereCalled("ip", "host", "hostname", "ipaddress", "privateaddress")
               .example("masters:\n  m1: {address: 192.0.2.11}")
               .onChange("Mainstay reconfigures the node for the new address.")
               .storedAs(member -> member.node().address().value()),
-          key("ssh", Type.mapping(SshKeys.LOGIN), "SSH settings for this node only. They override the top-level `ssh` settings.")
+          key(
+                  "ssh",
+                  Type.mapping(SshKeys.LOGIN),
+                  "SSH settings for this node only. They override the top-level `ssh` settings.")
               .defaultRule("The top-level `ssh` settings.")
               .example("masters:\n  m1: {address: 192.0.2.11, ssh: {port: 2222}}")
               .onChange("The change takes effect immediately.")
@@ -54,7 +62,8 @@ final class NodeKeys {
           key(
                   "hostKey",
                   Type.STRING,
-                  "The public SSH host key of the node. Mainstay trusts this key without asking you to confirm it.")
+                  "The public SSH host key of the node. Mainstay trusts this key without asking you"
+                      + " to confirm it.")
               .example(
                   "masters:\n"
                       + "  m1:\n"

@@ -17,8 +17,10 @@ final class SecurityKeys {
                   key(
                           "encrypt",
                           Type.BOOLEAN,
-                          "If `true`, Secrets are [encrypted at rest](../tasks/encrypt-secrets.md) in"
-                              + " etcd. The encryption keys are generated on the masters. You cannot enable this setting together with the `apiServer` flag `encryption-provider-config`.")
+                          "If `true`, Secrets are [encrypted at rest](../tasks/encrypt-secrets.md)"
+                              + " in etcd. The encryption keys are generated on the masters. You"
+                              + " cannot enable this setting together with the `apiServer` flag"
+                              + " `encryption-provider-config`.")
                       .byDefault(false)
                       .example("secrets: {encrypt: true}")
                       .onChange(
@@ -30,11 +32,14 @@ final class SecurityKeys {
       key(
               "profile",
               Type.choice(Stream.of(Profile.values()).map(Profile::word).toList()),
-              "The [security profile](../security.md#security-profiles), which is a predefined set of security settings. `none` keeps the defaults of kubeadm. `baseline` adds only security settings that do not affect workloads. With `cis`, the cluster"
+              "The [security profile](../security.md#security-profiles), which is a predefined set"
+                  + " of security settings. `none` keeps the defaults of kubeadm. `baseline` adds"
+                  + " only security settings that do not affect workloads. With `cis`, the cluster"
                   + " passes the automated checks of the CIS Kubernetes Benchmark 1.12. Mainstay"
                   + " then rejects any setting that would fail one of these checks.")
           .defaultRule(
-              "`baseline` for a new cluster. For a cluster that was created by a Mainstay version without profiles, the default is `none`.")
+              "`baseline` for a new cluster. For a cluster that was created by a Mainstay version"
+                  + " without profiles, the default is `none`.")
           .example("profile: cis")
           .onChange(
               "The control plane components and the kubelets restart, one node at a time. Pods keep"

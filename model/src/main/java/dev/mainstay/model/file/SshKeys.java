@@ -41,7 +41,8 @@ final class SshKeys {
           key(
                   "key",
                   Type.PATH,
-                  "The private key file for logging in to the jump host. `ssh.key` does not apply to the jump host.")
+                  "The private key file for logging in to the jump host. `ssh.key` does not apply"
+                      + " to the jump host.")
               .defaultRule("The keys that the `ssh` command would use.")
               .elsewhereCalled("keypath", "keyfile", "identityfile", "privatekey")
               .notStored());
@@ -51,7 +52,8 @@ final class SshKeys {
           key(
                   "user",
                   Type.STRING,
-                  "The user account that Mainstay logs in as. An account other than root must be able to use sudo.")
+                  "The user account that Mainstay logs in as. An account other than root must be"
+                      + " able to use sudo.")
               .byDefault(SshSpec.DEFAULT_USER)
               .defaultRule("A `User` in ssh_config overrides this default.")
               .elsewhereCalled("username", "sshuser", "sshusername")
@@ -72,7 +74,8 @@ final class SshKeys {
           key(
                   "key",
                   Type.PATH,
-                  "The private key file for logging in to the hosts. To use a key from the SSH agent, specify that key's `.pub` file instead.")
+                  "The private key file for logging in to the hosts. To use a key from the SSH"
+                      + " agent, specify that key's `.pub` file instead.")
               .defaultRule("The keys that the `ssh` command would use.")
               .elsewhereCalled("keypath", "keyfile", "identityfile", "privatekey")
               .example("ssh: {key: ~/.ssh/id_ed25519}")
@@ -80,7 +83,10 @@ final class SshKeys {
           key(
                   "address",
                   Type.HOST,
-                  "The address that Mainstay connects to with SSH. Set it if Mainstay must use a different address than the one at which the other nodes reach the node. You can set it only under a node, as in the example, and not in the top-level `ssh` settings.")
+                  "The address that Mainstay connects to with SSH. Set it if Mainstay must use a"
+                      + " different address than the one at which the other nodes reach the node."
+                      + " You can set it only under a node, as in the example, and not in the"
+                      + " top-level `ssh` settings.")
               .defaultRule("The node's `address`.")
               .elsewhereCalled("ip", "host", "hostname", "ipaddress", "privateaddress")
               .example("masters:\n  m1: {address: 10.0.0.11, ssh: {address: 203.0.113.11}}")
@@ -90,7 +96,8 @@ final class SshKeys {
       key(
               "ssh",
               Type.mapping(LOGIN),
-              "The SSH settings that Mainstay uses to log in to the hosts. If you omit a setting, Mainstay looks it up in your ssh_config (`~/.ssh/config`).")
+              "The SSH settings that Mainstay uses to log in to the hosts. If you omit a setting,"
+                  + " Mainstay looks it up in your ssh_config (`~/.ssh/config`).")
           .onChange("The change takes effect immediately.")
           .storedAs(spec -> Key.write(LOGIN, new Login(shared(spec), SshSpec.DEFAULT)));
 

@@ -54,7 +54,7 @@ final class ReferencePageTest {
 
         Paths are relative to the cluster file. Durations combine `d`, `h`, `m` and `s`, as in `365d` or `1h30m`.
 
-        Mainstay sets some flags and fields of components itself, such as `cgroupDriver` and `secure-port`. You may repeat Mainstay's value. Any other value is an error that shows the expected one.
+        Mainstay sets some flags and fields of components itself, such as `cgroupDriver` and `secure-port`. If you set one of these yourself, it must have the value that Mainstay uses. Otherwise, Mainstay reports an error that shows the expected value.
 
         ## Limits
 

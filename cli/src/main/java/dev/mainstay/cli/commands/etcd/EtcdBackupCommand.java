@@ -26,7 +26,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "backup",
     description =
-        "Take a snapshot from a healthy etcd follower and download it. To verify the snapshot, Mainstay restores it into a temporary directory and compares the result with the running members. The snapshot contains every Secret of the cluster.")
+        "Take a snapshot from a healthy etcd follower and download it. To verify the snapshot,"
+            + " Mainstay restores it into a temporary directory and compares the result with the"
+            + " running members. The snapshot contains every Secret of the cluster.")
 final class EtcdBackupCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
@@ -49,7 +51,8 @@ final class EtcdBackupCommand implements Callable<Integer> {
       names = "--keep",
       paramLabel = "N",
       description =
-          "After the backup, keep only the N newest backups of this cluster in the backup directory, and delete the older ones.")
+          "After the backup, keep only the N newest backups of this cluster in the backup"
+              + " directory, and delete the older ones.")
   @Nullable Integer keep;
 
   @Option(

@@ -21,7 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "backups",
     description =
-        "List the verified backups on this machine, on the masters and in the S3 bucket. The list includes the snapshots that Mainstay took before upgrades. This works even if all masters are down.")
+        "List the verified backups on this machine, on the masters and in the S3 bucket. The list"
+            + " includes the snapshots that Mainstay took before upgrades. This works even if all"
+            + " masters are down.")
 final class EtcdBackupsCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
@@ -29,7 +31,8 @@ final class EtcdBackupsCommand implements Callable<Integer> {
       names = "--in",
       paramLabel = "DIR",
       description = {
-        "The directory on this machine in which to look for backups. The default is next to the cluster file:",
+        "The directory on this machine in which to look for backups. The default is next to the"
+            + " cluster file:",
         ".mainstay/CLUSTER/etcd, where CLUSTER is the name of the cluster."
       })
   @Nullable Path folder;

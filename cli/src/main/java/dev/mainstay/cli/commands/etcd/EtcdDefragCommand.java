@@ -11,7 +11,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "defrag",
     description =
-        "Reclaim space in the etcd database: compact old revisions, then defragment one member at a time, ending with the leader. This also clears the NOSPACE alarm that etcd raises when its database is full.")
+        "Reclaim space in the etcd database: compact old revisions, then defragment one member at a"
+            + " time, ending with the leader. This also clears the NOSPACE alarm that etcd raises"
+            + " when its database is full.")
 final class EtcdDefragCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

@@ -16,8 +16,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "members",
     description =
-        "List the etcd members with their role, health, database size and replication lag. This works even without quorum."
-            + " Exits with 11 if a member is unhealthy and 12 if quorum is lost.")
+        "List the etcd members with their role, health, database size and replication lag. This"
+            + " works even without quorum. Exits with 11 if a member is unhealthy and 12 if quorum"
+            + " is lost.")
 final class EtcdMembersCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
   private final Session session;

@@ -14,7 +14,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     description =
-        "Recover from a permanent loss of quorum. Mainstay rebuilds etcd as a single member on the surviving master that has the newest data. Afterwards, run `mainstay apply` to add the other masters again.")
+        "Recover from a permanent loss of quorum. Mainstay rebuilds etcd as a single member on the"
+            + " surviving master that has the newest data. Afterwards, run `apply` to add"
+            + " the other masters again.")
 final class EtcdRecoverCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

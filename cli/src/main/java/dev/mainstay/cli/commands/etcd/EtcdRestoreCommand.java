@@ -15,8 +15,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restore",
     description =
-        "Restore etcd from a backup on all masters. The cluster loses everything that was written since the backup. Mainstay keeps a copy of the replaced etcd data on the masters. If all masters are lost, this command"
-            + " rebuilds the cluster from an encrypted backup.")
+        "Restore etcd from a backup on all masters. The cluster loses everything that was written"
+            + " since the backup. Mainstay keeps a copy of the replaced etcd data on the masters."
+            + " If all masters are lost, this command rebuilds the cluster from an encrypted"
+            + " backup.")
 final class EtcdRestoreCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
   @Mixin BackupChoice backup = new BackupChoice();

@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "undo",
     description =
-        "Roll back an interrupted restore or recovery. This is possible only until a master runs etcd with the restored or recovered data.")
+        "Roll back an interrupted restore or recovery. This is possible only until a master runs"
+            + " etcd with the restored or recovered data.")
 final class EtcdUndoCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 

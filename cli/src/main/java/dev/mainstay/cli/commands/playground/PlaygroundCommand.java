@@ -56,7 +56,9 @@ public final class PlaygroundCommand {
 
   @Command(
       name = "playground",
-      description = "Create and control a playground: a set of test hosts that run as containers on this machine.",
+      description =
+          "Create and control a playground: a set of test hosts that run as containers on this"
+              + " machine.",
       synopsisSubcommandLabel = "COMMAND")
   static final class Group {}
 
@@ -140,7 +142,9 @@ public final class PlaygroundCommand {
   static final class Down implements Callable<Integer> {
     @Mixin AnyChoice choice = new AnyChoice();
 
-    @Option(names = "--yes", description = "Has no effect, because this command never asks for confirmation.")
+    @Option(
+        names = "--yes",
+        description = "Has no effect, because this command never asks for confirmation.")
     boolean yes;
 
     private final Session session;
@@ -210,7 +214,8 @@ public final class PlaygroundCommand {
         arity = "1..*",
         paramLabel = "-- COMMAND",
         description =
-            "The command to run. Put -- before it, so that Mainstay does not interpret the command's options.")
+            "The command to run. Put -- before it, so that Mainstay does not interpret the"
+                + " command's options.")
     List<String> command = List.of();
 
     private final Session session;
@@ -349,7 +354,9 @@ public final class PlaygroundCommand {
 
   @Command(
       name = "add",
-      description = "Create an additional empty host, and print the line to add to the cluster file for that host.")
+      description =
+          "Create an additional empty host, and print the line to add to the cluster file for that"
+              + " host.")
   static final class Add implements Callable<Integer> {
     @Mixin AnyChoice choice = new AnyChoice();
 
