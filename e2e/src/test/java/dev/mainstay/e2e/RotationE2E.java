@@ -54,6 +54,8 @@ final class RotationE2E {
   @Order(1)
   void podsKeepWorkingAndTheOldCasAreNoLongerTrusted() {
     List<String> before = authorities();
+    Result unconfirmed = CLUSTER.mainstay("certs", "rotate-ca");
+    assertThat(unconfirmed.err()).as(unconfirmed.toString()).contains("[not-confirmed]");
     Path user = CLUSTER.playground.clusterFile().resolveSibling("ada.conf");
     CLUSTER.succeeds("kubeconfig", "--user", "ada", "--out", user.toString());
     CLUSTER.on("m2", "mkdir /run/old; cp -r /etc/kubernetes/{pki,admin.conf} /run/old");

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.rotation.RotateCas;
 import dev.mainstay.cluster.rotation.RotationRequest;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -48,9 +49,16 @@ public final class RotateCaOperation extends SinglePlanOperation {
             List.of(),
             List.of(),
             notes,
-            Optional.empty(),
-            wording()),
+            danger(),
+            wording(cluster.spec())),
         (listeners, stop) -> rotate.run(rotation, listeners, stop));
+  }
+
+  /** Only the last stage cannot be undone. */
+  private Optional<String> danger() {
+    return request.goal() == RotationRequest.Goal.FINISH
+        ? Optional.of("This permanently revokes every kubeconfig that the old CAs have signed.")
+        : Optional.empty();
   }
 
   private Message credentials(RotateCas.Rotation rotation) {
@@ -69,7 +77,7 @@ public final class RotateCaOperation extends SinglePlanOperation {
     return items.stream().map(item -> "\n  " + prefix + item).collect(Collectors.joining());
   }
 
-  private Proposal.Wording wording() {
+  private Proposal.Wording wording(ClusterSpec spec) {
     String key = request.serviceAccountKey() ? " --service-account-key" : "";
     SuggestedCommand export = mainstay("kubeconfig --merge --replace");
     return switch (request.goal()) {
@@ -77,9 +85,13 @@ public final class RotateCaOperation extends SinglePlanOperation {
           new Proposal.Wording(
               Message.of(
                   "The CAs are rotated, and the old ones are no longer trusted. Update your"
-                      + " kubeconfig with %s. Then run %s, because earlier backups contain the old"
-                      + " CAs.",
-                  export, mainstay("etcd backup")),
+                      + " kubeconfig with %s.%s",
+                  export,
+                  spec.etcdBackup().uploadsTo().isPresent()
+                      ? ""
+                      : Message.of(
+                          " Then run %s, because earlier backups contain the old CAs.",
+                          mainstay("etcd backup"))),
               mainstay(COMMAND + key));
       case KEEP_OLD_CA ->
           new Proposal.Wording(

@@ -15,8 +15,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rotate-ca",
     description =
-        "Replace the Kubernetes, etcd and front-proxy CAs and every certificate without downtime."
-            + " Run the command again to resume an unfinished rotation.")
+        "Replace the Kubernetes, etcd and front-proxy CAs and every certificate. Existing"
+            + " kubeconfigs stop working. With three or more masters, the API stays available. Run"
+            + " the command again to resume an unfinished rotation.")
 final class RotateCaCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
