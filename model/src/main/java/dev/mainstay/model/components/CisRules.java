@@ -51,6 +51,7 @@ public final class CisRules {
           unset("kubelet.tlsCertFile"),
           is("kubelet.authentication.anonymous.enabled", "false"),
           is("kubelet.authorization.mode", "Webhook"),
+          is("kubelet.readOnlyPort", "0"),
           is("kubelet.makeIPTablesUtilChains", "true"),
           is("kubelet.rotateCertificates", "true"),
           new Rule(
