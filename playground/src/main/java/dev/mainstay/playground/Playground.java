@@ -474,7 +474,8 @@ public final class Playground {
       Mounts.deleteTree(directory);
       if (there) {
         one.done(
-            "removed playground %s with %d hosts".formatted(name, hosts.size()),
+            "removed playground %s with %s"
+                .formatted(name, hosts.size() == 1 ? "1 host" : hosts.size() + " hosts"),
             Duration.ofNanos(System.nanoTime() - start));
       }
       return there || !plugged.isEmpty();

@@ -167,7 +167,9 @@ public final class Bucket implements AutoCloseable {
           BucketError.BUCKET_ACCESS_DENIED,
           spec.url().toString(),
           "the server rejects the bucket's settings: " + reason,
-          "Check the URL, the region and the credentials in `" + BucketAccess.KEY + "`.");
+          "Check that the bucket exists, and check the URL, the region and the credentials in `"
+              + BucketAccess.KEY
+              + "`.");
     }
     throw unavailable(reason);
   }

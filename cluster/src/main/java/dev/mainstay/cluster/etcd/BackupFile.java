@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
@@ -78,7 +80,9 @@ record BackupFile(
           encrypted ? identity.map(AgeEncryption::identities).orElse(List.of()) : List.of());
     } catch (NoSuchFileException missing) {
       throw new Failure.Usage(
-          EtcdError.NOT_A_BACKUP_FILE, path + " does not exist", "Check the path.");
+          EtcdError.NOT_A_BACKUP_FILE,
+          path + " does not exist",
+          Message.of("Check the path, or pass a name that %s lists.", mainstay("etcd backups")));
     } catch (IOException unreadable) {
       throw Files.isDirectory(path)
           ? new Failure.Usage(
@@ -97,7 +101,7 @@ record BackupFile(
         EtcdError.BACKUP_IDENTITY_REQUIRED,
         backup + " is encrypted",
         "Pass `--identity FILE`, where FILE is the private key file from `age-keygen` that"
-            + " matches the backup's `--recipient`.");
+            + " matches the backup's recipient.");
   }
 
   /** The snapshot itself. */

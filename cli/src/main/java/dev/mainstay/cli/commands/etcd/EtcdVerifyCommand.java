@@ -35,6 +35,9 @@ final class EtcdVerifyCommand implements Callable<Integer> {
     if (options.json()) {
       terminal.showJson(EtcdJson.of(proof));
     } else {
+      if (!proof.file().toString().equals(backup.file)) {
+        terminal.err().println("The backup is " + proof.file() + ".");
+      }
       proof.proven().forEach(line -> terminal.out().println("verified: " + line));
       proof.open().forEach(line -> terminal.out().println("not verified: " + line));
     }
