@@ -56,7 +56,7 @@ final class RotateCaCommand implements Callable<Integer> {
             ? RotationRequest.Goal.ROLL_BACK
             : keepOldCa ? RotationRequest.Goal.KEEP_OLD_CA : RotationRequest.Goal.FINISH;
     ManagedCluster cluster = options.cluster(session);
-    return options.run(
+    return options.runDestructive(
         session,
         cluster,
         new RotateCaOperation(cluster, new RotationRequest(goal, serviceAccountKey)));
