@@ -464,8 +464,17 @@ final class RenderedFilesTest {
 
   @Test
   void aMasterBacksUpItsEtcdAsOftenAsTheFileSays() {
-    for (HostFile file :
-        EtcdBackupFiles.of(new EtcdBackupSpec(Optional.of(Duration.ofHours(6)), 7))) {
+    List<HostFile> files =
+        EtcdBackupFiles.of(new EtcdBackupSpec(Optional.of(Duration.ofHours(6)), 7));
+    // the script with the default settings has a golden file among the files of a master
+    assertThat(files.getFirst().content())
+        .contains("\nevery=21600\nkeep=7\n")
+        .isEqualTo(
+            EtcdBackupFiles.of(EtcdBackupSpec.DEFAULT)
+                .getFirst()
+                .content()
+                .replace("\nevery=86400\nkeep=3\n", "\nevery=21600\nkeep=7\n"));
+    for (HostFile file : files.subList(1, files.size())) {
       Golden.check(
           "etcd/" + file.path().substring(file.path().lastIndexOf('/') + 1), file.content());
     }
