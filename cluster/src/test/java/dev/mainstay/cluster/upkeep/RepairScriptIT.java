@@ -54,6 +54,26 @@ final class RepairScriptIT extends ScriptSandbox {
   }
 
   @Test
+  void doesNotPadAFileThatAnotherProgramWritesDuringTheRepair() throws Exception {
+    Result result =
+        withRepair(
+            """
+            cat > /usr/local/bin/dd <<'END'
+            #!/bin/bash
+            /bin/dd "$@" && rm "$0" && echo '192.0.2.2 printer' > /etc/hosts
+            END
+            chmod +x /usr/local/bin/dd
+            echo '192.0.2.1 printer' > /etc/hosts
+            await test ! -e /usr/local/bin/dd
+            await grep -q Restored /run/log
+            await grep -q m1 /etc/hosts
+            head -n 1 /etc/hosts
+            tr -cd '\\0' < /etc/hosts | wc -c
+            """);
+    assertThat(result).isEqualTo(new Result("192.0.2.2 printer\n0\n", ""));
+  }
+
+  @Test
   void startsTheProxyAndLeavesOtherLinesAlone() throws Exception {
     Result result =
         withRepair(

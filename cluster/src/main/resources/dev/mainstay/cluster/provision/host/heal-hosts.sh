@@ -74,5 +74,6 @@ cmp -s "$healed" $hosts && exit 0
 [ -e $hosts ] || (umask 022 && : > $hosts)
 # The file is written in place, because etcd has mounted it. It is never empty in between.
 dd if="$healed" of=$hosts bs=4M conv=notrunc status=none
-truncate -s "$(stat -c %s "$healed")" $hosts
+# Only shrink it. If another program has just written a shorter file, extending that would pad it with null bytes.
+truncate -s "<$(stat -c %s "$healed")" $hosts
 echo "Restored Mainstay's block in /etc/hosts."
