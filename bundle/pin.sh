@@ -13,6 +13,7 @@ export GOFLAGS=-mod=mod GOWORK=off GOTOOLCHAIN=local GONOSUMDB='' GOPRIVATE='' G
 plugins=github.com/containernetworking/plugins
 more=
 replace=
+upstream_replaces=
 case $component in
   kubernetes)
     module=k8s.io/kubernetes
@@ -42,10 +43,20 @@ case $component in
     tencent=github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud
     more=$tencent/common@v1.3.210
     replace="$tencent/vpc => $tencent/vpc v1.3.75" ;;
+  helm) module=helm.sh/helm/v4 tools=cmd/helm prefix=$module/ ;;
+  metrics-server) module=sigs.k8s.io/metrics-server tools=cmd/metrics-server prefix=$module/ ;;
+  local-path-provisioner) module=github.com/rancher/local-path-provisioner tools=local-path-provisioner prefix=github.com/rancher/ ;;
+  metallb) module=go.universe.tf/metallb tools="controller speaker" prefix=$module/ ;;
+  kube-router) module=github.com/cloudnativelabs/kube-router/v2 tools=cmd/kube-router prefix=$module/ ;;
+  traefik)
+    module=github.com/traefik/traefik/v3 tools=cmd/traefik prefix=$module/
+    upstream_replaces=yes ;;
   *) echo "pin.sh: unknown component: $component" >&2; exit 2 ;;
 esac
 
 source=$(cd / && go mod download -json "$module@v$version" | sed -n 's/^\t"Dir": "\(.*\)",$/\1/p')
+# Go ignores the replace directives of a dependency, and Traefik does not compile without its forks.
+[ -z "$upstream_replaces" ] || replace=$(grep '^	[^/].* => github.com/containous/' "$source/go.mod")
 rm -rf "$component-$version"
 mkdir "$component-$version"
 cd "$component-$version"

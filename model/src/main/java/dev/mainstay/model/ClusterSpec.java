@@ -1,5 +1,7 @@
 package dev.mainstay.model;
 
+import dev.mainstay.model.addons.AddonSpec;
+import dev.mainstay.model.addons.BuiltInAddon;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,6 +9,7 @@ import java.util.Optional;
  * The desired state of a cluster as the cluster file specifies it, with all defaults applied.
  *
  * @param nodes the masters and then the workers, each in file order
+ * @param addons in file order
  */
 public record ClusterSpec(
     ClusterName name,
@@ -19,7 +22,8 @@ public record ClusterSpec(
     EtcdBackupSpec etcdBackup,
     UpgradeSpec upgrade,
     DeliverySpec delivery,
-    SecuritySpec security) {
+    SecuritySpec security,
+    List<AddonSpec> addons) {
 
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
@@ -40,12 +44,13 @@ public record ClusterSpec(
 
   public ClusterSpec {
     nodes = Nodes.of(nodes);
+    addons = List.copyOf(addons);
     if (nodes.stream().noneMatch(NodeSpec::isMaster)) {
       throw new IllegalArgumentException("a cluster needs a master");
     }
   }
 
-  /** With the default security settings. */
+  /** With the default security settings and without add-ons. */
   public ClusterSpec(
       ClusterName name,
       Domain domain,
@@ -68,7 +73,8 @@ public record ClusterSpec(
         etcdBackup,
         upgrade,
         delivery,
-        SecuritySpec.DEFAULT);
+        SecuritySpec.DEFAULT,
+        List.of());
   }
 
   /** With the defaults for backups of etcd, upgrades and delivery. */
@@ -106,7 +112,8 @@ public record ClusterSpec(
         etcdBackup,
         upgrade,
         delivery,
-        security);
+        security,
+        addons);
   }
 
   /** The same with other settings of components. */
@@ -122,7 +129,8 @@ public record ClusterSpec(
         etcdBackup,
         upgrade,
         delivery,
-        security);
+        security,
+        addons);
   }
 
   /** The same cluster with other security settings. */
@@ -138,7 +146,8 @@ public record ClusterSpec(
         etcdBackup,
         upgrade,
         delivery,
-        other);
+        other,
+        addons);
   }
 
   /** The same cluster with each of {@code defaults} that it does not set itself. */
@@ -154,6 +163,11 @@ public record ClusterSpec(
   /** In the file's order; may be empty. */
   public List<NodeSpec> workers() {
     return nodes.stream().filter(node -> !node.isMaster()).toList();
+  }
+
+  /** Whether the cluster file lists this built-in add-on. */
+  public boolean has(BuiltInAddon addon) {
+    return addons.stream().anyMatch(one -> one.builtIn().equals(Optional.of(addon)));
   }
 
   public Optional<NodeSpec> node(NodeName name) {

@@ -221,7 +221,8 @@ public final class ClusterReader {
             etcd.backup(),
             upgrade,
             delivery,
-            security));
+            security,
+            List.of()));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

@@ -1,0 +1,47 @@
+package dev.mainstay.bundle.addons;
+
+import dev.mainstay.model.addons.AddonSource;
+import dev.mainstay.model.Architecture;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.BundleException;
+import dev.mainstay.model.ClusterSpec;
+import java.util.Map;
+import java.util.Optional;
+import java.nio.file.Path;
+/**
+ * Provides the files that add-ons need on the control machine. A method answers from the cache
+ * within milliseconds and without network access if it has provided the same thing before. Each
+ * throws {@link BundleException} if it cannot provide its result.
+ */
+public interface AddonSupply {
+  /** A Helm binary that runs on the control machine. */
+  Path helm() throws InterruptedException;
+
+  /** The chart as an archive. */
+  Path chart(String key, AddonSource.RemoteChart chart) throws InterruptedException;
+
+  /** The manifest file, with its digest verified. */
+  Path manifests(String key, AddonSource.RemoteManifests manifests) throws InterruptedException;
+
+  /**
+   * {@code bundle} together with the artifacts that the hosts of {@code spec} need for add-ons: those
+   * of {@link Pack#usedBy}, and the images that add-ons list. Covers each architecture of the bundle.
+   */
+  Bundle extend(Bundle bundle, ClusterSpec spec) throws InterruptedException;
+
+  /** What the control machine needs to know about a pack. */
+  PackContents contents(Pack pack, Architecture architecture) throws InterruptedException;
+
+  /**
+   * The parts of a pack that a chart refers to.
+   *
+   * @param images the reference of each image, by the short name that {@link Pack} gives it
+   * @param crds a YAML file with the pack's CustomResourceDefinitions and nothing else
+   * @param chart the pack's chart, as an archive or a directory
+   */
+  record PackContents(Map<String, String> images, Optional<Path> crds, Optional<Path> chart) {
+    public PackContents {
+      images = Map.copyOf(images);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package dev.mainstay.bundle.addons;
+
+import dev.mainstay.model.addons.AddonSource;
+import dev.mainstay.model.addons.AddonSpec;
+import dev.mainstay.model.addons.BuiltInAddon;
+import dev.mainstay.model.ClusterSpec;
+import java.util.EnumSet;
+import java.util.Set;
+/**
+ * Artifacts that only some clusters need. A pack is fetched or built when a cluster file first uses
+ * it. Its content does not depend on the Kubernetes version.
+ */
+public enum Pack {
+  /** The {@code helm} binary for masters. */
+  HELM,
+  /** The image {@code metrics-server}. */
+  METRICS_SERVER,
+  /** The images {@code local-path-provisioner} and {@code busybox}. */
+  LOCAL_STORAGE,
+  /** MetalLB's images {@code controller} and {@code speaker}, and its CRDs. */
+  LOAD_BALANCER,
+  /** The image {@code traefik}, and the CRDs of Traefik and of the Gateway API. */
+  INGRESS,
+  /** The image {@code kube-router}. */
+  NETWORK_POLICY,
+  /** Cilium's chart. */
+  CILIUM;
+
+  /** The packs that the cluster needs. */
+  public static Set<Pack> usedBy(ClusterSpec spec) {
+    Set<Pack> packs = EnumSet.noneOf(Pack.class);
+    for (AddonSpec addon : spec.addons()) {
+      if (!(addon.source() instanceof AddonSource.None)) {
+        packs.add(HELM);
+      }
+      addon.builtIn().map(Pack::of).ifPresent(packs::add);
+    }
+    return packs;
+  }
+
+  public static Pack of(BuiltInAddon addon) {
+    return switch (addon) {
+      case METRICS_SERVER -> METRICS_SERVER;
+      case LOCAL_STORAGE -> LOCAL_STORAGE;
+      case LOAD_BALANCER -> LOAD_BALANCER;
+      case INGRESS -> INGRESS;
+    };
+  }
+}

@@ -1,0 +1,48 @@
+package dev.mainstay.model.addons;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One entry of {@code addons}.
+ *
+ * @param name also the name of its Helm release
+ * @param namespace the namespace of its release, and of its objects that do not name one
+ * @param images the images to deliver to every node
+ * @param timeout how long to wait until its objects are ready
+ * @param ignoreDrift whether changes that others make to its objects are left alone
+ */
+public record AddonSpec(
+    String name,
+    String namespace,
+    AddonSource source,
+    ChartValues values,
+    List<ImageSource> images,
+    Duration timeout,
+    boolean ignoreDrift) {
+  public static final String DEFAULT_NAMESPACE = "default";
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
+
+  public AddonSpec {
+    images = List.copyOf(images);
+  }
+
+  /** An add-on with the default of every other key. */
+  public static AddonSpec of(String name, String namespace, AddonSource source) {
+    return new AddonSpec(
+        name, namespace, source, ChartValues.NONE, List.of(), DEFAULT_TIMEOUT, false);
+  }
+
+  /** Empty for the user's own add-ons. */
+  public Optional<BuiltInAddon> builtIn() {
+    return source instanceof AddonSource.BuiltIn builtIn
+        ? Optional.of(builtIn.addon())
+        : Optional.empty();
+  }
+
+  /** Its key in the cluster file, for messages. */
+  public String key() {
+    return "addons." + name;
+  }
+}

@@ -1,0 +1,29 @@
+package dev.mainstay.model.addons;
+
+import dev.mainstay.model.SecretSource;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The values for a chart. Helm parses them, so they are kept as text.
+ *
+ * @param file the values file
+ * @param inline the values in the cluster file as a YAML document; empty if there are none
+ * @param secrets values by their path, such as {@code auth.password}; they override the others
+ */
+public record ChartValues(Optional<Path> file, String inline, Map<String, SecretSource> secrets) {
+  public static final ChartValues NONE = new ChartValues(Optional.empty(), "", Map.of());
+
+  public ChartValues {
+    secrets = Collections.unmodifiableMap(new TreeMap<>(secrets));
+  }
+
+  /** Values often contain passwords, even outside of {@code secrets}. */
+  @Override
+  public String toString() {
+    return "***";
+  }
+}
