@@ -69,7 +69,7 @@ public record Address(String value) implements Comparable<Address> {
   }
 
   /** The 4 or 16 bytes, most significant first. */
-  byte[] bytes() {
+  public byte[] bytes() {
     return bytes(value).orElseThrow();
   }
 

@@ -1,13 +1,14 @@
 package dev.mainstay.bundle.addons;
 
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.Architecture;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleException;
+import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.addons.AddonSource;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
+
 /**
  * Provides the files that add-ons need on the control machine. A method answers from the cache
  * within milliseconds and without network access if it has provided the same thing before. Each
@@ -24,8 +25,9 @@ public interface AddonSupply {
   Path manifests(String key, AddonSource.RemoteManifests manifests) throws InterruptedException;
 
   /**
-   * {@code bundle} together with the artifacts that the hosts of {@code spec} need for add-ons: those
-   * of {@link Pack#usedBy}, and the images that add-ons list. Covers each architecture of the bundle.
+   * {@code bundle} together with the artifacts that the hosts of {@code spec} need for add-ons:
+   * those of {@link Pack#usedBy}, and the images that add-ons list. Covers each architecture of the
+   * bundle.
    */
   Bundle extend(Bundle bundle, ClusterSpec spec) throws InterruptedException;
 

@@ -1,11 +1,12 @@
 package dev.mainstay.bundle.addons;
 
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.addons.AddonSource;
 import dev.mainstay.model.addons.AddonSpec;
 import dev.mainstay.model.addons.BuiltInAddon;
-import dev.mainstay.model.ClusterSpec;
 import java.util.EnumSet;
 import java.util.Set;
+
 /**
  * Artifacts that only some clusters need. A pack is fetched or built when a cluster file first uses
  * it. Its content does not depend on the Kubernetes version.

@@ -1,6 +1,7 @@
 package dev.mainstay.model.addons;
 
 import dev.mainstay.model.UpstreamSpec.Login;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
