@@ -2,6 +2,7 @@ package dev.mainstay.model;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalInt;
 
 /**
@@ -12,6 +13,9 @@ import java.util.OptionalInt;
  *     NONE}
  * @param mtu the largest IP packet that passes between nodes, in bytes; empty if the MTU of the
  *     nodes' interfaces applies
+ * @param backend how flannel carries traffic between nodes; other plugins ignore it
+ * @param policies whether the cluster file asks for NetworkPolicies to be enforced
+ * @param hasKubeProxy false if the cluster file has {@code kubeProxy: none}
  */
 public record NetworkSpec(
     Networks pods,
@@ -19,7 +23,11 @@ public record NetworkSpec(
     String dnsDomain,
     Plugin plugin,
     List<Path> manifests,
-    OptionalInt mtu) {
+    OptionalInt mtu,
+    Backend backend,
+    boolean policies,
+    boolean hasKubeProxy,
+    DnsSpec dns) {
   public static final String DEFAULT_DNS_DOMAIN = "cluster.local";
   public static final Networks DEFAULT_PODS = Networks.parse("10.244.0.0/16").orElseThrow();
   public static final Networks DEFAULT_SERVICES = Networks.parse("10.96.0.0/12").orElseThrow();
@@ -32,6 +40,27 @@ public record NetworkSpec(
 
   public NetworkSpec {
     manifests = List.copyOf(manifests);
+  }
+
+  /** Networks with VXLAN, kube-proxy and kubeadm's DNS settings, and without NetworkPolicies. */
+  public NetworkSpec(
+      Networks pods,
+      Networks services,
+      String dnsDomain,
+      Plugin plugin,
+      List<Path> manifests,
+      OptionalInt mtu) {
+    this(
+        pods,
+        services,
+        dnsDomain,
+        plugin,
+        manifests,
+        mtu,
+        Backend.VXLAN,
+        false,
+        true,
+        DnsSpec.DEFAULT);
   }
 
   /** Networks that use the MTU of the nodes' interfaces. */
@@ -50,13 +79,37 @@ public record NetworkSpec(
     return pods.of(parameter.contains("ipv6") || parameter.contains("ip6")).isPresent();
   }
 
+  /** Whether Mainstay runs kube-router. Plugins other than flannel enforce policies themselves. */
+  public boolean hasPolicyController() {
+    return policies && plugin == Plugin.FLANNEL;
+  }
+
+  /** Whether the pod network is flannel with a VXLAN tunnel. */
+  public boolean usesFlannelVxlan() {
+    return plugin == Plugin.FLANNEL && backend == Backend.VXLAN;
+  }
+
   /** The network plugin that carries traffic between pods. */
   public enum Plugin {
     FLANNEL,
-    NONE;
+    NONE,
+    CILIUM;
 
     public String word() {
-      return this == FLANNEL ? "flannel" : "none";
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** How flannel carries traffic between nodes. */
+  public enum Backend {
+    /** A UDP tunnel, which works across routers. */
+    VXLAN,
+    /** Plain routes, which require all nodes to be on one layer 2 network. */
+    HOST_GW;
+
+    /** The name in the cluster file and in flannel's configuration. */
+    public String word() {
+      return this == VXLAN ? "vxlan" : "host-gw";
     }
   }
 }

@@ -107,7 +107,7 @@ final class RealClusterFilesTest {
         "network: {pods: 10.244.0.0/24} | flannel requires room for four nodes",
         "network: {plugin: none, pods: 10.244.0.0/26} | kubeadm requires room for one node's /24",
         "network: {plugin: none, manifests: [no.yaml]} | 4:37  network.manifests[0]:",
-        "network: {manifests: [cluster.yaml]} | apply them with `kubectl`",
+        "network: {manifests: [cluster.yaml]} | Move these manifests to `addons`",
         "network: {pods: 10.244.0.0/11} | Use 10.224.0.0/11.",
         "--- {name: other} | a second YAML document",
         "network: {mtu: 100} | from 576 to 65535",

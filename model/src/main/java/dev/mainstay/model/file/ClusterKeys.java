@@ -153,6 +153,7 @@ final class ClusterKeys {
           NodeKeys.MASTERS,
           NodeKeys.WORKERS,
           NetworkKeys.NETWORK,
+          DnsKeys.DNS,
           ComponentKeys.KUBELET,
           ComponentKeys.API_SERVER,
           ComponentKeys.CONTROLLER_MANAGER,

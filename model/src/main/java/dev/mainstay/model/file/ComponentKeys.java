@@ -68,12 +68,21 @@ final class ComponentKeys {
   static final Key<ClusterSpec> SCHEDULER = flagsOf(Controller.SCHEDULER);
 
   static final Key<ClusterSpec> KUBE_PROXY =
-      key("kubeProxy", Type.json("mapping", "object"), "Fields of the KubeProxyConfiguration.")
+      key(
+              "kubeProxy",
+              Type.either(Type.choice(List.of("none")), Type.json("mapping", "object")),
+              """
+              Fields of the KubeProxyConfiguration, or `none` for a cluster [without kube-proxy](../tasks/networks.md#run-without-kube-proxy).
+
+              Without kube-proxy, something else must implement Services. With `network.plugin: cilium`, Cilium does that.\
+              """)
           .example("kubeProxy: {mode: nftables}")
           .onChange(
               "kube-proxy validates the new configuration first. Its pods then restart, a few at a"
-                  + " time.")
-          .storedAs(spec -> new TreeMap<>(spec.settings().kubeProxy()));
+                  + " time. You cannot switch to or from `none`: `mainstay apply` refuses that"
+                  + " change.")
+          .storedAs(spec ->
+              spec.network().hasKubeProxy() ? new TreeMap<>(spec.settings().kubeProxy()) : "none");
 
   private static final List<Key<ComponentSettings.Proxy>> PROXY =
       List.of(

@@ -79,9 +79,7 @@ final class NetworkKeys {
                           """
                           The network plugin (CNI) that Mainstay installs.
 
-                          flannel connects all pods and **ignores NetworkPolicies**. If you need NetworkPolicies, set this key to `none` and provide another network plugin. You must decide before you create the cluster.
-
-                          If you choose `none` and do not list your plugin's manifests in `network.manifests`, Mainstay creates the cluster without a pod network. Until you install one, nodes stay NotReady and `mainstay status` reports a degraded cluster.\
+                          flannel needs no further settings. `cilium` installs Cilium's Helm chart. With `none`, you provide the network plugin: as an entry of `addons`, in `network.manifests`, or by hand after the cluster is created. Until it is installed, nodes stay NotReady and `mainstay status` reports a degraded cluster. See [Choose a pod network](../tasks/networks.md).\
                           """)
                       .byDefault(NetworkSpec.Plugin.FLANNEL.word())
                       .elsewhereCalled("cni", "provider")
@@ -103,14 +101,45 @@ final class NetworkKeys {
                           Type.integer(576, 65_535),
                           "The MTU of the network between the nodes: the size in bytes of the"
                               + " largest IP packet that it can carry. Pods get a smaller MTU, to"
-                              + " leave room for flannel's headers. With IPv6, the value must be at"
-                              + " least 1350.")
+                              + " leave room for the VXLAN headers. With `backend: host-gw`, pods"
+                              + " get the full MTU. With IPv6, the value must be at least 1350, or"
+                              + " 1280 with `host-gw`.")
                       .defaultRule("The MTU of the nodes' interfaces.")
                       .example("network: {mtu: 1400}")
                       .onChange(
                           "flannel restarts. Your running pods get the new MTU and do not need to"
                               + " restart.")
-                      .storedAs(spec -> spec.network().mtu().stream().boxed().findFirst())));
+                      .storedAs(spec -> spec.network().mtu().stream().boxed().findFirst()),
+                  key(
+                          "backend",
+                          Type.choice(
+                              Stream.of(NetworkSpec.Backend.values())
+                                  .map(NetworkSpec.Backend::word)
+                                  .toList()),
+                          "How flannel carries traffic between nodes. `vxlan` uses a tunnel on UDP"
+                              + " port 8472 and works across routers. `host-gw` uses plain routes"
+                              + " without a tunnel, and requires all nodes to be on one layer 2"
+                              + " network.")
+                      .byDefault(NetworkSpec.Backend.VXLAN.word())
+                      .example("network: {backend: host-gw}")
+                      .onChange(ClusterKeys.IMMUTABLE)
+                      .storedAs(spec -> spec.network().backend().word()),
+                  key(
+                          "policies",
+                          Type.BOOLEAN,
+                          """
+                          Whether [NetworkPolicies are enforced](../tasks/network-policies.md). flannel ignores them, so with `true` Mainstay runs the policy controller of kube-router on every node.
+
+                          The key has no effect with other network plugins. Cilium always enforces NetworkPolicies. With `plugin: none`, enforcement is up to your plugin.\
+                          """)
+                      .byDefault(false)
+                      .defaultRule("`mainstay init` writes `true`.")
+                      .elsewhereCalled("networkpolicy", "networkpolicies")
+                      .example("network: {policies: true}")
+                      .onChange(
+                          "Mainstay installs the controller, or removes the controller and its"
+                              + " firewall rules. Pods keep running.")
+                      .storedAs(spec -> spec.network().policies())));
 
   private NetworkKeys() {}
 }

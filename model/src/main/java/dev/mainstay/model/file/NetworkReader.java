@@ -21,7 +21,9 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
  * Reads the {@code network} key. The pod and Service networks must not overlap each other or
@@ -30,7 +32,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 final class NetworkReader {
 
   // IPv6 requires 1280 bytes inside the tunnel, and VXLAN over IPv6 adds 70
-  private static final int SMALLEST_IPV6_MTU = 1350;
+  private static final int SMALLEST_IPV6_MTU = 1280;
+  private static final int SMALLEST_IPV6_TUNNEL_MTU = 1350;
 
   /**
    * The prefix lengths that a network may have, according to kubeadm's PodSubnetNodeMaskMaxDiff,
@@ -99,14 +102,15 @@ final class NetworkReader {
       String word = yaml.text(value).orElse("flannel");
       switch (word) {
         case "flannel" -> plugin = NetworkSpec.Plugin.FLANNEL;
+        case "cilium" -> plugin = NetworkSpec.Plugin.CILIUM;
         case "none" -> plugin = NetworkSpec.Plugin.NONE;
         default ->
             yaml.error(
                 ClusterFileError.INVALID_VALUE,
                 value,
                 "\"" + word + "\" is not a supported network plugin",
-                "Use `flannel`. For another pod network, use `none` and list that network's"
-                    + " manifests in network.manifests.");
+                "Use `flannel` or `cilium`. For another pod network, use `none` and list its chart"
+                    + " or manifests under `addons`.");
       }
     }
     for (Value value : its.get("manifests").stream().toList()) {
@@ -125,9 +129,9 @@ final class NetworkReader {
         yaml.error(
             ClusterFileError.MANIFESTS_NEED_PLUGIN_NONE,
             value,
-            "this key is only for a pod network that replaces flannel, and requires `plugin: none`",
-            "If these manifests install a pod network, set network.plugin to none. Otherwise,"
-                + " remove them here and apply them with `kubectl`.");
+            "this key is only for a pod network that you provide, and requires `plugin: none`",
+            "Move these manifests to `addons`, as in `addons: {mine: {manifests: PATH}}`. Set"
+                + " network.plugin to none only if they install a pod network.");
       }
     }
     if (isRead) {
@@ -148,10 +152,86 @@ final class NetworkReader {
       }
       dnsDomain = text;
     }
+    NetworkSpec.Backend backend = backend(its, plugin);
+    int smallestIpv6Mtu =
+        backend == NetworkSpec.Backend.HOST_GW ? SMALLEST_IPV6_MTU : SMALLEST_IPV6_TUNNEL_MTU;
     OptionalInt mtu =
-        (pods.of(true).isPresent() ? its.number("mtu", SMALLEST_IPV6_MTU) : its.number("mtu"))
+        (pods.of(true).isPresent() ? its.number("mtu", smallestIpv6Mtu) : its.number("mtu"))
             .stream().mapToInt(Integer::intValue).findFirst();
-    return new NetworkSpec(pods, services, dnsDomain, plugin, manifests, mtu);
+    return new NetworkSpec(
+        pods,
+        services,
+        dnsDomain,
+        plugin,
+        manifests,
+        mtu,
+        backend,
+        policies(its, plugin),
+        hasKubeProxy(entries, plugin),
+        new DnsReader(yaml, dnsDomain, services).read(entries));
+  }
+
+  /**
+   * Whether {@code value} is a scalar such as {@code none}, as opposed to a mapping of settings.
+   */
+  static boolean isWord(Value value) {
+    return value.node() instanceof ScalarNode scalar && !scalar.getTag().equals(Tag.NULL);
+  }
+
+  private NetworkSpec.Backend backend(Section its, NetworkSpec.Plugin plugin) {
+    Optional<String> word = its.text("backend");
+    if (word.isPresent() && plugin != NetworkSpec.Plugin.FLANNEL) {
+      yaml.error(
+          ClusterFileError.KEY_NEEDS_FLANNEL,
+          its.get("backend").orElseThrow(),
+          "this key configures flannel, but the network plugin is " + plugin.word(),
+          "Remove the key.");
+    }
+    return word.equals(Optional.of(NetworkSpec.Backend.HOST_GW.word()))
+        ? NetworkSpec.Backend.HOST_GW
+        : NetworkSpec.Backend.VXLAN;
+  }
+
+  private boolean policies(Section its, NetworkSpec.Plugin plugin) {
+    Optional<Boolean> policies = its.bool("policies");
+    if (plugin == NetworkSpec.Plugin.NONE && policies.orElse(false)) {
+      yaml.warning(
+          ClusterFileError.KEY_NEEDS_FLANNEL,
+          its.get("policies").orElseThrow(),
+          "Mainstay does not enforce NetworkPolicies with `plugin: none`",
+          "Remove the key, and make sure that your network plugin enforces them.");
+    } else if (plugin == NetworkSpec.Plugin.CILIUM && !policies.orElse(true)) {
+      yaml.warning(
+          ClusterFileError.KEY_NEEDS_FLANNEL,
+          its.get("policies").orElseThrow(),
+          "Cilium enforces NetworkPolicies regardless of this key",
+          "Remove the key.");
+    }
+    return policies.orElse(false);
+  }
+
+  private boolean hasKubeProxy(Section entries, NetworkSpec.Plugin plugin) {
+    Optional<Value> value = entries.get("kubeProxy").filter(NetworkReader::isWord);
+    if (value.isEmpty()) {
+      return true;
+    }
+    if (!yaml.text(value.get()).equals(Optional.of("none"))) {
+      yaml.error(
+          ClusterFileError.WRONG_VALUE_TYPE,
+          value.get(),
+          "must be `none` or a mapping, not " + YamlFile.shown(value.get().node()),
+          "Use `kubeProxy: none` to run without kube-proxy, or settings such as `kubeProxy: {mode:"
+              + " nftables}`.");
+    } else if (plugin == NetworkSpec.Plugin.FLANNEL) {
+      yaml.warning(
+          ClusterFileError.NO_SERVICE_PROXY,
+          value.get(),
+          "flannel does not implement Services, so Services and cluster DNS need a replacement for"
+              + " kube-proxy",
+          "Install a service proxy, for example under `addons`. Otherwise, remove this key or use"
+              + " `network.plugin: cilium` before you create the cluster.");
+    }
+    return false;
   }
 
   private static Networks usual(String key, Networks like) {
@@ -276,8 +356,8 @@ final class NetworkReader {
                   ? "kubeadm requires at least 10 Service addresses"
                   : plugin == NetworkSpec.Plugin.NONE
                       ? "kubeadm requires room for one node's /" + nodePrefix(cidr)
-                      : "flannel requires room for four nodes with a /%d each"
-                          .formatted(nodePrefix(cidr));
+                      : "%s requires room for four nodes with a /%d each"
+                          .formatted(plugin.word(), nodePrefix(cidr));
           yaml.error(
               ClusterFileError.NETWORK_SIZE_UNSUPPORTED,
               value,

@@ -72,7 +72,11 @@ final class SettingsReader {
             .map(value -> new ApiServerFlags(yaml, path, isOnDisk).read(value, managed.apiServer()))
             .orElse(new ApiServerFlags.Flags(Map.of(), Map.of()));
     Map<String, Object> kubeProxy =
-        entries.get("kubeProxy").map(value -> kubeProxy(value, version)).orElse(Map.of());
+        entries
+            .get("kubeProxy")
+            .filter(value -> !NetworkReader.isWord(value))
+            .map(value -> kubeProxy(value, version))
+            .orElse(Map.of());
     Map<String, List<String>> mirrors = new HashMap<>();
     Section containerd = entries.section("containerd");
     Optional<ComponentSettings.Proxy> proxy =
