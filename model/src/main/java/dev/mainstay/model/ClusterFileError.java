@@ -2,6 +2,8 @@ package dev.mainstay.model;
 
 /** Error codes for problems in the cluster file and in the files that it refers to. */
 public enum ClusterFileError implements ErrorCode {
+  UNKNOWN_ADDON,
+  ADDON_KEY_MISPLACED,
   BUCKET_NEEDS_RECIPIENT,
   INVALID_BACKUP_RECIPIENT,
   PROFILE_CONFLICT,

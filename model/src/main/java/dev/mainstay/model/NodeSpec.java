@@ -36,4 +36,12 @@ public record NodeSpec(NodeName name, Role role, Address address, SshSpec ssh, N
   public boolean isMaster() {
     return role == Role.MASTER;
   }
+
+  /** Whether the cluster file leaves the node without taints that keep ordinary pods away. */
+  public boolean isSchedulable() {
+    return marks
+        .taints()
+        .map(taints -> taints.stream().allMatch(taint -> taint.endsWith(":PreferNoSchedule")))
+        .orElse(!isMaster());
+  }
 }

@@ -24,6 +24,9 @@ public record AddonSpec(
   public static final String DEFAULT_NAMESPACE = "default";
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
+  /** The name of the add-on that {@code network.plugin: cilium} implies. */
+  public static final String CILIUM = "cilium";
+
   public AddonSpec {
     images = List.copyOf(images);
   }

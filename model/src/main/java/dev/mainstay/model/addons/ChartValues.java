@@ -3,9 +3,11 @@ package dev.mainstay.model.addons;
 import dev.mainstay.model.SecretSource;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The values for a chart. Helm parses them, so they are kept as text.
@@ -21,9 +23,14 @@ public record ChartValues(Optional<Path> file, String inline, Map<String, Secret
     secrets = Collections.unmodifiableMap(new TreeMap<>(secrets));
   }
 
+  /** The keys that a path of {@link #secrets} consists of. */
+  public static List<String> parts(String path) {
+    return Stream.of(path.split("(?<!\\\\)\\.", -1)).map(part -> part.replace("\\.", ".")).toList();
+  }
+
   /** Values often contain passwords, even outside of {@code secrets}. */
   @Override
   public String toString() {
-    return "***";
+    return "ChartValues[" + file + ", " + inline.length() + " characters, " + secrets + "]";
   }
 }

@@ -167,7 +167,8 @@ final class ClusterKeys {
           DeliveryKeys.ARTIFACT_MIRROR,
           DeliveryKeys.UPSTREAM,
           SecurityKeys.SECRETS,
-          SecurityKeys.PROFILE);
+          SecurityKeys.PROFILE,
+          AddonKeys.ADDONS);
 
   private ClusterKeys() {}
 }

@@ -25,6 +25,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.UpgradeSpec;
 import dev.mainstay.model.UserPath;
+import dev.mainstay.model.addons.AddonSpec;
 import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
@@ -203,6 +204,9 @@ public final class ClusterReader {
     UpgradeSpec upgrade = upgrade(entries);
     DeliverySpec delivery = new DeliveryReader(yaml, this::path).read(entries);
     SecuritySpec security = new SecurityReader(yaml).read(entries);
+    List<AddonSpec> addons =
+        new AddonsReader(yaml, new AddonFields(yaml, this::path, source.isOnDisk()), nodes, network)
+            .read(entries);
     nodesReader.refuseLoopback(nodes);
     domain.ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
@@ -222,7 +226,7 @@ public final class ClusterReader {
             upgrade,
             delivery,
             security,
-            List.of()));
+            addons));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

@@ -33,6 +33,11 @@ final class Section {
         yaml.entries(mapping, names, YamlFile.listOf(names), name -> equivalent(name, keys)));
   }
 
+  /** A mapping that sets none of {@code keys}. */
+  static Section empty(YamlFile yaml, List<? extends Key<?>> keys) {
+    return new Section(yaml, keys, Map.of());
+  }
+
   /** Treats {@code value} as the short form of a mapping that sets only the key {@code name}. */
   static Section shorthand(YamlFile yaml, String name, Value value, List<? extends Key<?>> keys) {
     return new Section(yaml, keys, Map.of(name, value));
@@ -79,9 +84,7 @@ final class Section {
   /** The nested section; empty if the file omits it. Each call reports its problems again. */
   Section section(String name) {
     List<Key<?>> nested = key(name).type().keys();
-    return get(name)
-        .map(value -> of(yaml, value, nested))
-        .orElseGet(() -> new Section(yaml, nested, Map.of()));
+    return get(name).map(value -> of(yaml, value, nested)).orElseGet(() -> empty(yaml, nested));
   }
 
   /** The string; empty if it is not set, or after reporting that the declared type rejects it. */

@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Present;
+import org.snakeyaml.engine.v2.api.lowlevel.Serialize;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.JsonSchema;
@@ -42,6 +45,17 @@ public final class KubernetesYaml {
   public static String of(Map<String, Object> document) {
     // a new one each time: it remembers what it writes, and steps of several hosts write at once
     return new Dump(SETTINGS).dumpToString(document);
+  }
+
+  /**
+   * {@code node} as a document of its own. Each scalar keeps its quoting, so Kubernetes and Helm
+   * read it exactly as they would read it in a separate file.
+   */
+  public static String verbatim(Node node) {
+    DumpSettings settings =
+        DumpSettings.builder().setSchema(new JsonSchema()).setWidth(Integer.MAX_VALUE).build();
+    return new Present(settings)
+        .emitToString(new Serialize(settings).serializeOne(node).iterator());
   }
 
   /** Whether Kubernetes reads {@code scalar} as text where it is written without quotes. */

@@ -1,0 +1,126 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.UpstreamSpec.Login;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reads the kinds of values that several keys of an add-on share: paths, URLs and logins. */
+final class AddonFields {
+  private final YamlFile yaml;
+  private final Function<String, Path> paths;
+  private final boolean isOnDisk;
+  private final SecretReader secrets;
+
+  /** {@code isOnDisk} says whether the files that the cluster file names must exist. */
+  AddonFields(YamlFile yaml, Function<String, Path> paths, boolean isOnDisk) {
+    this.yaml = yaml;
+    this.paths = paths;
+    this.isOnDisk = isOnDisk;
+    this.secrets = new SecretReader(yaml, paths);
+  }
+
+  /** The path of a regular file. */
+  Optional<Path> file(Value value) {
+    Optional<Path> path = path(value, "");
+    if (isOnDisk && path.filter(Files::isDirectory).isPresent()) {
+      yaml.error(
+          ClusterFileError.REFERENCED_FILE_UNUSABLE,
+          value,
+          path.get() + " is a directory",
+          "Specify a file.");
+    }
+    return path;
+  }
+
+  /** The path of a file or a directory. {@code hint} is added to the advice if it is missing. */
+  Optional<Path> path(Value value, String hint) {
+    Optional<String> text = yaml.text(value);
+    if (text.filter(String::isBlank).isPresent()) {
+      yaml.error(ClusterFileError.INVALID_VALUE, value, "must not be empty", "Specify a path.");
+      return Optional.empty();
+    }
+    Optional<Path> path = text.map(paths);
+    if (isOnDisk && path.isPresent() && !Files.exists(path.get())) {
+      yaml.error(
+          ClusterFileError.REFERENCED_FILE_UNUSABLE,
+          value,
+          path.get() + " does not exist",
+          "Paths are relative to the cluster file." + hint);
+    }
+    return path;
+  }
+
+  /**
+   * A URL whose scheme matches {@code schemes}. A problem does not quote it, as it may be secret.
+   */
+  Optional<URI> url(Value value, String schemes, String example) {
+    Optional<String> text = yaml.text(value);
+    if (text.filter(url -> url.matches("\\w+://[^/]*@.*")).isPresent()) {
+      yaml.error(
+          ClusterFileError.CREDENTIALS_IN_URL,
+          value,
+          "the URL must not contain credentials",
+          "For a chart, use the keys `username` and `password` instead.");
+      return Optional.empty();
+    }
+    Optional<URI> url =
+        text.filter(it -> it.matches("(" + schemes + ")://[^#]+")).flatMap(AddonFields::parse);
+    if (text.isPresent() && url.isEmpty()) {
+      yaml.error(
+          ClusterFileError.INVALID_URL,
+          value,
+          "is not a valid URL",
+          "Use a URL such as " + example + ".");
+    }
+    return url;
+  }
+
+  Optional<SecretSource> secret(Value value) {
+    return secrets.read(value);
+  }
+
+  /** The keys {@code username} and {@code password} of {@code mapping}. */
+  Optional<Login> login(Value mapping, Section entries) {
+    if (entries.has("username") != entries.has("password")) {
+      yaml.error(
+          ClusterFileError.MISSING_KEY,
+          mapping,
+          "needs both username and password, or neither",
+          "Set both, for example `username: ci, password: {env: REGISTRY_PASSWORD}`.");
+    }
+    Optional<String> username = entries.text("username");
+    return entries
+        .get("password")
+        .flatMap(secrets::read)
+        .flatMap(password -> username.map(name -> new Login(name, password)));
+  }
+
+  /** The entry {@code key} of {@code mapping}, or a problem that suggests {@code example}. */
+  Optional<Value> required(Value mapping, Section entries, String key, String example) {
+    if (!entries.has(key)) {
+      yaml.error(
+          ClusterFileError.MISSING_KEY,
+          mapping,
+          key + " is missing",
+          "Add the key, for example `" + key + ": " + example + "`.");
+    }
+    return entries.get(key);
+  }
+
+  private static Optional<URI> parse(String text) {
+    try {
+      return Optional.of(new URI(text))
+          .filter(url -> url.getHost() != null && url.getPort() <= 65535);
+    } catch (URISyntaxException malformed) {
+      return Optional.empty();
+    }
+  }
+}

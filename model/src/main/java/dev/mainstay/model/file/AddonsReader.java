@@ -1,0 +1,194 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.UpstreamSpec;
+import dev.mainstay.model.addons.AddonSource;
+import dev.mainstay.model.addons.AddonSpec;
+import dev.mainstay.model.addons.ChartValues;
+import dev.mainstay.model.addons.ImageSource;
+import dev.mainstay.model.yaml.KubernetesYaml;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/** Reads {@code addons}. */
+final class AddonsReader {
+  /** Helm's limit for the name of a release. */
+  private static final int MAX_NAME_LENGTH = 53;
+
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
+  private static final Pattern IMAGE =
+      Pattern.compile(
+          "([\\w.-]+(:\\d+)?/)?[a-z0-9][a-z0-9._/-]*(?=[:@])(:\\w[\\w.-]{0,127})?(@sha256:[0-9a-f]{64})?");
+
+  private final YamlFile yaml;
+  private final AddonFields fields;
+  private final List<NodeSpec> nodes;
+  private final NetworkSpec network;
+
+  AddonsReader(YamlFile yaml, AddonFields fields, List<NodeSpec> nodes, NetworkSpec network) {
+    this.yaml = yaml;
+    this.fields = fields;
+    this.nodes = nodes;
+    this.network = network;
+  }
+
+  /** The add-ons of the file whose top level is {@code top}, in file order. */
+  List<AddonSpec> read(Section top) {
+    List<AddonSpec> addons = new ArrayList<>();
+    top.get("addons")
+        .filter(value -> !isNull(value))
+        .map(yaml::entries)
+        .orElse(Map.of())
+        .forEach((name, value) -> addon(name, value).ifPresent(addons::add));
+    return addons;
+  }
+
+  private static boolean isNull(Value value) {
+    return value.node().getTag().equals(Tag.NULL);
+  }
+
+  private Optional<AddonSpec> addon(String name, Value value) {
+    if (!isNull(value) && !(value.node() instanceof MappingNode)) {
+      yaml.error(
+          ClusterFileError.WRONG_VALUE_TYPE,
+          value,
+          "must be a mapping (key: value)",
+          "To install a built-in add-on, write `"
+              + name
+              + ": {}`. To leave an add-on out, delete its entry.");
+      return Optional.empty();
+    }
+    Section entries =
+        isNull(value)
+            ? Section.empty(yaml, AddonKeys.ADDON)
+            : Section.of(yaml, value, AddonKeys.ADDON);
+    checkName(name, value, entries);
+    Optional<AddonSource> source =
+        new AddonSourceReader(yaml, fields, nodes, network).read(name, value, entries);
+    String namespace = entries.text("namespace").orElse(AddonSpec.DEFAULT_NAMESPACE);
+    ChartValues values = values(entries);
+    List<ImageSource> images =
+        entries.get("images").map(yaml::items).orElse(List.of()).stream()
+            .flatMap(item -> image(item).stream())
+            .toList();
+    Duration timeout = timeout(entries);
+    boolean ignoreDrift = entries.bool("ignoreDrift").orElse(false);
+    return source.map(from ->
+        new AddonSpec(
+            name,
+            from instanceof AddonSource.BuiltIn builtIn ? builtIn.addon().namespace() : namespace,
+            from,
+            values,
+            images,
+            timeout,
+            ignoreDrift));
+  }
+
+  private void checkName(String name, Value value, Section entries) {
+    if (!NodeName.isValid(name) || name.length() > MAX_NAME_LENGTH) {
+      yaml.error(
+          ClusterFileError.INVALID_NAME,
+          value,
+          "\"" + name + "\" is not a valid name for an add-on",
+          "Use at most " + MAX_NAME_LENGTH + " lower-case letters, digits and hyphens.");
+    } else if (nodes.stream().anyMatch(node -> node.name().value().equals(name))) {
+      yaml.error(
+          ClusterFileError.INVALID_NAME,
+          value,
+          "a node has the same name",
+          "Give the add-on another name, because `--remove` accepts the names of both nodes and"
+              + " add-ons.");
+    } else if (name.equals(AddonSpec.CILIUM)
+        && network.plugin() == NetworkSpec.Plugin.CILIUM
+        && (entries.has("chart") || entries.has("manifests"))) {
+      yaml.error(
+          ClusterFileError.INVALID_NAME,
+          value,
+          "`network.plugin: cilium` already installs an add-on with this name",
+          "To change Cilium's settings, keep only `values` here. To install your own chart instead,"
+              + " set `network.plugin` to `none`.");
+    }
+  }
+
+  private ChartValues values(Section entries) {
+    Optional<Value> value = entries.get("values").filter(it -> !isNull(it));
+    Optional<Value> inline = value.filter(it -> it.node() instanceof MappingNode);
+    Map<String, SecretSource> secrets = new HashMap<>();
+    Map<String, Value> paths = entries.get("secretValues").map(yaml::entries).orElse(Map.of());
+    paths.forEach((path, secret) -> {
+      if (ChartValues.parts(path).contains("")
+          || paths.keySet().stream().anyMatch(other -> other.startsWith(path + "."))) {
+        yaml.error(
+            ClusterFileError.INVALID_VALUE,
+            secret,
+            "is not the path of a single value",
+            "Use a path such as auth.password. One path must not contain another.");
+      }
+      fields.secret(secret).ifPresent(source -> secrets.put(path, source));
+    });
+    return new ChartValues(
+        inline.isPresent() ? Optional.empty() : value.flatMap(fields::file),
+        inline.map(it -> KubernetesYaml.verbatim(it.node())).orElse(""),
+        secrets);
+  }
+
+  private Optional<ImageSource> image(Value value) {
+    if (value.node() instanceof MappingNode) {
+      Section entries = Section.of(yaml, value, AddonKeys.PRIVATE_IMAGE);
+      Optional<UpstreamSpec.Login> login = fields.login(value, entries);
+      return fields
+          .required(value, entries, "image", "registry.example.com/web:1.2")
+          .flatMap(this::reference)
+          .map(reference -> new ImageSource.Reference(reference, login));
+    }
+    return yaml.text(value)
+        .flatMap(text ->
+            text.matches(".*\\.(tar|tar\\.gz|tgz)")
+                ? fields.file(value).map(ImageSource.Archive::new)
+                : reference(value)
+                    .map(reference -> new ImageSource.Reference(reference, Optional.empty())));
+  }
+
+  private Optional<String> reference(Value value) {
+    Optional<String> text = yaml.text(value);
+    if (text.isPresent() && !IMAGE.matcher(text.get()).matches()) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          value,
+          "is not an image reference with a tag or a digest",
+          "Use a reference such as nginx:1.29. The name of an image archive must end in .tar,"
+              + " .tar.gz or .tgz.");
+      return Optional.empty();
+    }
+    return text;
+  }
+
+  private Duration timeout(Section entries) {
+    Optional<String> text = entries.text("timeout");
+    Optional<Duration> timeout =
+        text.flatMap(GoDuration::parse)
+            .filter(it -> it.isPositive() && it.compareTo(MAX_TIMEOUT) <= 0);
+    if (text.isPresent() && timeout.isEmpty()) {
+      yaml.error(
+          ClusterFileError.INVALID_DURATION,
+          entries.get("timeout").orElseThrow(),
+          "must be between 1s and 24h",
+          "Use a value such as 90s or 15m.");
+    }
+    return timeout.orElse(AddonSpec.DEFAULT_TIMEOUT);
+  }
+}
