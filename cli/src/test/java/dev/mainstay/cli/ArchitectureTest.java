@@ -128,6 +128,9 @@ final class ArchitectureTest {
           Map.entry("proxy", List.of("hosts", "remote")),
           Map.entry("upkeep", List.of("hosts", "remote")),
           Map.entry("plan", List.of("observe", "hosts", "remote")),
+          Map.entry("objects", List.of()),
+          Map.entry("builtin", List.of()),
+          Map.entry("charts", List.of("builtin", "objects", "plan", "observe", "hosts", "remote")),
           Map.entry("bucket", List.of("remote")),
           Map.entry("etcd", List.of("bucket", "plan", "observe", "hosts", "remote")),
           Map.entry("stored", List.of("observe", "hosts", "remote")),
@@ -150,6 +153,7 @@ final class ArchitectureTest {
           Map.entry(
               "changes",
               List.of(
+                  "charts",
                   "secrets",
                   "upgrade",
                   "nodes",
@@ -166,6 +170,7 @@ final class ArchitectureTest {
           Map.entry(
               "status",
               List.of(
+                  "charts",
                   "upkeep",
                   "secrets",
                   "access",

@@ -25,6 +25,13 @@ final class ScriptsTest {
   private static final Set<String> WITHOUT_STEP_LOCK =
       Set.of(
           "drill/follow",
+          "charts/dry-run",
+          "charts/local-volumes",
+          "charts/objects",
+          "charts/releases",
+          "charts/survey",
+          "charts/trouble",
+
           // it must come through, whatever holds the lock
           "drill/heal",
           "access/admin-conf",

@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * What an apply does in addition to making the cluster match its cluster file.
  *
  * @param options nodes to replace or reboot, and the drain timeout
- * @param removable nodes that may be removed even if no person reviews the plan
+ * @param removable the names of the nodes and add-ons that may be removed even if no person reviews
+ *     the plan
  * @param only the phases, or groups of phases, to run; empty for all
  */
 public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, List<String> only) {

@@ -23,8 +23,8 @@ public final class ApplyCommand implements Callable<Integer> {
       names = "--remove",
       paramLabel = "NAME",
       description =
-          "Confirm the removal of node NAME, which you have deleted from the cluster file. Can be"
-              + " repeated.")
+          "Confirm the removal of the node or add-on NAME, which you have deleted from the cluster"
+              + " file. Can be repeated.")
   List<String> remove = List.of();
 
   private final Session session;

@@ -43,6 +43,11 @@ public final class PlanText {
         text.append("  ")
             .append(who.isEmpty() ? "" : who + ": ")
             .append(line(steps.getFirst(), usual));
+        steps
+            .getFirst()
+            .action()
+            .diff()
+            .forEach(line -> text.append("      ").append(line).append('\n'));
       }
     }
     return text + Counts.of(plan.steps().size(), "step");

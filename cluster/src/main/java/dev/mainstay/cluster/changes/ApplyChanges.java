@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.charts.PlanCharts;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.cluster.nodes.KnownLogins;
@@ -12,6 +13,7 @@ import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes the cluster match the cluster file, with the same rules for every front end.
@@ -67,7 +70,8 @@ public final class ApplyChanges {
   /**
    * The options of a run that are not part of the cluster file.
    *
-   * @param removable nodes that may be removed even if the plan is not shown
+   * @param removable the names of the nodes and add-ons that may be removed even if the plan is not
+   *     shown
    * @param planIsShown whether a person sees and confirms the plan before it runs
    * @param only the phases to run, as in {@link Changes#only}; empty for all phases
    */
@@ -107,7 +111,17 @@ public final class ApplyChanges {
   /** Plans without taking the lock, for a caller that only shows the plan. */
   public Changes plan(ClusterSpec spec, PlanChanges.BundleSource bundle, Request request)
       throws InterruptedException {
-    return new PlanChanges(hosts, clock, ClusterIds::generate, new KnownLogins(home.logins()).all())
+    boolean includesAddons =
+        request.only().isEmpty()
+            || request.only().stream()
+                .anyMatch(phase ->
+                    Phase.isIn(PlanCharts.INSTALL, phase) || Phase.isIn(PlanCharts.REMOVE, phase));
+    return new PlanChanges(
+            hosts,
+            clock,
+            ClusterIds::generate,
+            new KnownLogins(home.logins()).all(),
+            includesAddons)
         .plan(spec, bundle, request.wishes())
         .only(request.only());
   }
@@ -136,7 +150,7 @@ public final class ApplyChanges {
     try {
       KnownLogins logins = new KnownLogins(home.logins());
       Changes changes = plan(spec, bundle, request);
-      refuseUnnamed(changes.removed(), request);
+      refuseUnnamed(changes, request);
       refuseEarlyReboot(spec, changes, request);
       if (request.only().isEmpty()) {
         // a way that is begun is to be gone to its end
@@ -167,19 +181,30 @@ public final class ApplyChanges {
     }
   }
 
-  /** Nobody loses a node because a line was lost from a file. */
-  private static void refuseUnnamed(List<NodeName> removed, Request request) {
-    List<NodeName> unnamed =
-        removed.stream().filter(name -> !request.removable().contains(name)).toList();
+  /** Nobody loses a node or an add-on because a line was lost from a file. */
+  private static void refuseUnnamed(Changes changes, Request request) {
+    List<String> removed =
+        Stream.concat(
+                changes.removed().stream().map(NodeName::value), changes.removedAddons().stream())
+            .distinct()
+            .toList();
+    Set<String> named =
+        request.removable().stream().map(NodeName::value).collect(Collectors.toSet());
+    List<String> unnamed = removed.stream().filter(name -> !named.contains(name)).toList();
     if (!unnamed.isEmpty() && !request.planIsShown()) {
+      String kinds =
+          changes.removedAddons().isEmpty()
+              ? "nodes"
+              : changes.removed().isEmpty() ? "add-ons" : "nodes and add-ons";
       throw new Failure.Refused(
           ChangeError.REMOVAL_NOT_CONFIRMED,
-          unnamed.stream().map(NodeName::value).collect(Collectors.joining(", "))
-              + ": in the cluster but not in the cluster file",
+          String.join(", ", unnamed) + ": in the cluster but not in the cluster file",
           Message.of(
               "Nothing was changed. With `--yes` or without a terminal, Mainstay removes only the"
-                  + " nodes that you name. To remove these nodes, run %s. To keep them, add them"
+                  + " %s that you name. To remove these %s, run %s. To keep them, add them"
                   + " back to the cluster file.",
+              kinds,
+              kinds,
               mainstay(
                   removed.stream()
                       .map(name -> "--remove " + name)
@@ -228,6 +253,7 @@ public final class ApplyChanges {
           removable.removeIf(name -> name.value().equals(step.node()));
         }
       }
+      removable.removeIf(name -> changes.removedAddons().contains(name.value()));
       if (!changes.isOfRepairs()) {
         replaced.clear();
       }
@@ -242,7 +268,8 @@ public final class ApplyChanges {
     /** Nodes that the request would remove, and that are neither in the file nor in the cluster. */
     public List<NodeName> unknown() {
       return request.removable().stream()
-          .filter(name -> !changes.removed().contains(name))
+          .filter(name ->
+              !changes.removed().contains(name) && !changes.removedAddons().contains(name.value()))
           .sorted()
           .toList();
     }

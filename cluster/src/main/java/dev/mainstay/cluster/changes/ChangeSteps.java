@@ -4,6 +4,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.AddonSteps;
 import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.certificates.CertificateSteps;
+import dev.mainstay.cluster.charts.ChartSteps;
 import dev.mainstay.cluster.lock.Relock;
 import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -31,6 +32,7 @@ public final class ChangeSteps implements StepRunner<Action> {
   private final HostSteps hosts;
   private final NodeSteps nodes;
   private final AddonSteps addons;
+  private final ChartSteps charts;
   private final CertificateSteps certificates;
   private final UpgradeSteps upgrades;
   private final SecretsSteps secrets;
@@ -64,6 +66,7 @@ public final class ChangeSteps implements StepRunner<Action> {
     this.hosts = new HostSteps(spec.delivery(), bundle, remote);
     this.nodes = new NodeSteps(spec, facts, remote, controlPlane, observe);
     this.addons = new AddonSteps(spec, NodeSteps.traits(facts), remote, controlPlane);
+    this.charts = new ChartSteps(remote, controlPlane);
     this.certificates = new CertificateSteps(spec, remote, observe.clock());
     this.upgrades =
         new UpgradeSteps(
@@ -85,6 +88,7 @@ public final class ChangeSteps implements StepRunner<Action> {
       case Action.OfHosts action -> hosts.run(action, progress);
       case Action.OfNodes action -> nodes.run(action, progress);
       case Action.OfAddons action -> addons.run(action, progress);
+      case Action.OfCharts action -> charts.run(action, progress);
       case Action.OfCertificates action -> certificates.run(action, progress);
       case Action.OfUpgrades action -> upgrades.run(action, progress);
       case Action.OfSecrets action -> secrets.run(action, progress);

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.charts.PlanCharts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -90,6 +91,10 @@ public final class Changes {
   }
 
   private boolean isApiDown() {
+    return isApiDown(spec, facts);
+  }
+
+  static boolean isApiDown(ClusterSpec spec, ClusterFacts facts) {
     return facts.api().isEmpty()
         && spec.masters().stream().anyMatch(master -> facts.stage(master) == Stage.PROVISIONED);
   }
@@ -121,7 +126,7 @@ public final class Changes {
 
   /**
    * The content that the steps install, apart from the text of the cluster file: the digest of the
-   * bundle, the network manifests and the API server's files.
+   * bundle, the network manifests, the charts and the API server's files.
    */
   public List<String> contents() {
     List<String> contents = new ArrayList<>(List.of(bundle.digest()));
@@ -231,6 +236,11 @@ public final class Changes {
         .map(removal -> removal.node().name())
         .sorted()
         .toList();
+  }
+
+  /** The add-ons that the plan removes. */
+  public List<String> removedAddons() {
+    return PlanCharts.removedBy(plan);
   }
 
   /** The hosts that could not be looked at and that the plan therefore leaves out, and why. */

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.certificates.RecoveryTokens;
+import dev.mainstay.cluster.charts.PlanCharts;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeAction;
@@ -64,7 +65,8 @@ final class FeaturePlans {
       Optional<Step<Action>> approval,
       Optional<Rebuild> rebuild,
       Set<NodeName> rebooted,
-      Optional<PlanEncryption> encryption) {}
+      Optional<PlanEncryption> encryption,
+      PlanCharts charts) {}
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -419,6 +421,10 @@ final class FeaturePlans {
                   PlanEncryption.SWITCH,
                   encryption.switchOver(this::restartsApiServer, draft.ids())));
     }
+  }
+
+  void changeCharts(Dependencies unused) {
+    extras.charts().addTo(draft, draft.ids());
   }
 
   void verifyCluster(Dependencies unused) {

@@ -9,6 +9,8 @@ import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.certificates.PlanRenewal;
+import dev.mainstay.cluster.charts.FindChartChanges;
+import dev.mainstay.cluster.charts.PlanCharts;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.Peers;
 import dev.mainstay.cluster.etcd.Quorum;
@@ -61,6 +63,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Inspects the hosts and plans the changes that make them match the cluster file. */
 public final class PlanChanges {
@@ -159,6 +162,7 @@ public final class PlanChanges {
   private final Observe observe;
   private final Supplier<String> freshId;
   private final Map<NodeName, SshSpec> logins;
+  private final boolean inspectsAddons;
 
   /**
    * Prepares the use case.
@@ -168,6 +172,19 @@ public final class PlanChanges {
    */
   public PlanChanges(
       Hosts hosts, Clock clock, Supplier<String> freshId, Map<NodeName, SshSpec> logins) {
+    this(hosts, clock, freshId, logins, true);
+  }
+
+  /**
+   * Without {@code inspectsAddons}, a chart that is broken or unavailable does not fail the plan.
+   */
+  PlanChanges(
+      Hosts hosts,
+      Clock clock,
+      Supplier<String> freshId,
+      Map<NodeName, SshSpec> logins,
+      boolean inspectsAddons) {
+    this.inspectsAddons = inspectsAddons;
     this.hosts = hosts;
     this.observe = new Observe(hosts, clock);
     this.freshId = freshId;
@@ -325,8 +342,12 @@ public final class PlanChanges {
                 PlanEncryption.of(spec, facts, new StoredSecrets(hosts).count(spec, facts)))
             : Optional.empty();
     encryption.flatMap(PlanEncryption::postponement).ifPresent(warnings::add);
+    PlanCharts charts =
+        rebuild.isPresent() ? PlanCharts.NONE : charts(spec, wanted.kubernetes(), facts, source);
+    warnings.addAll(charts.warnings());
     Plan<Action> plan =
         planner
+            .installing(charts)
             .approving(
                 new FindServingRequests(hosts)
                     .step(spec, facts, ofNodes, observe.clock().instant(), warnings))
@@ -337,7 +358,23 @@ public final class PlanChanges {
             .rebooting(file.equals(wanted) ? reboots.nodes() : Set.of())
             .plan();
     warnings.addAll(new ReviewPlan(hosts, spec, facts, plan).warnings());
-    return new Changes(spec, facts, bundle, manifests, plan, warnings);
+    List<String> contents = Stream.concat(manifests.stream(), charts.contents().stream()).toList();
+    return new Changes(spec, facts, bundle, contents, plan, warnings);
+  }
+
+  /**
+   * Add-ons are installed by the plan that reaches the {@code last} Kubernetes version of an
+   * upgrade. The earlier plans only check that they can be. While the API is down, the next plan
+   * inspects them.
+   */
+  private PlanCharts charts(
+      ClusterSpec spec, KubernetesVersion last, ClusterFacts facts, BundleSource source)
+      throws InterruptedException {
+    if (!inspectsAddons || Changes.isApiDown(spec, facts)) {
+      return PlanCharts.NONE;
+    }
+    PlanCharts charts = new FindChartChanges(hosts, spec.with(last), facts, source.addons()).find();
+    return spec.kubernetes().equals(last) ? charts : charts.withoutInstalls();
   }
 
   /** A rebuilt cluster must be able to read the Secrets in its backup, whatever its file says. */

@@ -21,6 +21,7 @@ import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.certificates.RecoveryTokens;
+import dev.mainstay.cluster.charts.PlanCharts;
 import dev.mainstay.cluster.nodes.PlanAmendments;
 import dev.mainstay.cluster.nodes.PlanJoins;
 import dev.mainstay.cluster.nodes.PlanPermissions;
@@ -153,6 +154,9 @@ final class PlanOrder {
               .phase(FindServingRequests.PHASE, "approve kubelet serving certificates"),
           task(FeaturePlans::switchEncryption)
               .phase(PlanEncryption.SWITCH, PlanEncryption.SWITCH_TITLE),
+          task(FeaturePlans::changeCharts)
+              .phase(PlanCharts.REMOVE, "remove add-ons")
+              .phase(PlanCharts.INSTALL, "install and upgrade add-ons, one at a time"),
           task(FeaturePlans::verifyCluster).phase(VerifyCluster.ID, VerifyCluster.TITLE));
 
   private PlanOrder() {}

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.PlanRenewal;
+import dev.mainstay.cluster.charts.PlanCharts;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -34,6 +35,7 @@ public final class Planner {
   private Optional<Step<Action>> approval = Optional.empty();
   private Optional<Rebuild> rebuild = Optional.empty();
   private Optional<PlanEncryption> encryption = Optional.empty();
+  private PlanCharts charts = PlanCharts.NONE;
   private PlanRenewal.Renewal renewal = PlanRenewal.Renewal.NONE;
 
   /** {@code freshId} is the id of the cluster if none exists yet. */
@@ -68,6 +70,12 @@ public final class Planner {
   /** Includes the changes to the encryption of Secrets. */
   Planner encrypting(Optional<PlanEncryption> changes) {
     this.encryption = changes;
+    return this;
+  }
+
+  /** Includes the changes to add-ons. */
+  Planner installing(PlanCharts changes) {
+    this.charts = changes;
     return this;
   }
 
@@ -107,7 +115,7 @@ public final class Planner {
             description,
             clusterId,
             drainTimeout,
-            new FeaturePlans.Extras(renewal, approval, rebuild, rebooted, encryption));
+            new FeaturePlans.Extras(renewal, approval, rebuild, rebooted, encryption, charts));
     features.refuseUnsafeChanges(guard);
     Plan<Action> plan = PlanOrder.plan(features);
     guard.refuseDuringCaRotation(plan);

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.addons.AddonAction;
 import dev.mainstay.cluster.addons.FindLostEdits;
+import dev.mainstay.cluster.charts.FindLocalVolumes;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.NodeSteps;
@@ -42,8 +43,8 @@ import java.util.stream.Collectors;
  * 1. refuse if a second manifest would override a static pod that the plan replaces
  * 2. refuse upgrades and reboots while no node can become Ready
  * 3. refuse if admission control rejects pods that the plan replaces
- * 4. warn of drains that cannot finish
- * 5. warn of hand edits of the add-ons that will be lost
+ * 4. warn of drains that cannot finish * 5. warn of volumes on nodes that leave
+ * 6. warn of hand edits of the add-ons that will be lost
  * </pre>
  */
 final class ReviewPlan {
@@ -77,6 +78,7 @@ final class ReviewPlan {
     refuseWithoutNetwork();
     List<Problem> warnings = new ArrayList<>(checkAdmission());
     warnings.addAll(new FindLonePods(hosts).find(spec, facts, plan));
+    warnings.addAll(new FindLocalVolumes(hosts).find(spec, facts));
     warnings.addAll(new FindBlockingBudgets(hosts).find(spec, facts, plan));
     warnings.addAll(
         new FindLostEdits(hosts).find(spec, facts, NodeSteps.traits(facts), overwrittenAddons()));

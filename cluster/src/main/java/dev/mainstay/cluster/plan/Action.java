@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.plan;
 
 import dev.mainstay.model.NodeSpec;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,6 +35,14 @@ public sealed interface Action {
   default boolean isLook() {
     return false;
   }
+
+  /** Lines that show which Kubernetes objects it changes, and how. They contain no secrets. */
+  default List<String> diff() {
+    return List.of();
+  }
+
+  /** Actions that install, upgrade and remove the Helm releases of add-ons. */
+  non-sealed interface OfCharts extends Action {}
 
   /** Actions that prepare hosts. */
   non-sealed interface OfHosts extends Action {}

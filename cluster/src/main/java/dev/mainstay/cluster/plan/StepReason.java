@@ -32,6 +32,16 @@ public enum StepReason implements Reason {
   REBOOT_ASKED,
   /** Pods have no network, or another one than the file says. */
   NETWORK_DIFFERS,
+  /** The file has an add-on that is not installed. */
+  ADDON_MISSING,
+  /** The chart, the manifests or the values of an add-on have changed. */
+  ADDON_DIFFERS,
+  /** Objects of an add-on were changed or deleted outside of Mainstay. */
+  ADDON_DRIFTED,
+  /** The last installation or upgrade of an add-on failed or was interrupted. */
+  ADDON_UNFINISHED,
+  /** An add-on is installed, but is no longer in the file. */
+  ADDON_UNWANTED,
   /** No host knows a nameserver, and CoreDNS would not start. */
   NO_NAMESERVER,
   /** All pods of the cluster's DNS are on one node, though others could have some. */

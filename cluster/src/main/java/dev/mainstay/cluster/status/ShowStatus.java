@@ -2,6 +2,7 @@ package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
+import dev.mainstay.cluster.charts.ChartHealth;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -92,6 +93,7 @@ public final class ShowStatus {
     ClusterSpec spec = EffectiveSpec.of(file, facts);
     List<Problem> probes = new ArrayList<>(new ProbeKubelets(hosts).check(spec, facts));
     probes.addAll(new MeasureTunnels(hosts).check(spec, facts, healths));
+    probes.addAll(new ChartHealth(hosts).check(spec, facts));
     probes.addAll(EncryptionHealth.problems(file, facts));
     return new Look(
         facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes));

@@ -8,3 +8,5 @@ $(sed 's/^/    /' $pki/ca.crt)
   requestheader-client-ca-file: |
 $(sed 's/^/    /' $pki/front-proxy-ca.crt)
 " > /dev/null
+# The built-in metrics-server reads its CA only when it starts, and would reject the next certificates of the kubelets.
+kubectl_here --request-timeout 20s -n kube-system rollout restart deployment -l mainstay.dev/verifies-kubelets=true > /dev/null 2>&1 || true

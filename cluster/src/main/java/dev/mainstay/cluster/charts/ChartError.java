@@ -1,0 +1,15 @@
+package dev.mainstay.cluster.charts;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for add-ons. */
+public enum ChartError implements ErrorCode {
+  ADDON_INVALID,
+  ADDON_CONFLICT,
+  ADDON_FAILED,
+  ADDON_QUERY_FAILED,
+  ADDON_DRIFT_UNKNOWN,
+  ADDON_DELETES_VOLUMES,
+  ADDON_UNHEALTHY,
+  LOCAL_VOLUMES_ON_NODE
+}

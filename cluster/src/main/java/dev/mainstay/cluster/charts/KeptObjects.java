@@ -1,0 +1,31 @@
+package dev.mainstay.cluster.charts;
+
+import dev.mainstay.cluster.objects.KubeObject;
+import dev.mainstay.cluster.objects.ObjectId;
+import java.util.Set;
+
+/** The objects that Mainstay never deletes, because users' data would be deleted with them. */
+final class KeptObjects {
+  private static final Set<String> CORE_KINDS =
+      Set.of("Namespace", "PersistentVolume", "PersistentVolumeClaim");
+
+  private KeptObjects() {}
+
+  /** Whether it stays when its add-on no longer contains it. A chart can also ask for that. */
+  static boolean includes(KubeObject object) {
+    ObjectId id = object.id();
+    return id.isCrd()
+        || (id.group().isEmpty() && CORE_KINDS.contains(id.kind()))
+        || object.annotation("helm.sh/resource-policy").strip().equalsIgnoreCase("keep");
+  }
+
+  /** Whether Kubernetes deletes volumes together with {@code object}. */
+  static boolean takesVolumesAlong(KubeObject object) {
+    return object.id().is("apps", "StatefulSet")
+        && object
+            .tree()
+            .at("/spec/persistentVolumeClaimRetentionPolicy/whenDeleted")
+            .asString("")
+            .equals("Delete");
+  }
+}

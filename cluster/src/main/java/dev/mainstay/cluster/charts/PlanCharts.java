@@ -1,0 +1,95 @@
+package dev.mainstay.cluster.charts;
+
+import dev.mainstay.cluster.objects.DiffText;
+import dev.mainstay.cluster.objects.HiddenValues;
+import dev.mainstay.cluster.objects.KubeObject;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.Problem;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The steps for add-ons. They do not depend on other steps yet.
+ *
+ * @param removals in the reverse order of installation
+ * @param installs in the order of the cluster file
+ * @param contents the digests of the charts and values that the steps use
+ */
+public record PlanCharts(
+    List<Step<Action>> removals,
+    List<Step<Action>> installs,
+    List<String> contents,
+    List<Problem> warnings) {
+  public static final String REMOVE = "addons/remove";
+  public static final String INSTALL = "addons/install";
+  public static final PlanCharts NONE = new PlanCharts(List.of(), List.of(), List.of(), List.of());
+
+  public PlanCharts {
+    removals = List.copyOf(removals);
+    installs = List.copyOf(installs);
+    contents = List.copyOf(contents);
+    warnings = List.copyOf(warnings);
+  }
+
+  /**
+   * Adds the steps to {@code draft}. Each waits for the one before it, and the first for {@code
+   * after}.
+   */
+  public void addTo(PlanDraft draft, Set<String> after) {
+    Set<String> previous = after;
+    for (Step<Action> step : removals) {
+      previous = Set.of(draft.add(REMOVE, step.alsoAfter(previous)));
+    }
+    for (Step<Action> step : installs) {
+      previous = Set.of(draft.add(INSTALL, step.alsoAfter(previous)));
+    }
+  }
+
+  public PlanCharts withoutInstalls() {
+    return new PlanCharts(removals, List.of(), List.of(), warnings);
+  }
+
+  /** The names of the add-ons that {@code plan} removes. */
+  public static List<String> removedBy(Plan<Action> plan) {
+    return plan.steps().stream()
+        .flatMap(step ->
+            step.action() instanceof ChartAction.Remove remove
+                ? Stream.of(remove.release().name())
+                : Stream.empty())
+        .toList();
+  }
+
+  static Step<Action> installStep(
+      WantedRelease wanted, StepReason reason, String what, ChartAction action) {
+    return new Step<>(
+        INSTALL + "/" + wanted.addon().name(), "", reason, what, Disruption.NONE, Set.of(), action);
+  }
+
+  static Step<Action> removalStep(Release release) {
+    ReleaseName name = release.name();
+    DiffText text = new DiffText(name.namespace(), new HiddenValues(List.of()), false);
+    return new Step<>(
+        REMOVE + "/" + name,
+        "",
+        StepReason.ADDON_UNWANTED,
+        "remove %s from the namespace %s, and keep its CRDs and volumes"
+            .formatted(name.name(), name.namespace()),
+        Disruption.NONE,
+        Set.of(),
+        new ChartAction.Remove(
+            name, release.objects().stream().map(object -> removalLine(object, text)).toList()));
+  }
+
+  /** What happens to an object that is no longer part of a release. */
+  static String removalLine(KubeObject object, DiffText text) {
+    return KeptObjects.includes(object)
+        ? text.line('=', object.id(), "is kept")
+        : text.line('-', object.id(), "");
+  }
+}

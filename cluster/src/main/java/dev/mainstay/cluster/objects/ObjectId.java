@@ -1,0 +1,35 @@
+package dev.mainstay.cluster.objects;
+
+/**
+ * Identifies a Kubernetes object in any API version.
+ *
+ * @param group empty for the core group
+ * @param namespace a manifest does not say whether its kind is namespaced, so an object without a
+ *     namespace has the default namespace of its manifests here
+ */
+public record ObjectId(String group, String kind, String namespace, String name) {
+  /** Whether both may be the same object, if their kind is not namespaced. */
+  public boolean mayBe(ObjectId other) {
+    return equals(other.in(namespace));
+  }
+
+  public boolean isCrd() {
+    return is("apiextensions.k8s.io", "CustomResourceDefinition");
+  }
+
+  public boolean is(String otherGroup, String otherKind) {
+    return group.equals(otherGroup) && kind.equals(otherKind);
+  }
+
+  ObjectId in(String other) {
+    return new ObjectId(group, kind, other, name);
+  }
+
+  /** As in {@code Deployment web}, with the namespace unless it is {@code usual}. */
+  public String shown(String usual) {
+    return kind
+        + " "
+        + (namespace.isEmpty() || namespace.equals(usual) ? "" : namespace + "/")
+        + name;
+  }
+}

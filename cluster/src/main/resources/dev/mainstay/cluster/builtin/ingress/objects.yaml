@@ -1,0 +1,103 @@
+{{- define "rules" -}}
+- {apiGroups: [""], resources: [services, secrets, configmaps, nodes, namespaces], verbs: [get, list, watch]}
+- {apiGroups: [""], resources: [pods], verbs: [get]}
+- {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
+- {apiGroups: [networking.k8s.io], resources: [ingresses, ingressclasses], verbs: [get, list, watch]}
+- {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
+- {apiGroups: [traefik.io, gateway.networking.k8s.io], resources: ["*"], verbs: [get, list, watch]}
+- {apiGroups: [gateway.networking.k8s.io], resources: ["*/status"], verbs: [update]}
+{{- end }}
+{{- $name := "traefik" }}
+{{ include "account" $name }}
+{{ include "role" (dict "root" . "kind" "ClusterRole" "name" "mainstay:traefik" "account" $name "rules" (include "rules" .)) }}
+{{ include "budget" (dict "root" . "name" $name) }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+spec:
+  replicas: {{ .Values.replicas }}
+  strategy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
+  selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: {{ $name }}}
+    spec:
+      serviceAccountName: {{ $name }}
+      {{- include "placement" (dict "root" . "name" $name) | nindent 6 }}
+      # A Gateway's listener must have the port of an entry point, so Traefik listens on 80 and 443 itself.
+      securityContext:
+        sysctls: [{name: net.ipv4.ip_unprivileged_port_start, value: "0"}]
+      containers:
+        - name: {{ $name }}
+          image: {{ index .Values.images $name | quote }}
+          args:
+            - --entryPoints.web.address=:80
+            - --entryPoints.websecure.address=:443
+            - --entryPoints.websecure.http.tls=true
+            {{- range list "web" "websecure" }}
+            - --entryPoints.{{ . }}.asDefault=true
+            # A stopping pod keeps serving until no node sends it new connections.
+            - --entryPoints.{{ . }}.transport.lifeCycle.requestAcceptGraceTimeout=5s
+            {{- end }}
+            - --entryPoints.traefik.address=:8080
+            - --ping=true
+            - --global.checkNewVersion=false
+            - --global.sendAnonymousUsage=false
+            - --providers.providersThrottleDuration=200ms
+            - --providers.kubernetesIngress.ingressEndpoint.publishedService={{ .Release.Namespace }}/{{ $name }}
+            - --providers.kubernetesGateway.statusAddress.service.namespace={{ .Release.Namespace }}
+            - --providers.kubernetesGateway.statusAddress.service.name={{ $name }}
+            - --providers.kubernetesCRD=true
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          ports: [{name: web, containerPort: 80}, {name: websecure, containerPort: 443}]
+          resources: {{ toJson .Values.resources }}
+          volumeMounts: [{name: tmp, mountPath: /tmp}]
+          {{- include "restricted" . | nindent 10 }}
+          {{- include "probes" (dict "live" "{path: /ping, port: 8080}" "ready" "{path: /ping, port: 8080}") | nindent 10 }}
+      volumes: [{name: tmp, emptyDir: {}}]
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  {{- with .Values.service.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  {{- if ne .Values.service.type "ClusterIP" }}
+  externalTrafficPolicy: {{ .Values.service.externalTrafficPolicy }}
+  {{- end }}
+  {{- with .Values.service.ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+  {{- end }}
+  selector: {app.kubernetes.io/name: {{ $name }}}
+  ports: [{name: web, port: 80, targetPort: web}, {name: websecure, port: 443, targetPort: websecure}]
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata:
+  name: {{ $name }}
+  annotations: {ingressclass.kubernetes.io/is-default-class: {{ quote .Values.defaultClass }}}
+spec:
+  controller: traefik.io/ingress-controller
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata:
+  name: {{ $name }}
+spec:
+  controllerName: traefik.io/gateway-controller
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  name: {{ $name }}
+spec:
+  gatewayClassName: {{ $name }}
+  listeners:
+    - {name: web, protocol: HTTP, port: 80, allowedRoutes: {namespaces: {from: All}}}

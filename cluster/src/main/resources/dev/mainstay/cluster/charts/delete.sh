@@ -1,0 +1,5 @@
+# Deletes the objects that standard input names.
+# Needs: clients input step-lock
+take_input "$1"
+one_at_a_time
+kubectl_here --request-timeout 60s delete --ignore-not-found --wait=false -f "$input" > /dev/null

@@ -1,0 +1,108 @@
+package dev.mainstay.cluster.charts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.cluster.objects.LiveObjects;
+import dev.mainstay.cluster.objects.Manifests;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.addons.AddonSource;
+import dev.mainstay.model.addons.AddonSpec;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class PlanInstallTest {
+  private static final ReleaseName OTHER = new ReleaseName("default", "other");
+  private static final String OWNED_BY_OTHER =
+      "\"annotations\": {\"meta.helm.sh/release-name\": \"other\","
+          + " \"meta.helm.sh/release-namespace\": \"default\"},";
+  private static final AddonSource CHART = new AddonSource.LocalChart(Path.of("chart"));
+  private static final AddonSource MANIFESTS = new AddonSource.LocalManifests(Path.of("manifests"));
+
+  private static String configMap(String metadata) {
+    return "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"metadata\": {"
+        + metadata
+        + "\"name\": \"c\", \"namespace\": \"default\"}}";
+  }
+
+  private static String crd(String metadata) {
+    return "{\"apiVersion\": \"apiextensions.k8s.io/v1\", \"kind\": \"CustomResourceDefinition\","
+        + " \"metadata\": {"
+        + metadata
+        + "\"name\": \"things.example.com\"}}";
+  }
+
+  private static ChartAction.Install plan(AddonSource source, String live, ReleaseName... staying) {
+    WantedRelease wanted =
+        new WantedRelease(
+            AddonSpec.of("web", "default", source),
+            new Chart.Generated(Map.of()),
+            List.of(),
+            Map.of(),
+            "",
+            "digest");
+    RenderedChart rendered =
+        new RenderedChart(
+            "",
+            "1.0.0",
+            Manifests.parse(configMap(""), "default"),
+            List.of(),
+            Manifests.parse(crd(""), "default"));
+    return (ChartAction.Install)
+        new PlanInstall(
+                wanted, rendered, Optional.empty(), LiveObjects.parse(live), Set.of(staying))
+            .step(List.of())
+            .action();
+  }
+
+  @Test
+  void listsNewObjectsAfterTheirPrerequisites() {
+    assertThat(plan(CHART, "").diff())
+        .containsExactly("+ CustomResourceDefinition things.example.com", "+ ConfigMap c");
+  }
+
+  @Test
+  void refusesAReleaseThatSomebodyElseInstalled() {
+    assertThatThrownBy(() -> plan(CHART, "", new ReleaseName("default", "web")))
+        .isInstanceOf(Failure.Refused.class)
+        .hasMessageContaining("Mainstay did not install it");
+  }
+
+  @Test
+  void neverTakesAnObjectFromAnotherRelease() {
+    for (AddonSource source : List.of(CHART, MANIFESTS)) {
+      assertThatThrownBy(() -> plan(source, configMap(OWNED_BY_OTHER), OTHER))
+          .hasMessageContaining("belongs to the Helm release default/other");
+    }
+  }
+
+  @Test
+  void adoptsWhatARemovedReleaseLeftBehind() {
+    assertThat(plan(CHART, configMap(OWNED_BY_OTHER)).adopts).isTrue();
+  }
+
+  @Test
+  void onlyManifestsAdoptObjectsThatWereCreatedByHand() {
+    assertThat(plan(MANIFESTS, configMap("")).diff()).contains("= ConfigMap c (exists already)");
+    assertThatThrownBy(() -> plan(CHART, configMap("")))
+        .hasMessageContaining("was not created by Helm");
+  }
+
+  @Test
+  void aChartUpdatesOnlyTheCrdsThatItCreated() {
+    assertThat(
+            plan(CHART, crd("\"managedFields\": [{\"manager\": \"mainstay-addon-web\"}],"))
+                .prerequisites)
+        .hasSize(1);
+    assertThat(
+            plan(CHART, crd("\"managedFields\": [{\"manager\": \"mainstay-addon-ingress\"}],"))
+                .prerequisites)
+        .isEmpty();
+    assertThat(plan(MANIFESTS, crd("")).prerequisites).hasSize(1);
+    assertThat(plan(MANIFESTS, crd(OWNED_BY_OTHER), OTHER).prerequisites).isEmpty();
+  }
+}

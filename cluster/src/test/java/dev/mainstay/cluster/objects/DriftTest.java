@@ -1,0 +1,44 @@
+package dev.mainstay.cluster.objects;
+
+import static dev.mainstay.cluster.objects.DiffTextTest.object;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class DriftTest {
+  private static final KubeObject MANIFEST =
+      object(
+          "Pod",
+          "spec: {replicas: 2, cpu: 0.5, gone: null, ports: [{port: 80}]}\nstatus: {ready: 0}");
+
+  @Test
+  void defaultsAndFieldsOfOthersAreNoReasonForADryRun() {
+    assertThat(
+            Drift.mayDiffer(
+                MANIFEST,
+                object(
+                    "Pod",
+                    "spec: {replicas: 2, cpu: 0.5, other: 1, ports: [{port: 80, protocol: TCP}]}\n"
+                        + "status: {ready: 2}")))
+        .isFalse();
+  }
+
+  @Test
+  void aNormalizedValueIsNoDrift() {
+    KubeObject live =
+        object("Pod", "spec: {replicas: 2, cpu: 500m, other: 1, ports: [{port: 80}]}");
+    KubeObject dryRun =
+        object("Pod", "spec: {replicas: 2, cpu: 500m, other: 2, ports: [{port: 80}]}");
+    assertThat(Drift.mayDiffer(MANIFEST, live)).isTrue();
+    assertThat(Drift.confirmed(MANIFEST, live, dryRun)).isEmpty();
+  }
+
+  @Test
+  void aChangedOrDeletedFieldIsDrift() {
+    KubeObject live = object("Pod", "spec: {replicas: 0, cpu: 0.5}");
+    assertThat(Drift.mayDiffer(MANIFEST, live)).isTrue();
+    assertThat(Drift.confirmed(MANIFEST, live, MANIFEST))
+        .extracting(FieldChange::path)
+        .containsExactly("spec.replicas", "spec.ports[0].port");
+  }
+}

@@ -1,0 +1,3 @@
+replicas: 1
+image: example.test/web:1
+tolerations: []

@@ -1,0 +1,3 @@
+image: example.test/web:1
+greeting: hello
+extra: false
