@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param name such as {@code kubeadm}; for an image, its repository: {@code
  *     registry.k8s.io/kube-proxy}
- * @param version in upstream's spelling, such as {@code v1.36.3} or an image tag
+ * @param version in upstream's spelling, such as {@code v1.36.3} or an image's tag or digest
  * @param arch such as {@code amd64}
  * @param sha256 64 lower-case hexadecimal digits
  * @param size in bytes
@@ -77,6 +77,6 @@ public record Artifact(
 
   /** Of an image, what a pod names: {@code registry.k8s.io/kube-proxy:v1.36.3}. */
   public String reference() {
-    return name + ":" + version;
+    return name + (version.startsWith("sha256:") ? "@" : ":") + version;
   }
 }

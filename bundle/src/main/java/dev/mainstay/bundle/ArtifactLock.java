@@ -65,6 +65,18 @@ public final class ArtifactLock {
   }
 
   /**
+   * Checks cached files of an add-on, if they were downloaded.
+   *
+   * @throws BundleException at the first artifact that differs from its entry
+   */
+  public void verify(AddonFiles files) {
+    if (files.source() == Source.FETCH) {
+      String advice = "Delete " + files.directory() + " so that the next run downloads it again.";
+      files.artifacts().forEach(artifact -> verify(artifact, advice));
+    }
+  }
+
+  /**
    * Checks an artifact that was just downloaded.
    *
    * @throws BundleException if it differs from its entry

@@ -43,7 +43,7 @@ public final class ArtifactMirror {
     long bytes = 0;
     try {
       Files.createDirectories(folder);
-      for (Artifact artifact : bundle.manifest().artifacts()) {
+      for (Artifact artifact : bundle.artifacts()) {
         Path file = folder.resolve(fileName(artifact));
         bundle.compress(artifact, file);
         FileModes.set(file, "rw-r--r--");

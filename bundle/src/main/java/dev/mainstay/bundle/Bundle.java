@@ -9,25 +9,25 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.BufferedOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
-import org.apache.commons.io.input.BoundedInputStream;
 
 /**
  * All artifacts of one Kubernetes version: a directory with {@code manifest.json} and the files. If
@@ -45,7 +45,16 @@ public final class Bundle {
   /** Those for other hosts, by their architecture's word. */
   private final Map<String, Bundle> others;
 
-  private Bundle(Path directory, Manifest manifest, String digest, Map<String, Bundle> others) {
+  /** The artifacts of add-ons, each with the directory that contains it. */
+  private final Map<Artifact, Path> addons;
+
+  private Bundle(
+      Path directory,
+      Manifest manifest,
+      String digest,
+      Map<String, Bundle> others,
+      Map<Artifact, Path> addons) {
+    this.addons = new LinkedHashMap<>(addons);
     this.directory = directory;
     this.manifest = manifest;
     this.digest = digest;
@@ -65,6 +74,7 @@ public final class Bundle {
           directory.toAbsolutePath().normalize(),
           ManifestJson.read(bytes, file.toString()),
           Digests.of(bytes),
+          Map.of(),
           Map.of());
     } catch (NoSuchFileException e) {
       throw new BundleException(
@@ -89,7 +99,62 @@ public final class Bundle {
   public Bundle with(Bundle other) {
     Map<String, Bundle> all = new HashMap<>(others);
     all.put(other.manifest.arch(), other);
-    return new Bundle(directory, manifest, digest, all);
+    return new Bundle(directory, manifest, digest, all, addons);
+  }
+
+  /**
+   * This bundle together with artifacts that add-ons need on hosts. Each is used for the hosts of
+   * its architecture.
+   *
+   * @param artifacts the artifacts, each with the directory that its {@link Artifact#file} is
+   *     relative to
+   */
+  public Bundle withAddons(Map<Artifact, Path> artifacts) {
+    if (artifacts.isEmpty()) {
+      return this;
+    }
+    Map<Artifact, Path> own = new LinkedHashMap<>(addons);
+    artifacts.forEach((artifact, its) -> {
+      if (artifact.arch().equals(manifest.arch())) {
+        own.put(artifact, its);
+      }
+    });
+    Map<String, Bundle> extended = new HashMap<>();
+    others.forEach((arch, other) -> extended.put(arch, other.withAddons(artifacts)));
+    String all =
+        artifacts.keySet().stream()
+            .map(Artifact::sha256)
+            .sorted()
+            .collect(Collectors.joining(" ", digest + " ", ""));
+    return new Bundle(
+        directory, manifest, Digests.of(all.getBytes(StandardCharsets.UTF_8)), extended, own);
+  }
+
+  /** The artifacts that {@link #withAddons} added. The manifest does not list them. */
+  public List<Artifact> addonArtifacts() {
+    return List.copyOf(addons.keySet());
+  }
+
+  /** The artifacts of its manifest, followed by those of add-ons. */
+  public List<Artifact> artifacts() {
+    return Stream.concat(manifest.artifacts().stream(), addons.keySet().stream()).toList();
+  }
+
+  /**
+   * The reference of the image whose name ends with {@code /shortName}, such as {@code
+   * kube-router}. Mainstay's images take precedence over those that add-ons list.
+   */
+  public Optional<String> image(String shortName) {
+    return artifacts().stream()
+        .filter(
+            artifact -> artifact.kind() == Kind.IMAGE && artifact.name().endsWith("/" + shortName))
+        .map(Artifact::reference)
+        .findFirst();
+  }
+
+  /** The architectures of the hosts that it covers, its own first. */
+  public List<Architecture> architectures() {
+    return manifests().stream().flatMap(one -> Architecture.of(one.arch()).stream()).toList();
   }
 
   /** The one for hosts whose {@code uname -m} is {@code machine}. */
@@ -132,32 +197,22 @@ public final class Bundle {
 
   /** The bytes of {@code artifact}, of which {@link #size} are there. */
   public InputStream read(Artifact artifact) throws IOException {
-    InputStream file = Files.newInputStream(path(artifact));
-    if (artifact.hasOwnFile()) {
-      return file;
-    }
-    try {
-      file.skipNBytes(artifact.offset());
-      return BoundedInputStream.builder().setInputStream(file).setMaxCount(artifact.size()).get();
-    } catch (EOFException e) {
-      file.close();
-      throw new IOException(
-          path(artifact) + " is truncated and does not contain " + artifact.name(), e);
-    } catch (IOException e) {
-      file.close();
-      throw e;
-    }
+    return stored(artifact).read();
   }
 
   /** How many bytes {@link #read} gives: not what the manifest says where a file was damaged. */
   public long size(Artifact artifact) throws IOException {
-    long size = Files.size(path(artifact)) - artifact.offset();
-    return artifact.hasOwnFile() ? size : Math.clamp(size, 0, artifact.size());
+    return stored(artifact).size();
   }
 
   /** The file on this machine that has {@code artifact}. */
   public Path path(Artifact artifact) {
-    return on(artifact.arch()).directory.resolve(artifact.file());
+    return stored(artifact).file();
+  }
+
+  private StoredArtifact stored(Artifact artifact) {
+    Bundle owner = on(artifact.arch());
+    return new StoredArtifact(owner.addons.getOrDefault(artifact, owner.directory), artifact);
   }
 
   /**
@@ -203,7 +258,7 @@ public final class Bundle {
     }
   }
 
-  /** What a host needs, sorted by file. */
+  /** What a host needs for Kubernetes itself, sorted by file. */
   public List<Artifact> artifactsFor(Role role) {
     return manifest.artifacts().stream()
         .filter(artifact -> artifact.roles().contains(role))
@@ -212,54 +267,6 @@ public final class Bundle {
 
   /** Reads each file whole and returns all that is missing or changed; empty when all is well. */
   public List<Problem> verify() {
-    List<Problem> problems = new ArrayList<>();
-    for (Artifact artifact : manifest.artifacts()) {
-      problem(artifact, problems);
-    }
-    return List.copyOf(problems);
-  }
-
-  private void problem(Artifact artifact, List<Problem> problems) {
-    Path file = path(artifact);
-    String advice = "Delete " + directory + ", then fetch or build the bundle again.";
-    try {
-      if (!Files.isRegularFile(file)) {
-        problems.add(
-            Problem.error(
-                BundleError.BUNDLE_CORRUPTED, file.toString(), "the file is missing", advice));
-        return;
-      }
-      long size = size(artifact);
-      if (size != artifact.size()) {
-        problems.add(
-            Problem.error(
-                BundleError.BUNDLE_CORRUPTED,
-                file.toString(),
-                "the file has %d bytes, but the manifest specifies %d"
-                    .formatted(size, artifact.size()),
-                advice));
-        return;
-      }
-      String sha256;
-      try (InputStream in = read(artifact)) {
-        sha256 = Digests.of(in);
-      }
-      if (!sha256.equals(artifact.sha256())) {
-        problems.add(
-            Problem.error(
-                BundleError.BUNDLE_CORRUPTED,
-                file.toString(),
-                "the file has the SHA-256 digest %s, but the manifest specifies %s"
-                    .formatted(sha256, artifact.sha256()),
-                advice));
-      }
-    } catch (IOException e) {
-      problems.add(
-          Problem.error(
-              BundleError.BUNDLE_CORRUPTED,
-              file.toString(),
-              "cannot read the file: " + FileErrors.reason(e),
-              advice));
-    }
+    return artifacts().stream().flatMap(artifact -> stored(artifact).problem().stream()).toList();
   }
 }

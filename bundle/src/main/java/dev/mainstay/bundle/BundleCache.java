@@ -3,18 +3,12 @@ package dev.mainstay.bundle;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.storage.FileErrors;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.List;
@@ -31,14 +25,12 @@ import org.jspecify.annotations.Nullable;
  * version, its source and the key of its pins: {@code v1.36.3-build-0123456789abcdef}. Overridden
  * versions are appended: {@code _runc-1.6.1}.
  *
- * <p>A directory with such a name is always complete. One process at a time, holding a lock,
- * creates it under a temporary name, flushes it to disk and renames it.
+ * <p>A directory with such a name is always complete.
  */
 public final class BundleCache {
-  private static final boolean IS_WINDOWS = File.separatorChar == '\\';
+
   private static final Pattern NAME =
       Pattern.compile("v(\\d+\\.\\d+\\.\\d+)-(build|fetch)-([0-9a-f]{16})(_.+)?");
-  private static final String UNFINISHED = ".unfinished-";
 
   private final Path directory;
 
@@ -137,6 +129,12 @@ public final class BundleCache {
         .toList();
   }
 
+  /** Whether any of its bundles was built from source. */
+  public boolean hasBuiltBundle() {
+    return directories().stream()
+        .anyMatch(path -> path.getFileName().toString().contains("-" + Source.BUILD.word() + "-"));
+  }
+
   /** All bundles, also those of older pins, sorted by version and then by directory. */
   public List<Bundle> list() {
     return directories().stream().map(Bundle::open).toList();
@@ -172,73 +170,12 @@ public final class BundleCache {
   public Bundle findOrMake(
       Pins pins, Architecture architecture, Source source, Runnable waiting, Maker maker)
       throws IOException, InterruptedException {
-    // What is there can be used while another version is being made.
-    Optional<Bundle> already = find(pins, architecture, source);
-    if (already.isPresent()) {
-      return already.get();
-    }
-    Path path = directory.resolve(name(pins, architecture, source));
-    Files.createDirectories(directory);
-    try (FileChannel channel =
-            FileChannel.open(
-                directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock lock = lock(channel, waiting)) {
-      if (!lock.isValid()) {
-        throw new IOException("the lock of " + directory + " was lost");
-      }
-      // The process that was waited for may have made it.
-      Optional<Bundle> there = find(pins, architecture, source);
-      if (there.isPresent()) {
-        return there.get();
-      }
-      removeUnfinished();
-      if (Files.exists(path)) {
-        delete(path);
-      }
-      Path unfinished = Files.createDirectory(directory.resolve(UNFINISHED + path.getFileName()));
-      boolean published = false;
-      try {
-        Manifest manifest = maker.make(unfinished);
-        Files.write(unfinished.resolve(Bundle.MANIFEST), ManifestJson.write(manifest));
-        sync(unfinished);
-        Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
-        published = true;
-        syncOne(directory);
-      } finally {
-        if (!published) {
-          delete(unfinished);
-        }
-      }
-      return Bundle.open(path);
-    }
-  }
-
-  private FileLock lock(FileChannel channel, Runnable waiting) throws IOException {
-    try {
-      FileLock lock = channel.tryLock();
-      if (lock != null) {
-        return lock;
-      }
-      waiting.run();
-      return channel.lock();
-    } catch (OverlappingFileLockException e) {
-      throw new BundleException(
-          BundleError.BUNDLE_CACHE_BUSY,
-          directory.toString(),
-          "this process is already creating a bundle in this cache",
-          "Create one bundle at a time.",
-          e);
-    }
-  }
-
-  /** Under the lock nobody else makes a bundle, so each unfinished one is of a dead process. */
-  private void removeUnfinished() throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      for (Path entry :
-          entries.filter(path -> path.getFileName().toString().startsWith(UNFINISHED)).toList()) {
-        delete(entry);
-      }
-    }
+    return Bundle.open(
+        new CacheDirectory(directory, Bundle.MANIFEST)
+            .findOrCreate(
+                name(pins, architecture, source),
+                waiting,
+                empty -> ManifestJson.write(maker.make(empty))));
   }
 
   private static String name(Pins pins, Architecture architecture, Source source) {
@@ -277,25 +214,6 @@ public final class BundleCache {
         "cannot read the bundle cache: " + FileErrors.reason(cause),
         "Check the permissions of the directory.",
         cause);
-  }
-
-  private static void sync(Path tree) throws IOException {
-    try (Stream<Path> entries = Files.walk(tree)) {
-      for (Path entry : entries.toList()) {
-        syncOne(entry);
-      }
-    }
-  }
-
-  /** Windows does so for files that are open for writing alone, and for no directories. */
-  private static void syncOne(Path path) throws IOException {
-    if (IS_WINDOWS && Files.isDirectory(path)) {
-      return;
-    }
-    try (FileChannel channel =
-        FileChannel.open(path, IS_WINDOWS ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 
   public static void delete(Path tree) throws IOException {

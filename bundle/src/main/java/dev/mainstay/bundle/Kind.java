@@ -11,7 +11,9 @@ public enum Kind {
   /** A tar archive that is unpacked at its destination. */
   ARCHIVE,
   /** A Debian package; only bundles of format 1 have them. */
-  PACKAGE;
+  PACKAGE,
+  /** A file of an add-on that only the control machine uses, such as a chart. */
+  FILE;
 
   /** The word that the manifest uses: {@code binary}. */
   public String word() {

@@ -6,6 +6,7 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Role;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,8 +45,42 @@ final class ManifestJson {
     root.put("arch", manifest.arch());
     root.put("source", manifest.source().word());
     root.put("pins", manifest.pins());
+    return write(root, manifest.artifacts());
+  }
+
+  /**
+   * The manifest of {@link AddonFiles}. Its format is part of the key under which they are cached.
+   */
+  static byte[] write(String name, Source source, List<Artifact> artifacts) {
+    return write(JSON.createObjectNode().put("name", name).put("source", source.word()), artifacts);
+  }
+
+  /**
+   * The files in {@code directory}, whose manifest is {@code bytes}.
+   *
+   * @throws BundleException if the manifest is damaged
+   */
+  static AddonFiles read(byte[] bytes, Path directory) {
+    try {
+      JsonNode root = JSON.readTree(bytes);
+      return new AddonFiles(
+          directory,
+          text(root, "name"),
+          Source.valueOf(text(root, "source").toUpperCase(Locale.ROOT)),
+          root.path("artifacts").valueStream().map(ManifestJson::artifact).toList());
+    } catch (JacksonException | IllegalArgumentException e) {
+      throw new BundleException(
+          BundleError.BUNDLE_CORRUPTED,
+          directory.toString(),
+          "the list of the add-on's files is not valid: " + e.getMessage(),
+          "Delete this directory, then run the same command again.",
+          e);
+    }
+  }
+
+  private static byte[] write(ObjectNode root, List<Artifact> all) {
     ArrayNode artifacts = root.putArray("artifacts");
-    for (Artifact artifact : manifest.artifacts()) {
+    for (Artifact artifact : all) {
       ObjectNode node = artifacts.addObject();
       node.put("name", artifact.name());
       node.put("version", artifact.version());

@@ -181,6 +181,11 @@ public record Pins(
     return templates.getOrDefault(component, module(component));
   }
 
+  /** The text of a file among the pins, such as {@code helm-4.3.3/go.mod}. */
+  public static String text(String path) {
+    return new String(resource(path), StandardCharsets.UTF_8);
+  }
+
   /** The rows of a text file among the pins; the last column may contain spaces. */
   static List<List<String>> table(String name, int columns) {
     return new String(resource(name), StandardCharsets.UTF_8)

@@ -25,6 +25,10 @@ public record UpstreamSpec(Map<String, String> versions, Map<String, Mirror> mir
           "github.com",
           "registry.k8s.io",
           "ghcr.io",
+          "docker.io",
+          "quay.io",
+          "get.helm.sh",
+          "raw.githubusercontent.com",
           "deb.debian.org",
           "security.debian.org");
 

@@ -9,8 +9,12 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.Upstream;
+import dev.mainstay.bundle.addons.AddonListener;
+import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.bundle.make.BundleBuild;
 import dev.mainstay.bundle.make.BundleFetch;
+import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -23,10 +27,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Provides the bundle that an operation needs: from the cache, otherwise from upstream, otherwise
- * built from source.
+ * Mutable: provides the bundle that an operation needs: from the cache, otherwise from upstream,
+ * otherwise built from source.
  */
 public final class BundleSupply {
   private final Listener listener;
@@ -35,11 +40,18 @@ public final class BundleSupply {
   private final Optional<Path> clusterFile;
   private final Way fetch;
   private final Way build;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final Map<String, String> environment;
 
   /** Receives the progress of getting a bundle. */
   public interface Listener {
     /** A download or build starts now. Returns the receiver of its progress. */
     BundleProgress starting();
+
+    /** Files of add-ons are downloaded or built now. Returns the receiver of their progress. */
+    default BundleProgress startingAddon(String what) {
+      return starting();
+    }
 
     void note(Message message);
   }
@@ -67,6 +79,7 @@ public final class BundleSupply {
       UpstreamSpec upstream,
       Optional<Path> clusterFile) {
     this.listener = listener;
+    this.environment = Map.copyOf(environment);
     this.cache = BundleCache.ofUser(environment);
     this.upstream = upstream;
     this.clusterFile = clusterFile;
@@ -82,6 +95,7 @@ public final class BundleSupply {
   BundleSupply(BundleCache cache, Listener listener, Way fetch, Way build) {
     this.listener = listener;
     this.cache = cache;
+    this.environment = Map.of();
     this.upstream = UpstreamSpec.DEFAULT;
     this.clusterFile = Optional.empty();
     this.fetch = fetch;
@@ -90,6 +104,47 @@ public final class BundleSupply {
 
   public BundleCache cache() {
     return cache;
+  }
+
+  /** Provides the bundles of {@link #forApply} and the files of {@link #addons} to plans. */
+  public PlanChanges.BundleSource forPlans() {
+    return new PlanChanges.BundleSource() {
+      @Override
+      public Bundle get(KubernetesVersion version, Architecture architecture)
+          throws InterruptedException {
+        return forApply(version, architecture);
+      }
+
+      @Override
+      public AddonSupply addons() {
+        return BundleSupply.this.addons();
+      }
+    };
+  }
+
+  /** The files of add-ons, with the same mirrors and lock file as the bundles. */
+  public CachedAddons addons() {
+    return new CachedAddons(
+        cache,
+        upstream,
+        environment,
+        lock(),
+        new AddonListener() {
+          @Override
+          public BundleProgress starting(String what) {
+            return listener.startingAddon(what);
+          }
+
+          @Override
+          public void note(Message message) {
+            listener.note(message);
+          }
+
+          @Override
+          public void locked(ArtifactLock lock) {
+            save(lock);
+          }
+        });
   }
 
   /**
@@ -167,12 +222,20 @@ public final class BundleSupply {
     return clusterFile.map(ArtifactLock::beside).orElseGet(ArtifactLock::none);
   }
 
-  /** A read-only directory, as in some CI jobs, is no reason to refuse a repair. */
   private Bundle recorded(Bundle bundle, ArtifactLock lock) {
     lock.verify(bundle);
+    save(lock);
+    return bundle;
+  }
+
+  /** A read-only directory, as in some CI jobs, is no reason to refuse a repair. */
+  private void save(ArtifactLock lock) {
     try {
       lock.save();
     } catch (IOException unwritable) {
+      if (hasWarned.getAndSet(true)) {
+        return;
+      }
       listener.note(
           Problem.warning(
                   OperationError.LOCK_FILE_NOT_WRITABLE,
@@ -185,6 +248,5 @@ public final class BundleSupply {
                       mainstay("bundle fetch")))
               .report());
     }
-    return bundle;
   }
 }

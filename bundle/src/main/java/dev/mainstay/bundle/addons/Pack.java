@@ -5,6 +5,7 @@ import dev.mainstay.model.addons.AddonSource;
 import dev.mainstay.model.addons.AddonSpec;
 import dev.mainstay.model.addons.BuiltInAddon;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -26,6 +27,14 @@ public enum Pack {
   NETWORK_POLICY,
   /** Cilium's chart. */
   CILIUM;
+
+  /** Where masters have Helm. It is not on {@code PATH}, so a user's own Helm stays in use. */
+  public static final String HELM_ON_MASTERS = "/usr/local/lib/mainstay/helm";
+
+  /** Its name in messages and in the cache, such as {@code local-storage}. */
+  String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
 
   /** The packs that the cluster needs. */
   public static Set<Pack> usedBy(ClusterSpec spec) {

@@ -117,7 +117,8 @@ public final class DebFiles {
         "Debian has changed its packages. Update Mainstay, or report this as a bug.");
   }
 
-  private static String normalized(String path) {
+  /** A path in a tar archive without {@code .}, {@code ..} and a leading slash. */
+  public static String normalized(String path) {
     Deque<String> names = new ArrayDeque<>();
     for (String name : path.split("/", -1)) {
       if (name.equals("..")) {

@@ -318,9 +318,16 @@ public final class Downloads implements AutoCloseable {
           BundleError.DOWNLOAD_NOT_FOUND,
           uri.toString(),
           answer,
-          "Check that upstream has this release"
-              + upstream.mirrorName(uri).map(name -> ", and that " + name + " serves it").orElse("")
-              + ".");
+          upstream
+              .addonKey()
+              .map(key -> "Check the image's name and tag in " + key + ".")
+              .orElse(
+                  "Check that upstream has this release"
+                      + upstream
+                          .mirrorName(uri)
+                          .map(name -> ", and that " + name + " serves it")
+                          .orElse("")
+                      + "."));
     }
     boolean isDenied = status == 401 || status == 403;
     return new BundleException.Unreachable(
@@ -332,6 +339,10 @@ public final class Downloads implements AutoCloseable {
                 + upstream
                     .mirrorName(uri)
                     .map(name -> "Check the username and password of " + name)
+                    .or(() ->
+                        upstream
+                            .addonKey()
+                            .map(key -> "Check the image's name, username and password in " + key))
                     .orElse("For a mirror, check the username and password in upstream.mirrors")
                 + "."
             : "Check the URL and your proxy settings.");
@@ -384,6 +395,7 @@ public final class Downloads implements AutoCloseable {
         upstream
             .mirrorName(uri)
             .map(name -> "check " + name)
+            .or(() -> upstream.addonKey().map(key -> "check the image's registry in " + key))
             .orElse("download from a mirror by setting upstream.mirrors in the cluster file");
     return (last instanceof Retries.RateLimited
             ? "Wait until the rate limit resets"

@@ -20,9 +20,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -91,6 +93,20 @@ public final class GoToolchain {
    */
   public static GoToolchain find(Pins pins, Target target, Map<String, String> user)
       throws IOException, InterruptedException {
+    return find("Kubernetes " + pins.kubernetes(), required(pins), true, target, user);
+  }
+
+  /** The same for {@code modules}, which need no C compiler. */
+  public static GoToolchain find(List<GoModule> modules, Target target, Map<String, String> user)
+      throws IOException, InterruptedException {
+    String names = modules.stream().map(GoModule::name).collect(Collectors.joining(" and "));
+    return find(
+        names, required(modules.stream().map(GoModule::goMod).toList()), false, target, user);
+  }
+
+  private static GoToolchain find(
+      String subject, String required, boolean needsC, Target target, Map<String, String> user)
+      throws IOException, InterruptedException {
     Path go =
         Command.find("go", user, "/usr/local/go/bin", "/usr/lib/go/bin")
             .orElseThrow(() ->
@@ -114,14 +130,14 @@ public final class GoToolchain {
     JsonNode settings =
         json(String.join("\n", env.lines("Run `go version` to check the Go installation.")));
     String version = settings.path("GOVERSION").asString();
-    String required = required(pins);
+
     if (environment.getOrDefault("GOTOOLCHAIN", "").equals("local")
         && COMPARE.compare(version, "go" + required) < 0) {
       throw new BundleException(
           BundleError.GO_VERSION_TOO_OLD,
           go.toString(),
-          "the installed Go version is %s, but Kubernetes %s requires go%s"
-              .formatted(version, pins.kubernetes(), required),
+          "the installed Go version is %s, but %s requires go%s"
+              .formatted(version, subject, required),
           Message.of(
               "%s You can also set GOTOOLCHAIN=auto, so that Go downloads the newer toolchain"
                   + " itself.",
@@ -138,6 +154,7 @@ public final class GoToolchain {
         target.compilers().stream()
             .flatMap(name -> Command.find(name, user, "/usr/bin").stream())
             .findFirst()
+            .or(() -> needsC ? Optional.empty() : Optional.of(Path.of("cc")))
             .orElseThrow(() ->
                 new BundleException(
                     BundleError.BUILD_TOOL_MISSING,
@@ -184,6 +201,61 @@ public final class GoToolchain {
               "Check that %s %s exists and that GOPROXY serves it."
                   .formatted(component.component(), pins.module(component.component())));
     }
+    Map<String, String> variables = with(component.isC() ? "1" : "0");
+    variables.putAll(libraries);
+    compile(
+        component.component() + " " + pins.module(component.component()),
+        component.tags(),
+        component.variables(pins),
+        variables,
+        folder,
+        part);
+  }
+
+  /** Compiles all binaries of {@code module} into the directory {@code out} in {@code folder}. */
+  public void build(GoModule module, Path folder, Parts.Part part)
+      throws IOException, InterruptedException {
+    Files.writeString(folder.resolve("go.mod"), module.goMod());
+    Files.writeString(folder.resolve("go.sum"), module.goSum());
+    compile(
+        module.name() + " " + module.version(), "", module.linkerFlags(), with("0"), folder, part);
+  }
+
+  /**
+   * Downloads the files of a module without compiling it, and returns their directory.
+   *
+   * @param module {@code PATH@VERSION}
+   * @param sum its checksum as in a go.sum file
+   * @param folder an empty directory
+   */
+  public Path download(String module, String sum, Path folder)
+      throws IOException, InterruptedException {
+    String output =
+        String.join(
+            "\n",
+            new Command(
+                    List.of(go.toString(), "mod", "download", "-json", module), folder, with("0"))
+                .lines("Check that GOPROXY serves " + module + "."));
+    JsonNode result = json(output.substring(Math.max(0, output.indexOf('{'))));
+    if (!result.path("Sum").asString("").equals(sum)) {
+      throw new BundleException(
+          BundleError.DOWNLOAD_CHECKSUM_MISMATCH,
+          module,
+          "the module has the checksum %s instead of %s"
+              .formatted(result.path("Sum").asString(""), sum),
+          "Check GOPROXY.");
+    }
+    return Path.of(result.path("Dir").asString());
+  }
+
+  private void compile(
+      String name,
+      String tags,
+      String linkerFlags,
+      Map<String, String> variables,
+      Path folder,
+      Parts.Part part)
+      throws IOException, InterruptedException {
     List<String> line =
         new ArrayList<>(
             List.of(
@@ -194,15 +266,13 @@ public final class GoToolchain {
                 "-trimpath",
                 "-buildvcs=false",
                 "-tags",
-                component.tags(),
+                tags,
                 "-ldflags",
-                ("-s -w " + component.variables(pins)).strip(),
+                ("-s -w " + linkerFlags).strip(),
                 "-o",
                 folder.resolve("out") + "/",
                 // The programs are the tools of the go.mod.
                 "tool"));
-    Map<String, String> variables = with(component.isC() ? "1" : "0");
-    variables.putAll(libraries);
     Deque<String> errors = new ArrayDeque<>();
     Command.Ended ended =
         new Command(line, folder, variables)
@@ -225,7 +295,7 @@ public final class GoToolchain {
       }
       throw new BundleException(
           BundleError.BUILD_TOOL_FAILED,
-          component.component() + " " + pins.module(component.component()),
+          name,
           "`go build` exited with status " + ended.status() + ":\n" + tail,
           "If modules could not be downloaded, check GOPROXY ("
               + environment.getOrDefault("GOPROXY", "")
@@ -275,9 +345,16 @@ public final class GoToolchain {
 
   /** The newest Go that one of the components asks for. */
   static String required(Pins pins) {
+    return required(
+        GoComponent.names().stream()
+            .map(component -> new String(pins.goMod(component), StandardCharsets.UTF_8))
+            .toList());
+  }
+
+  private static String required(List<String> goMods) {
     String newest = "1.24";
-    for (String component : GoComponent.names()) {
-      Matcher matcher = REQUIRED.matcher(new String(pins.goMod(component), StandardCharsets.UTF_8));
+    for (String goMod : goMods) {
+      Matcher matcher = REQUIRED.matcher(goMod);
       if (matcher.find() && COMPARE.compare("go" + matcher.group(1), "go" + newest) > 0) {
         newest = matcher.group(1);
       }

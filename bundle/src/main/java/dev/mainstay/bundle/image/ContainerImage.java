@@ -2,7 +2,6 @@ package dev.mainstay.bundle.image;
 
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
-import dev.mainstay.bundle.debian.DebFiles;
 import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.model.Architecture;
 import java.io.IOException;
@@ -97,26 +96,14 @@ public final class ContainerImage {
       }
     }
     return layer
-        .file("etc/ssl/certs/ca-certificates.crt", trustedCas(architecture, work), 0644)
+        .file(
+            ImageTools.TRUSTED_CAS,
+            ImageTools.trustedCas(new DebianPackages(architecture, environment), SUITE, work),
+            0644)
         .link("usr/bin/sh", "bash")
         .file("usr/bin/nohup", Files.writeString(work.resolve("nohup"), NOHUP), 0755)
         .file("etc/passwd", Files.writeString(work.resolve("passwd"), USERS), 0644)
         .file("etc/group", Files.writeString(work.resolve("group"), GROUPS), 0644);
-  }
-
-  /** Mozilla's CAs, as Debian's package would install them. Its dependencies are not needed. */
-  private static Path trustedCas(Architecture architecture, Path work)
-      throws IOException, InterruptedException {
-    DebianPackages.Deb deb =
-        new DebianPackages(architecture, System.getenv())
-            .download(SUITE, List.of("ca-certificates"), Files.createDirectory(work.resolve("cas")))
-            .get("ca-certificates");
-    DebFiles files = new DebFiles(work.resolve("ca-files")).add(deb, path -> path.endsWith(".crt"));
-    StringBuilder pem = new StringBuilder();
-    for (String path : files.paths()) {
-      pem.append(Files.readString(files.content(path)).strip()).append('\n');
-    }
-    return Files.writeString(work.resolve("ca-certificates.crt"), pem);
   }
 
   /** The times of the jars are those that Java's archive of classes was made with. */

@@ -3,6 +3,7 @@ package dev.mainstay.bundle.image;
 import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Command;
+import dev.mainstay.bundle.debian.DebFiles;
 import dev.mainstay.bundle.debian.DebianPackages;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -21,6 +22,16 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
  * Complete Debian layers would take 4 GB per host. The two images share these layers.
  */
 public final class ImageTools {
+  /** The Debian release that they come from. Compilers of later releases can link its libraries. */
+  public static final String SUITE = "bookworm";
+
+  /** The environment of a built image. */
+  public static final List<String> PATH =
+      List.of("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
+
+  /** The file in which binaries look for trusted CAs. */
+  public static final String TRUSTED_CAS = "etc/ssl/certs/ca-certificates.crt";
+
   /** The packages that have to be downloaded, with what they depend on. */
   public static final List<String> PACKAGES =
       List.of("iptables", "ipset", "nftables", "busybox-static");
@@ -104,6 +115,28 @@ public final class ImageTools {
     Layer layer = new Layer();
     take(debian.get("busybox-static"), "bin/busybox", layer);
     return layer.link("bin/cp", "busybox").link("bin/sh", "busybox");
+  }
+
+  /** busybox with a link in {@code /bin} for each of {@code commands}. */
+  public Layer busybox(List<String> commands) throws IOException, InterruptedException {
+    Layer layer = busybox();
+    commands.forEach(command -> layer.link("bin/" + command, "busybox"));
+    return layer;
+  }
+
+  /** Mozilla's CAs, as Debian's package would install them. Its dependencies are not needed. */
+  public static Path trustedCas(DebianPackages debian, String suite, Path work)
+      throws IOException, InterruptedException {
+    DebianPackages.Deb deb =
+        debian
+            .download(suite, List.of("ca-certificates"), Files.createDirectory(work.resolve("cas")))
+            .get("ca-certificates");
+    DebFiles files = new DebFiles(work.resolve("ca-files")).add(deb, path -> path.endsWith(".crt"));
+    StringBuilder pem = new StringBuilder();
+    for (String path : files.paths()) {
+      pem.append(Files.readString(files.content(path)).strip()).append('\n');
+    }
+    return Files.writeString(work.resolve("ca-certificates.crt"), pem);
   }
 
   private void take(DebianPackages.Deb from, String files, Layer layer)

@@ -35,6 +35,9 @@ public final class OciArchive {
   static final String CONFIG_TYPE = "application/vnd.oci.image.config.v1+json";
   static final String LAYER_TYPE = "application/vnd.oci.image.layer.v1.tar";
 
+  static final String NAME_ANNOTATION = "io.containerd.image.name";
+  static final String REF_ANNOTATION = "org.opencontainers.image.ref.name";
+
   private static final String INDEX_TYPE = "application/vnd.oci.image.index.v1+json";
   private static final String NEVER = "1970-01-01T00:00:00Z";
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -114,8 +117,7 @@ public final class OciArchive {
     all.addAll(blobs);
     write(
         archive,
-        name,
-        tag,
+        List.of(ImageName.tagged(name, tag)),
         arch,
         manifest,
         all,
@@ -126,13 +128,13 @@ public final class OciArchive {
   /**
    * Writes an image whose blobs are there.
    *
+   * @param names each with either a tag or a digest
    * @param manifest the image's manifest, one of {@code blobs}
    * @param more further files, by their names
    */
-  public static void write(
+  static void write(
       Path archive,
-      String name,
-      String tag,
+      List<ImageName> names,
       String arch,
       Blob manifest,
       List<Blob> blobs,
@@ -147,7 +149,7 @@ public final class OciArchive {
             StandardCharsets.UTF_8.name())) {
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
       put(tar, "oci-layout", json(JSON.createObjectNode().put("imageLayoutVersion", "1.0.0")));
-      put(tar, "index.json", json(index(name, tag, arch, manifest)));
+      put(tar, "index.json", json(index(names, arch, manifest)));
       for (Map.Entry<String, byte[]> file : more.entrySet()) {
         put(tar, file.getKey(), file.getValue());
       }
@@ -193,21 +195,24 @@ public final class OciArchive {
     return Map.of("manifest.json", JSON.writeValueAsBytes(images));
   }
 
-  private static ObjectNode index(String name, String tag, String arch, Blob manifest)
+  private static ObjectNode index(List<ImageName> names, String arch, Blob manifest)
       throws IOException {
     ObjectNode index = JSON.createObjectNode();
     index.put("schemaVersion", 2);
     index.put("mediaType", INDEX_TYPE);
-    ObjectNode descriptor = manifest.descriptor();
-    index.putArray("manifests").add(descriptor);
-    ObjectNode annotations = descriptor.putObject("annotations");
-    annotations.put("io.containerd.image.name", name + ":" + tag);
-    annotations.put("org.opencontainers.image.ref.name", tag);
-    descriptor.putObject("platform").put("architecture", arch).put("os", "linux");
+    ArrayNode manifests = index.putArray("manifests");
+    for (ImageName name : names) {
+      ObjectNode descriptor = manifest.descriptor();
+      manifests.add(descriptor);
+      ObjectNode annotations = descriptor.putObject("annotations");
+      annotations.put(NAME_ANNOTATION, name.toString());
+      name.tag().ifPresent(tag -> annotations.put(REF_ANNOTATION, tag));
+      descriptor.putObject("platform").put("architecture", arch).put("os", "linux");
+    }
     return index;
   }
 
-  private static ObjectNode manifest(Blob config, List<Blob> layers) throws IOException {
+  static ObjectNode manifest(Blob config, List<Blob> layers) throws IOException {
     ObjectNode manifest = JSON.createObjectNode();
     manifest.put("schemaVersion", 2);
     manifest.put("mediaType", MANIFEST_TYPE);
@@ -245,7 +250,7 @@ public final class OciArchive {
     return image;
   }
 
-  private static Blob blob(String type, ObjectNode content, Path file) throws IOException {
+  static Blob blob(String type, ObjectNode content, Path file) throws IOException {
     byte[] bytes = json(content);
     Files.write(file, bytes);
     return new Blob(type, Digests.of(bytes), file);

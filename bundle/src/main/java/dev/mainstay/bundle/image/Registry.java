@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import tools.jackson.core.JacksonException;
@@ -31,6 +32,7 @@ public final class Registry {
           + "application/vnd.docker.distribution.manifest.list.v2+json";
   private static final String MANIFESTS =
       OciArchive.MANIFEST_TYPE + ",application/vnd.docker.distribution.manifest.v2+json";
+  private static final String CHART = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
   private static final String SHA256 = "sha256:";
 
   private final Downloads downloads;
@@ -44,35 +46,21 @@ public final class Registry {
   /**
    * Downloads the image for {@code arch} and writes it as an archive.
    *
-   * @param name {@code registry.k8s.io/kube-proxy}
    * @param work for temporary files
    * @return the digest of the image's manifest
    */
-  public String download(
-      String name, String tag, String arch, Path archive, Path work, Parts.Part part)
+  public String download(ImageName image, String arch, Path archive, Path work, Parts.Part part)
       throws IOException, InterruptedException {
-    int slash = name.indexOf('/');
-    URI base =
-        URI.create(
-            upstream.registry(name.substring(0, slash)) + "/" + name.substring(slash + 1) + "/");
-    URI tagged = base.resolve("manifests/" + tag);
-    byte[] bytes =
-        downloads.bytes(tagged, Map.of("Accept", LISTS + "," + MANIFESTS), "image " + name);
-    JsonNode root = json(bytes, tagged);
-    URI source = tagged;
-    if (root.has("manifests")) {
-      String digest = platform(root, arch, tagged);
+    String name = image.repository();
+    URI base = base(image);
+    URI source = base.resolve("manifests/" + image.version());
+    byte[] bytes = manifest(source, image.digest(), LISTS + "," + MANIFESTS, "image " + name);
+    JsonNode root = json(bytes, source);
+    boolean hasIndex = root.has("manifests");
+    if (hasIndex) {
+      String digest = platform(root, arch, source);
       source = base.resolve("manifests/" + digest);
-      bytes =
-          downloads.bytes(source, Map.of("Accept", MANIFESTS), "image " + name + " for " + arch);
-      String actual = SHA256 + Digests.of(bytes);
-      if (!actual.equals(digest)) {
-        throw new BundleException(
-            BundleError.DOWNLOAD_CHECKSUM_MISMATCH,
-            source.toString(),
-            "the downloaded manifest has the wrong digest " + actual + " (expected " + digest + ")",
-            "A proxy or mirror is modifying files. Check its configuration.");
-      }
+      bytes = manifest(source, Optional.of(digest), MANIFESTS, "image " + name + " for " + arch);
       root = json(bytes, source);
     }
     if (!root.path("config").isObject() || !root.path("layers").isArray()) {
@@ -96,6 +84,12 @@ public final class Registry {
               Checksum.sha256(digest),
               "a layer of image " + name,
               part);
+      if (blobs.isEmpty() && !hasIndex) {
+        String platform = platform(json(Files.readAllBytes(file), source));
+        if (!platform.equals("linux/" + arch)) {
+          throw platformMissing(source, arch, platform);
+        }
+      }
       blobs.add(new OciArchive.Blob(descriptor.path("mediaType").asString(""), digest, file));
     }
     String digest = Digests.of(bytes);
@@ -105,8 +99,55 @@ public final class Registry {
         new OciArchive.Blob(
             root.path("mediaType").asString(OciArchive.MANIFEST_TYPE), digest, manifest);
     blobs.add(top);
-    OciArchive.write(archive, name, tag, arch, top, blobs, Map.of());
+    OciArchive.write(archive, image.aliases(), arch, top, blobs, Map.of());
     return SHA256 + digest;
+  }
+
+  /** Downloads the archive of a Helm chart that is stored in a registry. */
+  public Path chart(ImageName chart, Parts.Part part) throws IOException, InterruptedException {
+    URI source = base(chart).resolve("manifests/" + chart.version());
+    String what = "chart " + chart.repository();
+    for (JsonNode layer :
+        json(manifest(source, chart.digest(), MANIFESTS, what), source).path("layers")) {
+      if (layer.path("mediaType").asString("").equals(CHART)) {
+        String digest = digest(layer, source);
+        return downloads.file(
+            base(chart).resolve("blobs/" + SHA256 + digest), Checksum.sha256(digest), what, part);
+      }
+    }
+    throw new BundleException(
+        BundleError.UNEXPECTED_SERVER_RESPONSE,
+        source.toString(),
+        "the response is not the manifest of a Helm chart",
+        "Check the mirror.");
+  }
+
+  private URI base(ImageName image) {
+    String path = image.repository().substring(image.registry().length());
+    return URI.create(upstream.registry(image.registry()) + path + "/");
+  }
+
+  private byte[] manifest(URI source, Optional<String> digest, String types, String what)
+      throws IOException, InterruptedException {
+    byte[] bytes = downloads.bytes(source, Map.of("Accept", types), what);
+    String actual = SHA256 + Digests.of(bytes);
+    if (digest.isPresent() && !digest.get().equals(actual)) {
+      throw new BundleException(
+          BundleError.DOWNLOAD_CHECKSUM_MISMATCH,
+          source.toString(),
+          "the downloaded manifest has the wrong digest "
+              + actual
+              + " (expected "
+              + digest.get()
+              + ")",
+          "A proxy or mirror is modifying files. Check its configuration.");
+    }
+    return bytes;
+  }
+
+  /** {@code linux/amd64}, from an image's configuration or a descriptor's platform. */
+  static String platform(JsonNode node) {
+    return node.path("os").asString("?") + "/" + node.path("architecture").asString("?");
   }
 
   private static String platform(JsonNode list, String arch, URI source) {
@@ -119,15 +160,17 @@ public final class Registry {
     }
     String others =
         StreamSupport.stream(list.path("manifests").spliterator(), false)
-            .map(each -> each.path("platform"))
-            .map(each ->
-                each.path("os").asString("?") + "/" + each.path("architecture").asString("?"))
+            .map(each -> platform(each.path("platform")))
             .collect(Collectors.joining(", "));
-    throw new BundleException(
+    throw platformMissing(source, arch, others);
+  }
+
+  private static BundleException platformMissing(URI source, String arch, String others) {
+    return new BundleException(
         BundleError.IMAGE_PLATFORM_MISSING,
         source.toString(),
         "the image is not available for linux/" + arch + ", only for " + others,
-        "");
+        "Use an image that supports the CPU architecture of every host.");
   }
 
   private static String digest(JsonNode descriptor, URI source) {

@@ -48,16 +48,8 @@ public final class BundleBuild {
   /** Modules and compiled packages of one Kubernetes version, when none of them is there. */
   private static final long GO_SPACE = 10 * GIGABYTE;
 
-  /**
-   * What images' tools and static programs are made with; compilers of later Debians link it, too.
-   */
-  private static final String SUITE = "bookworm";
-
   private static final List<String> PACKAGES =
       Stream.concat(ImageTools.PACKAGES.stream(), Stream.of(Seccomp.PACKAGE)).toList();
-
-  private static final List<String> PATH =
-      List.of("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
 
   private final BundleCache cache;
   private final Map<String, String> environment;
@@ -146,7 +138,8 @@ public final class BundleBuild {
       // The packages are downloaded while the compiler works.
       try (Aside<DebianPackages.Downloaded> packages =
               Aside.start(() ->
-                  debian.download(SUITE, PACKAGES, Files.createDirectories(work.resolve("apt"))));
+                  debian.download(
+                      ImageTools.SUITE, PACKAGES, Files.createDirectories(work.resolve("apt"))));
           Aside<Boolean> tools =
               Aside.start(() -> {
                 making.tools(debian, parts);
@@ -281,7 +274,7 @@ public final class BundleBuild {
             layers.add(small().file("usr/local/bin/" + name, program, 0755));
           }
         }
-        OciArchive.Start start = new OciArchive.Start(List.of(entrypoint), PATH, "/");
+        OciArchive.Start start = new OciArchive.Start(List.of(entrypoint), ImageTools.PATH, "/");
         parts.run(
             "image " + image.reference(),
             part -> {

@@ -14,6 +14,7 @@ import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.download.Checksum;
 import dev.mainstay.bundle.download.Downloads;
 import dev.mainstay.bundle.download.Network;
+import dev.mainstay.bundle.image.ImageName;
 import dev.mainstay.bundle.image.Registry;
 import dev.mainstay.bundle.tools.PackedTools;
 import dev.mainstay.model.Architecture;
@@ -270,8 +271,7 @@ public final class BundleFetch {
               part ->
                   new Registry(downloads, upstream)
                       .download(
-                          image.name(),
-                          image.tag(),
+                          ImageName.tagged(image.name(), image.tag()),
                           architecture.word(),
                           making.file(image.file()),
                           making.work(),

@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Mutable: a bundle that is being created, from either built or downloaded files. */
-final class Making {
+public final class Making {
   private static final Set<Role> ALL = EnumSet.allOf(Role.class);
 
   private final Pins pins;
@@ -197,7 +197,7 @@ final class Making {
   }
 
   /** Tells that another process makes a bundle. */
-  static Runnable waiting(BundleProgress progress) {
+  public static Runnable waiting(BundleProgress progress) {
     return () ->
         progress.part(
             "waiting for another Mainstay process to finish creating a bundle",
@@ -206,13 +206,13 @@ final class Making {
             Duration.ZERO);
   }
 
-  /** The work that creates a bundle. */
-  interface Work {
-    Bundle run() throws IOException, InterruptedException;
+  /** Work that adds to the cache. */
+  public interface Work<T> {
+    T run() throws IOException, InterruptedException;
   }
 
   /** Runs {@code work}, and turns failures of this machine into ones that a user can act on. */
-  static Bundle guarded(String operation, BundleCache cache, Work work) {
+  public static <T> T guarded(String operation, BundleCache cache, Work<T> work) {
     try {
       return work.run();
     } catch (InterruptedException | ClosedByInterruptException | FileLockInterruptionException e) {

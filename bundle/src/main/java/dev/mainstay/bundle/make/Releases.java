@@ -23,7 +23,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /** Knows where upstream publishes each binary and its checksum, and how the binary is packaged. */
-final class Releases {
+public final class Releases {
   private final Upstream upstream;
   private final Pins pins;
   private final String arch;
@@ -42,8 +42,8 @@ final class Releases {
    * @param checksum the file that contains its checksum
    * @param entries the paths of the binaries in the archive, by their names on a host
    */
-  record Release(String component, URI archive, URI checksum, Map<String, String> entries) {
-    Release {
+  public record Release(String component, URI archive, URI checksum, Map<String, String> entries) {
+    public Release {
       entries = Map.copyOf(entries);
     }
   }
@@ -142,7 +142,7 @@ final class Releases {
   }
 
   /** The checksum that is published at {@code address} of the file at {@code uri}. */
-  static Checksum checksum(Downloads downloads, URI uri, URI address)
+  public static Checksum checksum(Downloads downloads, URI uri, URI address)
       throws IOException, InterruptedException {
     String path = uri.getPath();
     String file = path.substring(path.lastIndexOf('/') + 1);
@@ -162,7 +162,7 @@ final class Releases {
    *
    * @param folder where each is written under its name on a host
    */
-  static void unpack(Release release, Path archive, Path folder) throws IOException {
+  public static void unpack(Release release, Path archive, Path folder) throws IOException {
     Map<String, String> wanted = new HashMap<>();
     release.entries().forEach((name, entry) -> wanted.put(entry, name));
     try (InputStream file = new BufferedInputStream(Files.newInputStream(archive));

@@ -178,7 +178,7 @@ public final class GlobalOptions {
         clusterFile(session),
         spec,
         known -> hosts(session, known),
-        (version, architecture) -> bundles(session, spec).forApply(version, architecture),
+        bundles(session, spec).forPlans(),
         session.clock());
   }
 

@@ -23,8 +23,17 @@ public final class BundleView implements BundleSupply.Listener {
 
   @Override
   public BundleProgress starting() {
+    return progress("Preparing the bundle (" + session.clock().instant() + ")");
+  }
+
+  @Override
+  public BundleProgress startingAddon(String what) {
+    return progress("Preparing " + what);
+  }
+
+  private BundleProgress progress(String heading) {
     Terminal terminal = session.terminal();
-    terminal.tell("Preparing the bundle (" + session.clock().instant() + ")");
+    terminal.tell(heading);
     return new BundleProgress() {
       @Override
       public void part(String part, long done, long total, Duration elapsed) {

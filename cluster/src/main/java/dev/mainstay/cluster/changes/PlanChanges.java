@@ -4,6 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
+import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
@@ -136,6 +138,11 @@ public final class PlanChanges {
     /** The bundle of {@code version} for hosts of {@code architecture}. */
     Bundle get(KubernetesVersion version, Architecture architecture) throws InterruptedException;
 
+    /** The files of add-ons. By default they come from the user's cache, or else from upstream. */
+    default AddonSupply addons() {
+      return CachedAddons.ofUser(System.getenv());
+    }
+
     /** One for each architecture that {@code hosts} have. */
     default Bundle forAll(KubernetesVersion version, Collection<HostFacts> hosts)
         throws InterruptedException {
@@ -260,7 +267,8 @@ public final class PlanChanges {
     if (!errors.isEmpty()) {
       throw preflightFailed(errors);
     }
-    Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
+    Bundle bundle =
+        source.addons().extend(source.forAll(spec.kubernetes(), facts.hosts().values()), spec);
     NodeFaults.all(spec, facts).forEach(fault -> problems.add(fault.asWarning()));
     Map<NodeName, HostCertificates> ofNodes = ofNodes(spec, facts, certificates);
     PlanRenewal.Renewal renewal = PlanRenewal.ofDue(spec, ofNodes, observe.clock().instant());

@@ -96,13 +96,25 @@ public record HostFacts(
    * @param units {@code ACTIVE ENABLED} by unit, as systemd reports them
    * @param unsettled whether files were written whose changes have not taken effect yet
    * @param artifacts the sha256 of the artifacts that are installed and unchanged
+   * @param addonImages the references of the images that are pinned for add-ons
    */
   public record Installed(
       Map<String, String> files,
       Map<String, String> modes,
       Map<String, String> units,
       boolean unsettled,
-      Set<String> artifacts) {
+      Set<String> artifacts,
+      Set<String> addonImages) {
+    /** Without images of add-ons. */
+    public Installed(
+        Map<String, String> files,
+        Map<String, String> modes,
+        Map<String, String> units,
+        boolean unsettled,
+        Set<String> artifacts) {
+      this(files, modes, units, unsettled, artifacts, Set.of());
+    }
+
     public boolean isActive(String unit) {
       return units.getOrDefault(unit, "").startsWith("active ");
     }
@@ -341,7 +353,8 @@ public record HostFacts(
             Map.copyOf(modes),
             keyed(all, "unit"),
             one(all, "unsettled").equals("1"),
-            Set.copyOf(new HashSet<>(list(all, "artifact")))),
+            Set.copyOf(new HashSet<>(list(all, "artifact"))),
+            Set.copyOf(list(all, "addon-image"))),
         new Kubernetes(
             one(all, "kubelet"),
             one(all, "ready").equals("1"),

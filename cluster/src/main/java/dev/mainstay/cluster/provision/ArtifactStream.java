@@ -90,7 +90,7 @@ final class ArtifactStream implements Stdin {
     String name =
         switch (artifact.kind()) {
           case IMAGE -> artifact.reference();
-          case BINARY, ARCHIVE, PACKAGE -> artifact.name();
+          case BINARY, ARCHIVE, PACKAGE, FILE -> artifact.name();
         };
     return "%s %s %d %s %s %s\n"
         .formatted(

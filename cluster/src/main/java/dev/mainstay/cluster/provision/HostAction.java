@@ -13,8 +13,8 @@ public sealed interface HostAction extends Action.OfHosts {
   /**
    * Sends artifacts and installs archives and binaries. Images are only staged on the host.
    *
-   * @param binariesWait whether binaries are only staged too, because the node's upgrade installs
-   *     them
+   * @param binariesWait whether Kubernetes' binaries are only staged too, and nothing is restarted.
+   *     The node's upgrade installs them
    * @param hosts how many hosts get artifacts in this plan
    * @param relayed the hosts on which an interrupted delivery left artifacts, by the SHA-256 of
    *     each artifact
@@ -49,4 +49,7 @@ public sealed interface HostAction extends Action.OfHosts {
 
   /** Imports staged images into containerd. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements HostAction {}
+
+  /** Lets the kubelet delete images of add-ons, which are given by their references. */
+  record UnpinImages(NodeSpec node, List<String> images) implements HostAction {}
 }

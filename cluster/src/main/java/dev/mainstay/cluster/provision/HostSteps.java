@@ -21,11 +21,13 @@ public final class HostSteps {
   private static final Duration IMPORTING = Duration.ofMinutes(20);
 
   private final DeliverySpec delivery;
+  private final Bundle bundle;
   private final RemoteScripts remote;
   private final DeliverArtifacts deliver;
 
   public HostSteps(DeliverySpec delivery, Bundle bundle, RemoteScripts remote) {
     this.delivery = delivery;
+    this.bundle = bundle;
     this.remote = remote;
     this.deliver = new DeliverArtifacts(delivery, bundle, remote, System::nanoTime);
   }
@@ -51,6 +53,11 @@ public final class HostSteps {
       }
       case HostAction.ImportImages(NodeSpec node, List<Artifact> images) ->
           importImages(node, images);
+      case HostAction.UnpinImages(NodeSpec node, List<String> images) -> {
+        remote.run(
+            node, "unpinning images", "provision/unpin-images", images, Stdin.EMPTY, CONFIGURING);
+        yield true;
+      }
     };
   }
 
@@ -97,6 +104,7 @@ public final class HostSteps {
     for (Artifact image : images) {
       arguments.add(image.sha256());
       arguments.add(image.reference());
+      arguments.add(bundle.on(image.arch()).addonArtifacts().contains(image) ? "addon" : "-");
     }
     remote.run(
         node, "importing images", "provision/import-images", arguments, Stdin.EMPTY, IMPORTING);

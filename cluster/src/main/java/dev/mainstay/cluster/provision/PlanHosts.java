@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Mutable: plans the preparation of new hosts and the repair of existing ones, in this order:
@@ -39,6 +40,11 @@ public final class PlanHosts {
   public static final String DELIVER = "hosts/deliver";
   public static final String CONFIGURE = "hosts/configure";
   public static final String IMAGES = "hosts/images";
+
+  /**
+   * Masters receive this much for add-ons in parallel. More could slow down etcd on all of them.
+   */
+  private static final long PARALLEL_BYTES = 256_000_000;
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -54,6 +60,7 @@ public final class PlanHosts {
   private final WorkerTurns workers;
   private final WorkerTurns replacing;
   private final PlanBackups backups;
+  private final AddonArtifacts addons;
   private Set<String> disturbed = Set.of();
 
   /** What keeps the disk of the master in use before this one busy. */
@@ -81,6 +88,7 @@ public final class PlanHosts {
     this.joining = List.copyOf(joining);
     this.upgraded = Set.copyOf(upgraded);
     this.block = facts.hostsBlock(spec);
+    this.addons = new AddonArtifacts(spec, facts, bundle);
     this.generation = nextGeneration();
     this.lackingHosts = lackingHosts();
     this.relayed = relayed();
@@ -120,7 +128,11 @@ public final class PlanHosts {
         !notArrived(host, lacking).isEmpty()
             || lacking.stream().anyMatch(artifact -> artifact.kind() != Kind.BINARY)
             || !upgraded.contains(node.name());
-    boolean inTurn = node.isMaster() && host.isNode() && writes;
+    boolean isSmall =
+        !lacking.isEmpty()
+            && areAddons(host, lacking)
+            && lacking.stream().mapToLong(Artifact::size).sum() <= PARALLEL_BYTES;
+    boolean inTurn = node.isMaster() && host.isNode() && writes && !isSmall;
     if (!lacking.isEmpty()) {
       before.add(deliver(node, host, lacking, fresh, inTurn ? busy : turn(node, host, lacking)));
     }
@@ -141,6 +153,9 @@ public final class PlanHosts {
     if (!images.isEmpty() && !imagesFirst) {
       importImages(IMAGES, node, images, configured.map(Set::of).orElse(before));
     }
+    addons
+        .unpin(node, host, configured.map(Set::of).orElse(before))
+        .ifPresent(step -> draft.add(IMAGES, step));
     if (node.isMaster()) {
       backups
           .step(node, host, configured.map(Set::of).orElse(first))
@@ -165,9 +180,16 @@ public final class PlanHosts {
   }
 
   private List<Artifact> lacking(NodeSpec node, HostFacts host) {
-    return bundle.on(host.architecture()).artifactsFor(node.role()).stream()
+    return Stream.concat(
+            bundle.on(host.architecture()).artifactsFor(node.role()).stream(),
+            addons.neededBy(node, host).stream())
         .filter(artifact -> !host.installed().artifacts().contains(artifact.sha256()))
         .toList();
+  }
+
+  /** Whether all of {@code artifacts} belong to add-ons. Installing those restarts nothing. */
+  private boolean areAddons(HostFacts host, List<Artifact> artifacts) {
+    return bundle.on(host.architecture()).addonArtifacts().containsAll(artifacts);
   }
 
   private int lackingHosts() {
@@ -197,6 +219,7 @@ public final class PlanHosts {
   private String deliver(
       NodeSpec node, HostFacts host, List<Artifact> lacking, boolean fresh, Set<String> after) {
     boolean upgrades = upgraded.contains(node.name());
+    boolean keepsRunning = upgrades || areAddons(host, lacking);
     return draft.add(
         DELIVER,
         new Step<>(
@@ -204,9 +227,9 @@ public final class PlanHosts {
             node.name().value(),
             StepReason.ARTIFACTS_MISSING,
             transfer(host, lacking) + (upgrades ? "" : " and install them"),
-            fresh || upgrades ? Disruption.NONE : Disruption.NODE,
+            fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
             after,
-            new HostAction.Deliver(node, lacking, upgrades, lackingHosts, relayed)));
+            new HostAction.Deliver(node, lacking, keepsRunning, lackingHosts, relayed)));
   }
 
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {

@@ -216,7 +216,7 @@ if [ -f /var/lib/mainstay/installed ]; then
 fi
 if [ -f /var/lib/mainstay/imported ] && [ -S /run/containerd/containerd.sock ]; then
   images=$(ctr -n k8s.io images ls -q 2>/dev/null) && missing_images "${images:--}"
-  awk 'NR == FNR {is[$0] = 1; next} $2 in is {print "artifact " $1}' - /var/lib/mainstay/imported <<< "$images"
+  awk 'NR == FNR {is[$0] = 1; next} $2 in is {print "artifact " $1; if ($3 == "addon") print "addon-image " $2}' - /var/lib/mainstay/imported <<< "$images"
 fi
 # what waits to be installed or to be passed on, by its name: it is verified before it is used
 for file in /var/lib/mainstay/{artifacts,shared}/*; do

@@ -51,16 +51,19 @@ done 3< "$store/index"
 # over a fast line the others get them as this host did
 if [ -n "$slow" ]; then echo "kept for others"; elif ! is_sharing; then rm -rf $shared; fi
 
+# Installs the binaries whose destination starts with $1.
 install_binaries() {
   while read -r state sha256 size kind name destination; do
-    [ "$kind" = binary ] && [ -f "$store/$sha256" ] || continue
+    [ "$kind" = binary ] && [[ $destination == "$1"* ]] && [ -f "$store/$sha256" ] || continue
     install_binary "$sha256" "$destination"
   done < "$store/index"
 }
 
 forget_package_policy
 install_archives
+# Helm is not part of an upgrade, and no service runs it.
+install_binaries "${tools%/*}/"
 if [ "${1:-}" != binaries-wait ]; then
-  install_binaries
+  install_binaries /
   restart_replaced
 fi

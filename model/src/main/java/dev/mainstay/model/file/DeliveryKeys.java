@@ -84,10 +84,18 @@ final class DeliveryKeys {
       List.of(
           mirror("deb.debian.org", "the Debian archive"),
           mirror("dl.k8s.io", "kubeadm, kubelet and kubectl"),
+          mirror(
+              "docker.io",
+              "the images of Traefik, kube-router, local-path-provisioner and busybox"),
+          mirror("get.helm.sh", "Helm"),
           mirror("ghcr.io", "the flannel image"),
           mirror(
-              "github.com", "the releases of containerd, runc, etcd, crictl and the CNI plugins"),
-          mirror("registry.k8s.io", "the Kubernetes, etcd and CoreDNS images"),
+              "github.com",
+              "the releases of containerd, runc, etcd, crictl, the CNI plugins and the Gateway"
+                  + " API"),
+          mirror("quay.io", "the MetalLB images and the Cilium chart"),
+          mirror("raw.githubusercontent.com", "the CRDs of MetalLB and Traefik"),
+          mirror("registry.k8s.io", "the Kubernetes, etcd, CoreDNS and metrics-server images"),
           mirror("security.debian.org", "the Debian security archive"));
 
   static final Key<ClusterSpec> UPSTREAM =
