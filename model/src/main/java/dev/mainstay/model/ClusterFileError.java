@@ -2,6 +2,8 @@ package dev.mainstay.model;
 
 /** Error codes for problems in the cluster file and in the files that it refers to. */
 public enum ClusterFileError implements ErrorCode {
+  UNKNOWN_ADDON,
+  ADDON_KEY_MISPLACED,
   BUCKET_NEEDS_RECIPIENT,
   INVALID_BACKUP_RECIPIENT,
   PROFILE_CONFLICT,
@@ -29,6 +31,8 @@ public enum ClusterFileError implements ErrorCode {
   NODE_NAME_AMBIGUOUS,
   REFERENCED_FILE_UNUSABLE,
   MANIFESTS_NEED_PLUGIN_NONE,
+  KEY_NEEDS_FLANNEL,
+  NO_SERVICE_PROXY,
   NETWORKS_OVERLAP,
   POD_NETWORK_TOO_SMALL,
   NETWORK_SIZE_UNSUPPORTED,

@@ -153,6 +153,7 @@ final class ClusterKeys {
           NodeKeys.MASTERS,
           NodeKeys.WORKERS,
           NetworkKeys.NETWORK,
+          DnsKeys.DNS,
           ComponentKeys.KUBELET,
           ComponentKeys.API_SERVER,
           ComponentKeys.CONTROLLER_MANAGER,
@@ -166,7 +167,8 @@ final class ClusterKeys {
           DeliveryKeys.ARTIFACT_MIRROR,
           DeliveryKeys.UPSTREAM,
           SecurityKeys.SECRETS,
-          SecurityKeys.PROFILE);
+          SecurityKeys.PROFILE,
+          AddonKeys.ADDONS);
 
   private ClusterKeys() {}
 }
