@@ -8,6 +8,7 @@ import dev.mainstay.model.addons.AddonSource;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Provides the files that add-ons need on the control machine. A method answers from the cache
@@ -29,7 +30,12 @@ public interface AddonSupply {
    * those of {@link Pack#usedBy}, and the images that add-ons list. Covers each architecture of the
    * bundle.
    */
-  Bundle extend(Bundle bundle, ClusterSpec spec) throws InterruptedException;
+  default Bundle extend(Bundle bundle, ClusterSpec spec) throws InterruptedException {
+    return extend(bundle, spec, Set.of());
+  }
+
+  /** The same with {@code additional} packs, such as Helm for the removal of the last add-on. */
+  Bundle extend(Bundle bundle, ClusterSpec spec, Set<Pack> additional) throws InterruptedException;
 
   /** What the control machine needs to know about a pack. */
   PackContents contents(Pack pack, Architecture architecture) throws InterruptedException;

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Mutable and thread-safe: provides the files of add-ons from the cache, and adds missing ones to
@@ -152,14 +153,16 @@ public final class CachedAddons implements AddonSupply {
   }
 
   @Override
-  public synchronized Bundle extend(Bundle bundle, ClusterSpec spec) {
+  public synchronized Bundle extend(Bundle bundle, ClusterSpec spec, Set<Pack> additional) {
     List<Architecture> architectures = bundle.architectures();
     boolean mayBuild = bundle.manifest().source() == Source.BUILD;
     // These come first, so that a wrong name is reported before a long download or build.
     List<UserImages.Listed> listed =
         new UserImages(store, upstream).of(spec.addons(), architectures);
     Map<Artifact, Path> artifacts = new LinkedHashMap<>();
-    for (Pack pack : Pack.usedBy(spec)) {
+    Set<Pack> needed = new TreeSet<>(Pack.usedBy(spec));
+    needed.addAll(additional);
+    for (Pack pack : needed) {
       for (AddonFiles files : packs.get(pack, architectures, mayBuild)) {
         files.artifacts().stream()
             .filter(artifact -> artifact.kind() != Kind.FILE)

@@ -1,6 +1,7 @@
 package dev.mainstay.bundle.addons;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.addons.AddonSource;
 import dev.mainstay.model.addons.AddonSpec;
 import dev.mainstay.model.addons.BuiltInAddon;
@@ -44,6 +45,12 @@ public enum Pack {
         packs.add(HELM);
       }
       addon.builtIn().map(Pack::of).ifPresent(packs::add);
+    }
+    if (spec.network().plugin() == NetworkSpec.Plugin.CILIUM) {
+      packs.addAll(Set.of(HELM, CILIUM));
+    }
+    if (spec.network().hasPolicyController()) {
+      packs.add(NETWORK_POLICY);
     }
     return packs;
   }

@@ -10,7 +10,6 @@ import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Optional;
@@ -25,14 +24,13 @@ final class AddonArtifacts {
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final Bundle bundle;
-  private final boolean hasUntaintedWorker;
+  private final boolean hasSchedulableNode;
 
   AddonArtifacts(ClusterSpec spec, ClusterFacts facts, Bundle bundle) {
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
-    this.hasUntaintedWorker =
-        spec.workers().stream().anyMatch(worker -> allowsPods(worker.marks()));
+    this.hasSchedulableNode = spec.nodes().stream().anyMatch(NodeSpec::isSchedulable);
   }
 
   /**
@@ -46,23 +44,16 @@ final class AddonArtifacts {
   }
 
   private boolean runsWorkloads(NodeSpec master) {
-    if (!hasUntaintedWorker) {
+    // The built-in add-ons tolerate the masters' taint if no node is schedulable.
+    if (master.isSchedulable() || !hasSchedulableNode) {
       return true;
-    }
-    if (master.marks().taints().isPresent()) {
-      return allowsPods(master.marks());
     }
     // A user may have removed kubeadm's taint with kubectl.
     return facts
         .api()
         .flatMap(api -> api.node(spec.kubernetesName(master)))
-        .filter(node -> allowsPods(node.marks()))
+        .filter(node -> node.marks().taints().orElse(List.of()).isEmpty())
         .isPresent();
-  }
-
-  private static boolean allowsPods(NodeMarks marks) {
-    return marks.taints().orElse(List.of()).stream()
-        .noneMatch(taint -> taint.endsWith(":NoSchedule") || taint.endsWith(":NoExecute"));
   }
 
   /**

@@ -28,10 +28,38 @@ final class ImagePinsIT extends ScriptSandbox {
             HOST
                 + "touch /var/lib/mainstay/artifacts/b; "
                 + script("provision/import-images")
-                + " b k8s/kube-apiserver:v2; cat /run/labels");
+                + " b k8s/kube-apiserver:v2 -; cat /run/labels");
     assertThat(result.out())
         .as(result.err())
         .isEqualTo("k8s/kube-apiserver:v2 io.cri-containerd.pinned=pinned\n");
+  }
+
+  @Test
+  void anUpgradeLeavesTheImagesOfAddonsPinned() throws Exception {
+    Result result =
+        sandbox(
+            HOST
+                + Scripts.assemble("# Needs: upgrade/pins\n")
+                + """
+                printf 'b %s addon\\n' k8s/app:1 k8s/app:2 k8s/app@sha256:0 > /var/lib/mainstay/imported
+                touch /run/labels /etc/kubernetes/manifests/etcd.yaml
+                unpin_old_images v2
+                cat /run/labels; echo end
+                """);
+    assertThat(result.out()).as(result.err()).isEqualTo("end\n");
+  }
+
+  @Test
+  void anUnpinnedImageIsNoLongerListedAsImported() throws Exception {
+    Result result =
+        sandbox(
+            HOST
+                + "printf 'b %s addon\\n' k8s/app:1 k8s/app:10 > /var/lib/mainstay/imported; "
+                + script("provision/unpin-images")
+                + " k8s/app:1 k8s/deleted:1; cat /run/labels /var/lib/mainstay/imported");
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo("k8s/app:1 io.cri-containerd.pinned=\nb k8s/app:10 addon\n");
   }
 
   @Test
