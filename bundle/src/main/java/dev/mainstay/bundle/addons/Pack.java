@@ -1,10 +1,12 @@
 package dev.mainstay.bundle.addons;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.addons.AddonSource;
 import dev.mainstay.model.addons.AddonSpec;
 import dev.mainstay.model.addons.BuiltInAddon;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -27,6 +29,14 @@ public enum Pack {
   /** Cilium's chart. */
   CILIUM;
 
+  /** Where masters have Helm. It is not on {@code PATH}, so a user's own Helm stays in use. */
+  public static final String HELM_ON_MASTERS = "/usr/local/lib/mainstay/helm";
+
+  /** Its name in messages and in the cache, such as {@code local-storage}. */
+  String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
   /** The packs that the cluster needs. */
   public static Set<Pack> usedBy(ClusterSpec spec) {
     Set<Pack> packs = EnumSet.noneOf(Pack.class);
@@ -35,6 +45,12 @@ public enum Pack {
         packs.add(HELM);
       }
       addon.builtIn().map(Pack::of).ifPresent(packs::add);
+    }
+    if (spec.network().plugin() == NetworkSpec.Plugin.CILIUM) {
+      packs.addAll(Set.of(HELM, CILIUM));
+    }
+    if (spec.network().hasPolicyController()) {
+      packs.add(NETWORK_POLICY);
     }
     return packs;
   }
