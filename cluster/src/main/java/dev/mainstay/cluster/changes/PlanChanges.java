@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.CachedAddons;
+import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
@@ -64,6 +65,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -284,20 +286,16 @@ public final class PlanChanges {
     if (!errors.isEmpty()) {
       throw preflightFailed(errors);
     }
-    Bundle bundle =
-        source.addons().extend(source.forAll(spec.kubernetes(), facts.hosts().values()), spec);
+    AddonSupply addons = source.addons();
+    Bundle kubernetes = source.forAll(spec.kubernetes(), facts.hosts().values());
+    Bundle bundle = addons.extend(kubernetes, spec);
     NodeFaults.all(spec, facts).forEach(fault -> problems.add(fault.asWarning()));
     Map<NodeName, HostCertificates> ofNodes = ofNodes(spec, facts, certificates);
     PlanRenewal.Renewal renewal = PlanRenewal.ofDue(spec, ofNodes, observe.clock().instant());
     List<String> manifests = NetworkManifests.of(spec, bundle);
-    Planner planner =
-        new Planner(
-            spec,
-            facts,
-            bundle,
-            new ClusterDescription(file, manifests),
-            newId,
-            wishes.drainTimeout());
+    ClusterDescription description = new ClusterDescription(file, manifests);
+    Function<Bundle, Planner> planner =
+        artifacts -> new Planner(spec, facts, artifacts, description, newId, wishes.drainTimeout());
     List<Problem> warnings = new ArrayList<>(problems);
     warnings.addAll(renewal.problems());
     List<Phase<Action>> repairs = new ArrayList<>(renewal.repairs());
@@ -307,7 +305,8 @@ public final class PlanChanges {
     repairs.removeIf(phase -> phase.steps().isEmpty());
     // before the check for disk space: a control plane that is down must not wait for an upgrade
     if (!repairs.isEmpty() && rebuild.isEmpty()) {
-      return Changes.ofRepairs(spec, facts, bundle, manifests, planner.planOnly(repairs), warnings);
+      return Changes.ofRepairs(
+          spec, facts, bundle, manifests, planner.apply(bundle).planOnly(repairs), warnings);
     }
     int further =
         UpgradePath.after(spec.kubernetes(), wanted.kubernetes(), Bundle.versions()).size();
@@ -351,10 +350,15 @@ public final class PlanChanges {
             : Optional.empty();
     encryption.flatMap(PlanEncryption::postponement).ifPresent(warnings::add);
     PlanCharts charts =
-        rebuild.isPresent() ? PlanCharts.NONE : charts(spec, wanted.kubernetes(), facts, source);
+        rebuild.isPresent() ? PlanCharts.NONE : charts(spec, wanted.kubernetes(), facts, addons);
     warnings.addAll(charts.warnings());
+    if (!charts.removals().isEmpty()) {
+      // a master that joined since the last add-on left the file has no Helm yet
+      bundle = addons.extend(kubernetes, spec, Set.of(Pack.HELM));
+    }
     Plan<Action> plan =
         planner
+            .apply(bundle)
             .installing(charts)
             .approving(
                 new FindServingRequests(hosts)
@@ -376,12 +380,12 @@ public final class PlanChanges {
    * inspects them.
    */
   private PlanCharts charts(
-      ClusterSpec spec, KubernetesVersion last, ClusterFacts facts, BundleSource source)
+      ClusterSpec spec, KubernetesVersion last, ClusterFacts facts, AddonSupply addons)
       throws InterruptedException {
     if (!inspectsAddons || Changes.isApiDown(spec, facts)) {
       return PlanCharts.NONE;
     }
-    PlanCharts charts = new FindChartChanges(hosts, spec.with(last), facts, source.addons()).find();
+    PlanCharts charts = new FindChartChanges(hosts, spec.with(last), facts, addons).find();
     return spec.kubernetes().equals(last) ? charts : charts.withoutInstalls();
   }
 
