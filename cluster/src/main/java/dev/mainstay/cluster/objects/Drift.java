@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.objects;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,7 +28,19 @@ public final class Drift {
   public static List<FieldChange> confirmed(
       KubeObject manifest, KubeObject live, KubeObject dryRun) {
     JsonNode declared = declared(manifest);
-    return FieldChange.between(project(live.tree(), declared), project(dryRun.tree(), declared));
+    return FieldChange.between(project(live.tree(), declared), project(dryRun.tree(), declared))
+        .stream()
+        .filter(change -> !isInjectedCa(change))
+        .toList();
+  }
+
+  /**
+   * Manifests of webhooks often have an empty CA, or only a line break, which a controller
+   * replaces.
+   */
+  private static boolean isInjectedCa(FieldChange change) {
+    return change.path().endsWith(".caBundle")
+        && Set.of("", "Cg==").contains(change.after().asString(""));
   }
 
   /** The fields of {@code manifest} that differ in {@code live}, without asking the API server. */
@@ -39,13 +52,19 @@ public final class Drift {
 
   private static JsonNode declared(KubeObject manifest) {
     ObjectNode copy = (ObjectNode) manifest.tree().deepCopy();
-    copy.remove("status");
-    if (copy.path("metadata") instanceof ObjectNode metadata) {
-      metadata.retain("labels", "annotations");
-      // Helm overwrites this label
-      if (metadata.path("labels") instanceof ObjectNode labels) {
-        labels.remove("app.kubernetes.io/managed-by");
-      }
+    copy.remove(List.of("status", "metadata"));
+    if (copy.has("aggregationRule")) {
+      // a controller fills in the rules of such a ClusterRole
+      copy.remove("rules");
+    }
+    for (String map : List.of("labels", "annotations")) {
+      manifest.tree().path("metadata").path(map).properties().stream()
+          // Helm overwrites this label
+          .filter(entry -> !entry.getKey().equals("app.kubernetes.io/managed-by"))
+          .forEach(entry ->
+              copy.withObjectProperty("metadata")
+                  .withObjectProperty(map)
+                  .set(entry.getKey(), entry.getValue()));
     }
     return copy;
   }

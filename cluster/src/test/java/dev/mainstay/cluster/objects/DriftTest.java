@@ -24,6 +24,21 @@ final class DriftTest {
   }
 
   @Test
+  void whatHelmAndControllersFillInIsNoDrift() {
+    KubeObject manifest =
+        object("Role", "aggregationRule: {a: b}\nrules: []\nwebhooks: [{name: w, caBundle: Cg==}]");
+    KubeObject live =
+        Manifests.parse(
+                """
+                {apiVersion: v1, kind: Role, metadata: {name: web, labels: {app.kubernetes.io/managed-by: Helm}, uid: u},
+                  aggregationRule: {a: b}, rules: [{verbs: [get]}], webhooks: [{name: w, caBundle: Y2E=}]}
+                """,
+                "default")
+            .getFirst();
+    assertThat(Drift.confirmed(manifest, live, manifest)).isEmpty();
+  }
+
+  @Test
   void aNormalizedValueIsNoDrift() {
     KubeObject live =
         object("Pod", "spec: {replicas: 2, cpu: 500m, other: 1, ports: [{port: 80}]}");
