@@ -37,6 +37,9 @@ public enum Pack {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
+  /** The version of Cilium's chart. */
+  public static final String CILIUM_VERSION = PackSources.CILIUM_VERSION;
+
   /** The packs that the cluster needs. */
   public static Set<Pack> usedBy(ClusterSpec spec) {
     Set<Pack> packs = EnumSet.noneOf(Pack.class);
