@@ -223,6 +223,12 @@ public final class ApplyOperation implements Operation {
       return Message.of(
           "The selected phases are complete. Run %s to see what is left.", mainstay("plan"));
     }
+    if (!request.options().inspectsAddons()
+        && !changes.isPartial()
+        && !cluster.spec().addons().isEmpty()) {
+      return Message.of(
+          "The nodes match the cluster file. Run %s to check the add-ons.", mainstay("apply"));
+    }
     String state = stateAfter(changes);
     return changes.movesMasters()
         ? Message.of(

@@ -105,7 +105,8 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
   ApplyRequest afterReplacements() {
     return new ApplyRequest(
         new PlanChanges.Wishes(Set.of(), options.drainTimeout(), options.rebooted())
-            .rebooting(options.rebootsRequired()),
+            .rebooting(options.rebootsRequired())
+            .inspectingAddons(options.inspectsAddons()),
         Set.of(),
         only);
   }

@@ -52,6 +52,13 @@ public final class RestoreOperation implements Operation {
       "Data written since that restore is kept. To restore the backup a second time, run the same"
           + " command again after this run has finished.";
 
+  /**
+   * The add-ons return with the backup. A chart that is unavailable must not keep nodes from
+   * joining.
+   */
+  private static final ApplyRequest REJOIN =
+      new ApplyRequest(PlanChanges.Wishes.NONE.inspectingAddons(false), Set.of(), List.of());
+
   private final ManagedCluster cluster;
   private final String backup;
   private final Optional<Path> identity;
@@ -90,7 +97,7 @@ public final class RestoreOperation implements Operation {
       masters.refuseOtherMachines(cluster.spec());
       return switch (masters.look(cluster.spec())) {
         case SOME -> restore(hosts, source, RunObserver.NONE).proposal();
-        case BEGUN -> new ApplyOperation(cluster, ApplyRequest.PLAIN).plan();
+        case BEGUN -> new ApplyOperation(cluster, REJOIN).plan();
         case NONE -> {
           ClusterBackup from = ClusterBackup.open(source.file(hosts, true), identity);
           yield rebuild(source, from, ApplyOperation.changes(cluster, hosts, firstMaster(from)));
@@ -114,7 +121,7 @@ public final class RestoreOperation implements Operation {
         // workers that find no API server for minutes lose their pods, so do not wait for an answer
         runner.approveRemainingPlans();
       }
-      new ApplyOperation(cluster, ApplyRequest.PLAIN).run(runner);
+      new ApplyOperation(cluster, REJOIN).run(runner);
     }
     return runner.result();
   }

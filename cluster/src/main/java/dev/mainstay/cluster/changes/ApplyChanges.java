@@ -116,13 +116,11 @@ public final class ApplyChanges {
             || request.only().stream()
                 .anyMatch(phase ->
                     Phase.isIn(PlanCharts.INSTALL, phase) || Phase.isIn(PlanCharts.REMOVE, phase));
-    return new PlanChanges(
-            hosts,
-            clock,
-            ClusterIds::generate,
-            new KnownLogins(home.logins()).all(),
-            includesAddons)
-        .plan(spec, bundle, request.wishes())
+    return new PlanChanges(hosts, clock, ClusterIds::generate, new KnownLogins(home.logins()).all())
+        .plan(
+            spec,
+            bundle,
+            includesAddons ? request.wishes() : request.wishes().inspectingAddons(false))
         .only(request.only());
   }
 
@@ -259,7 +257,8 @@ public final class ApplyChanges {
       }
       return new Request(
           new PlanChanges.Wishes(replaced, wishes.drainTimeout(), rebooted)
-              .rebooting(wishes.rebootsRequired()),
+              .rebooting(wishes.rebootsRequired())
+              .inspectingAddons(wishes.inspectsAddons()),
           removable,
           request.planIsShown(),
           request.only());

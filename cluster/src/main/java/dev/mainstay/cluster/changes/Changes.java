@@ -34,7 +34,10 @@ public final class Changes {
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final Bundle bundle;
-  private final List<String> manifests;
+
+  /** The network manifests and the digests of the charts. */
+  private final List<String> inputs;
+
   private final Plan<Action> plan;
   private final List<Problem> problems;
   private final boolean isOfRepairs;
@@ -43,17 +46,17 @@ public final class Changes {
       ClusterSpec spec,
       ClusterFacts facts,
       Bundle bundle,
-      List<String> manifests,
+      List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems) {
-    this(spec, facts, bundle, manifests, plan, problems, false);
+    this(spec, facts, bundle, inputs, plan, problems, false);
   }
 
   private Changes(
       ClusterSpec spec,
       ClusterFacts facts,
       Bundle bundle,
-      List<String> manifests,
+      List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems,
       boolean isOfRepairs) {
@@ -61,7 +64,7 @@ public final class Changes {
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
-    this.manifests = List.copyOf(manifests);
+    this.inputs = List.copyOf(inputs);
     this.plan = plan;
     this.problems = List.copyOf(problems);
   }
@@ -71,10 +74,10 @@ public final class Changes {
       ClusterSpec spec,
       ClusterFacts facts,
       Bundle bundle,
-      List<String> manifests,
+      List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems) {
-    return new Changes(spec, facts, bundle, manifests, plan, problems, true);
+    return new Changes(spec, facts, bundle, inputs, plan, problems, true);
   }
 
   /**
@@ -130,7 +133,7 @@ public final class Changes {
    */
   public List<String> contents() {
     List<String> contents = new ArrayList<>(List.of(bundle.digest()));
-    contents.addAll(manifests);
+    contents.addAll(inputs);
     contents.addAll(new TreeMap<>(spec.settings().apiServerFiles()).values());
     return contents;
   }
@@ -207,7 +210,7 @@ public final class Changes {
                     mainstay("plan")));
           });
     }
-    return new Changes(spec, facts, bundle, manifests, plan.only(part), problems, isOfRepairs);
+    return new Changes(spec, facts, bundle, inputs, plan.only(part), problems, isOfRepairs);
   }
 
   /** What is worth knowing and stops nothing. */

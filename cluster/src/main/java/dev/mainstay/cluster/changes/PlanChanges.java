@@ -82,15 +82,27 @@ public final class PlanChanges {
    * @param rebooted the nodes to reboot
    * @param rebootsRequired whether to reboot every node whose package updates require it
    * @param backup the backup to rebuild the cluster from if all masters are lost
+   * @param inspectsAddons if false, Helm releases stay as they are, and a chart that is broken or
+   *     unavailable does not fail the plan
    */
   public record Wishes(
       Set<NodeName> replaced,
       Duration drainTimeout,
       Set<NodeName> rebooted,
       boolean rebootsRequired,
-      Optional<ClusterBackup> backup) {
+      Optional<ClusterBackup> backup,
+      boolean inspectsAddons) {
     /** Nobody is replaced, pods have five minutes. */
     public static final Wishes NONE = new Wishes(Set.of(), Duration.ofMinutes(5), Set.of());
+
+    public Wishes(
+        Set<NodeName> replaced,
+        Duration drainTimeout,
+        Set<NodeName> rebooted,
+        boolean rebootsRequired,
+        Optional<ClusterBackup> backup) {
+      this(replaced, drainTimeout, rebooted, rebootsRequired, backup, true);
+    }
 
     public Wishes(Set<NodeName> replaced, Duration drainTimeout, Set<NodeName> rebooted) {
       this(replaced, drainTimeout, rebooted, false, Optional.empty());
@@ -98,12 +110,17 @@ public final class PlanChanges {
 
     /** The same, and with {@code required} all nodes are rebooted whose packages want that. */
     public Wishes rebooting(boolean required) {
-      return new Wishes(replaced, drainTimeout, rebooted, required, backup);
+      return new Wishes(replaced, drainTimeout, rebooted, required, backup, inspectsAddons);
+    }
+
+    /** The same, with another value of {@link #inspectsAddons}. */
+    public Wishes inspectingAddons(boolean inspects) {
+      return new Wishes(replaced, drainTimeout, rebooted, rebootsRequired, backup, inspects);
     }
 
     /** To make the cluster anew. */
     public static Wishes rebuilding(ClusterBackup backup) {
-      return new Wishes(Set.of(), NONE.drainTimeout(), Set.of(), false, Optional.of(backup));
+      return new Wishes(Set.of(), NONE.drainTimeout(), Set.of(), false, Optional.of(backup), false);
     }
 
     public Wishes {
@@ -171,7 +188,6 @@ public final class PlanChanges {
   private final Observe observe;
   private final Supplier<String> freshId;
   private final Map<NodeName, SshSpec> logins;
-  private final boolean inspectsAddons;
 
   /**
    * Prepares the use case.
@@ -181,19 +197,7 @@ public final class PlanChanges {
    */
   public PlanChanges(
       Hosts hosts, Clock clock, Supplier<String> freshId, Map<NodeName, SshSpec> logins) {
-    this(hosts, clock, freshId, logins, true);
-  }
 
-  /**
-   * Without {@code inspectsAddons}, a chart that is broken or unavailable does not fail the plan.
-   */
-  PlanChanges(
-      Hosts hosts,
-      Clock clock,
-      Supplier<String> freshId,
-      Map<NodeName, SshSpec> logins,
-      boolean inspectsAddons) {
-    this.inspectsAddons = inspectsAddons;
     this.hosts = hosts;
     this.observe = new Observe(hosts, clock);
     this.freshId = freshId;
@@ -350,7 +354,9 @@ public final class PlanChanges {
             : Optional.empty();
     encryption.flatMap(PlanEncryption::postponement).ifPresent(warnings::add);
     PlanCharts charts =
-        rebuild.isPresent() ? PlanCharts.NONE : charts(spec, wanted.kubernetes(), facts, addons);
+        wishes.inspectsAddons()
+            ? charts(spec, wanted.kubernetes(), facts, addons)
+            : PlanCharts.NONE;
     warnings.addAll(charts.warnings());
     if (!charts.removals().isEmpty()) {
       // a master that joined since the last add-on left the file has no Helm yet
@@ -382,7 +388,7 @@ public final class PlanChanges {
   private PlanCharts charts(
       ClusterSpec spec, KubernetesVersion last, ClusterFacts facts, AddonSupply addons)
       throws InterruptedException {
-    if (!inspectsAddons || Changes.isApiDown(spec, facts)) {
+    if (Changes.isApiDown(spec, facts)) {
       return PlanCharts.NONE;
     }
     PlanCharts charts = new FindChartChanges(hosts, spec.with(last), facts, addons).find();

@@ -14,6 +14,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.addons.AddonSpec;
 import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,9 @@ import java.util.stream.Collectors;
 
 /** Checks for {@code status} that each add-on is installed and that its workloads run. */
 public final class ChartHealth {
+  /** Short, because the master may fail while its status is being watched. */
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+
   private final RemoteScripts remote;
 
   public ChartHealth(Hosts hosts) {
@@ -37,7 +41,7 @@ public final class ChartHealth {
       return List.of();
     }
     try {
-      return check(addons, new ChartQueries(remote, masters.getFirst()));
+      return check(addons, new ChartQueries(remote, masters.getFirst(), DEADLINE));
     } catch (Failure unavailable) {
       return List.of(unavailable.asProblem().asWarning());
     }

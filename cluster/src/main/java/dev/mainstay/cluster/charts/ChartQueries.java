@@ -28,7 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Reads releases and their objects through one master. Changes nothing. */
 final class ChartQueries {
-  private static final Duration DEADLINE = Duration.ofMinutes(2);
 
   /**
    * What a chart that changes needs to know about the cluster.
@@ -51,15 +50,22 @@ final class ChartQueries {
 
   private final RemoteScripts remote;
   private final NodeSpec master;
+  private final Duration deadline;
 
   ChartQueries(RemoteScripts remote, NodeSpec master) {
+    this(remote, master, Duration.ofMinutes(2));
+  }
+
+  /** {@code deadline} applies to each query. */
+  ChartQueries(RemoteScripts remote, NodeSpec master, Duration deadline) {
+    this.deadline = deadline;
     this.remote = remote;
     this.master = master;
   }
 
   /** The releases that Mainstay installed. */
   List<Release> releases() throws InterruptedException {
-    return Release.parse(check(remote.look(master, "charts/releases", List.of(), DEADLINE)));
+    return Release.parse(check(remote.look(master, "charts/releases", List.of(), deadline)));
   }
 
   /**
@@ -70,14 +76,14 @@ final class ChartQueries {
     List<String> arguments =
         List.of(name.namespace(), name.name(), String.valueOf(patience.toSeconds()));
     return Release.parse(
-            check(remote.look(master, "charts/release", arguments, patience.plus(DEADLINE))))
+            check(remote.look(master, "charts/release", arguments, patience.plus(deadline))))
         .stream()
         .findFirst();
   }
 
   Survey survey() throws InterruptedException {
     Map<String, List<String>> lines =
-        KeyedLines.parse(check(remote.look(master, "charts/survey", List.of(), DEADLINE)));
+        KeyedLines.parse(check(remote.look(master, "charts/survey", List.of(), deadline)));
     return new Survey(
         lines.getOrDefault("api", List.of()),
         lines.getOrDefault("release", List.of()).stream()
@@ -109,7 +115,7 @@ final class ChartQueries {
   List<KubeObject> podsAndEvents(Collection<KubeObject> objects) throws InterruptedException {
     List<String> namespaces =
         objects.stream().map(object -> object.id().namespace()).distinct().toList();
-    return check(remote.look(master, "charts/trouble", namespaces, DEADLINE))
+    return check(remote.look(master, "charts/trouble", namespaces, deadline))
         .lines()
         .flatMap(list -> KubeObject.itemsOf(JsonMapper.shared().readTree(list)).stream())
         .toList();
@@ -119,7 +125,7 @@ final class ChartQueries {
       throws InterruptedException {
     List<String> all =
         Stream.concat(Stream.of(HostFile.sha256(input)), arguments.stream()).toList();
-    return check(remote.tryRun(master, script, all, Stdin.of(Secret.of(input)), DEADLINE));
+    return check(remote.tryRun(master, script, all, Stdin.of(Secret.of(input)), deadline));
   }
 
   /** A failure never quotes standard output, which contains Secrets. */

@@ -102,6 +102,8 @@ final class RenderChart {
           source.find() ? CRD_DIRECTORY.matcher(source.group(1)).matches() : isInCrdDirectory;
       if (!object.annotation("helm.sh/hook").isEmpty()) {
         hooks.add(object);
+      } else if (object.id().name().isEmpty()) {
+        throw cannotRender(wanted, "a " + object.id().kind() + " has no metadata.name");
       } else {
         (isInCrdDirectory ? prerequisites : objects).add(object);
       }
