@@ -85,11 +85,21 @@ public final class ArtifactLock {
     verify(artifact, "Nothing was installed. Find out why " + artifact.origin() + " changed.");
   }
 
+  /** The recorded digest of an artifact, with the prefix {@code sha256:}. */
+  public synchronized Optional<String> digest(String name, String version, String arch) {
+    return Optional.ofNullable(recorded.get(entry(name, version, arch)))
+        .filter(digest -> digest.matches("sha256:[0-9a-f]{64}"));
+  }
+
+  private static String entry(String name, String version, String arch) {
+    return name + " " + version + " " + arch;
+  }
+
   private synchronized void verify(Artifact artifact, String advice) {
     if (artifact.name().equals(HostToolPins.ARTIFACT)) {
       return;
     }
-    String name = artifact.name() + " " + artifact.version() + " " + artifact.arch();
+    String name = entry(artifact.name(), artifact.version(), artifact.arch());
     // The registry's digest of an image does not depend on how Mainstay archives it.
     String digest =
         artifact.kind() == Kind.IMAGE

@@ -3,16 +3,24 @@ package dev.mainstay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.Digests;
+import dev.mainstay.bundle.image.Layer;
+import dev.mainstay.bundle.image.OciArchive;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.KubernetesVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Which Kubernetes release the commands choose and accept. */
 final class ReleaseChoiceTest {
+  private static final String EMPTY = Digests.of(new byte[0]);
+
   @TempDir private Path home = Path.of("");
 
   private String clusterFile(String more) throws IOException {
@@ -47,9 +55,7 @@ final class ReleaseChoiceTest {
     assertThat(captured.out()).doesNotContain("warning");
   }
 
-  @Test
-  void exportUsesAnEarlierBundleOfTheFilesVersionAndWritesTheLockFile() throws IOException {
-    String empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+  private void cacheBundle() throws IOException {
     String artifact =
         """
         {"name": "%s", "version": "v1", "arch": "amd64", "kind": "binary", "file": "f", "size": 0,
@@ -65,14 +71,52 @@ final class ReleaseChoiceTest {
         {"format": 3, "kubernetes": "v1.36.77", "arch": "amd64", "source": "fetch", "pins": "x",
          "artifacts": [%s, %s]}
         """
-            .formatted(artifact.formatted("host-tools", empty), artifact.formatted("ctr", empty)));
+            .formatted(artifact.formatted("host-tools", EMPTY), artifact.formatted("ctr", EMPTY)));
+  }
+
+  @Test
+  void theBundleCommandsCoverTheImagesOfAddons() throws IOException {
+    cacheBundle();
+    OciArchive.write(
+        home.resolve("app.tar"),
+        "example.com/app",
+        "1",
+        "amd64",
+        new OciArchive.Start(List.of("/app"), List.of(), "/"),
+        List.of(new Layer()),
+        home,
+        false);
+    String file = clusterFile("addons: {app: {images: [./app.tar]}}");
+
+    assertThat(
+            Captured.in(home).run("bundle", "export", home + "/out", "--arch", "amd64", "-f", file))
+        .isZero();
+    assertThat(home.resolve("out").resolve(Digests.of(home.resolve("app.tar")) + ".gz")).exists();
+
+    Captured listed = Captured.in(home);
+    assertThat(listed.run("bundle", "list", "--addons", "-o", "json")).isZero();
+    JsonNode entry = JsonMapper.shared().readTree(listed.out()).get(0);
+    assertThat(entry.at("/images/0").asString()).isEqualTo("example.com/app:1");
+
+    assertThat(Captured.in(home).run("bundle", "verify")).isZero();
+    Files.delete(Path.of(entry.path("directory").asString(), "0-app.tar"));
+    Captured damaged = Captured.in(home);
+    assertThat(damaged.run("bundle", "verify")).isEqualTo(1);
+    assertThat(damaged.out())
+        .contains(
+            "the file is missing", "Verified 1 bundle and 1 add-on file, and found 1 problem.");
+  }
+
+  @Test
+  void exportUsesAnEarlierBundleOfTheFilesVersionAndWritesTheLockFile() throws IOException {
+    cacheBundle();
     String[] export = {"bundle", "export", home + "/out", "--arch", "amd64", "-f", clusterFile("")};
     Path lock = home.resolve("prod.yaml.lock");
 
     assertThat(Captured.in(home).run(export)).isZero();
-    assertThat(lock).content().contains("ctr v1 amd64", empty).doesNotContain("host-tools");
+    assertThat(lock).content().contains("ctr v1 amd64", EMPTY).doesNotContain("host-tools");
 
-    Files.writeString(lock, Files.readString(lock).replace(empty, "0".repeat(64)));
+    Files.writeString(lock, Files.readString(lock).replace(EMPTY, "0".repeat(64)));
     Captured refused = Captured.in(home);
     assertThat(refused.run(export)).isEqualTo(1);
     assertThat(refused.err()).contains("but the lock file recorded");

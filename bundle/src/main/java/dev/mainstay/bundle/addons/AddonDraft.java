@@ -51,6 +51,10 @@ final class AddonDraft {
     return parts;
   }
 
+  ArtifactLock lock() {
+    return lock;
+  }
+
   /** A new directory for temporary files. */
   Path scratch() throws IOException {
     return Files.createTempDirectory(work, "");

@@ -76,8 +76,11 @@ public final class CachedAddons implements AddonSupply {
 
   @Override
   public synchronized Path helm() {
-    return packs.helm(
-        Packs.platform(System.getProperty("os.name", ""), System.getProperty("os.arch", "")));
+    return packs.helm(platform());
+  }
+
+  private static String platform() {
+    return Packs.platform(System.getProperty("os.name", ""), System.getProperty("os.arch", ""));
   }
 
   @Override
@@ -214,9 +217,7 @@ public final class CachedAddons implements AddonSupply {
     Set<Pack> used = Pack.usedBy(spec);
     used.forEach(pack -> prepare(pack, architecture, source));
     if (used.contains(Pack.HELM)) {
-      if (source == Source.BUILD) {
-        prepare(Pack.HELM, Architecture.here(), source);
-      }
+      Packs.likeHosts(platform()).ifPresent(here -> prepare(Pack.HELM, here, source));
       helm();
     }
     for (AddonSpec addon : spec.addons()) {

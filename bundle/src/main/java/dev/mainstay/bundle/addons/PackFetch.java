@@ -1,6 +1,8 @@
 package dev.mainstay.bundle.addons;
 
 import dev.mainstay.bundle.AddonCache;
+import dev.mainstay.bundle.BundleException;
+import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.download.Downloads;
 import dev.mainstay.bundle.image.ImageName;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Downloads packs from upstream's releases. */
@@ -25,7 +28,7 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
   /** The release that the go.mod of the released Traefik requires. */
   private static final String GATEWAY_API = "v1.6.1";
 
-  private static final List<String> METALLB_CRDS =
+  static final List<String> METALLB_CRDS =
       List.of(
           "bfdprofiles",
           "bgpadvertisements",
@@ -104,10 +107,22 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
         architecture,
         roles,
         (archive, part) ->
-            name.repository()
-                + "@"
-                + new Registry(downloads, upstream)
-                    .download(name, architecture.word(), archive, draft.scratch(), part));
+            name.repository() + "@" + pull(name, architecture.word(), archive, part));
+  }
+
+  /** Many images are rebuilt under the same tag, so the digest in the lock file is tried first. */
+  private String pull(ImageName name, String arch, Path archive, Parts.Part part)
+      throws IOException, InterruptedException {
+    Registry registry = new Registry(downloads, upstream);
+    Optional<String> locked = draft.lock().digest(name.repository(), name.version(), arch);
+    if (name.digest().isEmpty() && locked.isPresent()) {
+      try {
+        return registry.download(name, locked, arch, archive, draft.scratch(), part);
+      } catch (BundleException.NotFound deleted) {
+        // The tag may still work. The lock file rejects it if its content has changed.
+      }
+    }
+    return registry.download(name, arch, archive, draft.scratch(), part);
   }
 
   /** Helm for a control machine that is not like a host, such as {@code darwin-arm64}. */

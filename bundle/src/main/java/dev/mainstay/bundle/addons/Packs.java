@@ -97,7 +97,7 @@ final class Packs {
    * @param platform as in the names of Helm's releases, such as {@code darwin-arm64}
    */
   Path helm(String platform) {
-    Optional<Architecture> likeHosts = Architecture.of(platform.replaceFirst("^linux-", ""));
+    Optional<Architecture> likeHosts = likeHosts(platform);
     AddonFiles files =
         likeHosts.isPresent()
             ? get(Pack.HELM, likeHosts.get())
@@ -117,6 +117,11 @@ final class Packs {
           "Delete " + files.directory() + ", or set XDG_CACHE_HOME to move the cache.");
     }
     return helm;
+  }
+
+  /** The architecture of the hosts whose binaries also run on {@code platform}. */
+  static Optional<Architecture> likeHosts(String platform) {
+    return Architecture.of(platform.replaceFirst("^linux-", ""));
   }
 
   /** The platform of the control machine, from Java's {@code os.name} and {@code os.arch}. */

@@ -19,16 +19,15 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.tukaani.xz.XZInputStream;
 
 /**
- * Mutable: the files of a tar archive, which may be compressed with gzip or xz. They are unpacked
- * under numbers, so that the names in the archive never reach the file system.
+ * Mutable: the files of a tar archive, which may be compressed with gzip. They are unpacked under
+ * numbers, so that the names in the archive never reach the file system.
  */
 final class ArchiveFiles {
   private static final int BUFFER = 1 << 16;
   private static final String GZIP = "1f8b";
-  private static final String XZ = "fd377a58";
+
   private static final String ZSTD = "28b52ffd";
 
   private final Map<String, OciArchive.Blob> files = new HashMap<>();
@@ -38,14 +37,12 @@ final class ArchiveFiles {
   ArchiveFiles(Path archive, Path directory) throws IOException {
     String magic = magic(archive);
     if (magic.equals(ZSTD)) {
-      throw new IOException("it is compressed with zstd, but only gzip and xz are supported");
+      throw new IOException("it is compressed with zstd, but only gzip is supported");
     }
     try (InputStream raw = new BufferedInputStream(Files.newInputStream(archive), BUFFER);
         TarArchiveInputStream tar =
             new TarArchiveInputStream(
-                magic.startsWith(GZIP)
-                    ? new GZIPInputStream(raw, BUFFER)
-                    : magic.equals(XZ) ? new XZInputStream(raw) : raw)) {
+                magic.startsWith(GZIP) ? new GZIPInputStream(raw, BUFFER) : raw)) {
       for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
         String name = normalized(entry.getName());
         if (entry.isSymbolicLink()) {

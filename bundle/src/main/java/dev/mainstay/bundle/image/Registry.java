@@ -51,10 +51,22 @@ public final class Registry {
    */
   public String download(ImageName image, String arch, Path archive, Path work, Parts.Part part)
       throws IOException, InterruptedException {
+    return download(image, image.digest(), arch, archive, work, part);
+  }
+
+  /** The same, but with the content of the manifest {@code wanted} if that is present. */
+  public String download(
+      ImageName image,
+      Optional<String> wanted,
+      String arch,
+      Path archive,
+      Path work,
+      Parts.Part part)
+      throws IOException, InterruptedException {
     String name = image.repository();
     URI base = base(image);
-    URI source = base.resolve("manifests/" + image.version());
-    byte[] bytes = manifest(source, image.digest(), LISTS + "," + MANIFESTS, "image " + name);
+    URI source = base.resolve("manifests/" + wanted.orElse(image.version()));
+    byte[] bytes = manifest(source, wanted, LISTS + "," + MANIFESTS, "image " + name);
     JsonNode root = json(bytes, source);
     boolean hasIndex = root.has("manifests");
     if (hasIndex) {

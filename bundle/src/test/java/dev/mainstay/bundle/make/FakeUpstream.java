@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -63,7 +64,7 @@ public final class FakeUpstream implements AutoCloseable {
    * @param range of the request's header; empty for the whole file
    * @param authorization the request's header; may be empty
    */
-  record Request(String path, String range, String authorization) {}
+  public record Request(String path, String range, String authorization) {}
 
   private final Map<String, byte[]> files = new ConcurrentHashMap<>();
   private final Map<String, Fault> faults = new ConcurrentHashMap<>();
@@ -78,7 +79,7 @@ public final class FakeUpstream implements AutoCloseable {
   /**
    * @param keys from {@link #certificate}
    */
-  FakeUpstream(KeyStore keys, KubernetesVersion version)
+  public FakeUpstream(KeyStore keys, KubernetesVersion version)
       throws IOException, GeneralSecurityException {
     KeyManagerFactory identity = KeyManagerFactory.getInstance("PKIX");
     identity.init(keys, PASSWORD.toCharArray());
@@ -164,9 +165,14 @@ public final class FakeUpstream implements AutoCloseable {
     }
   }
 
-  void image(String name, String tag) {
+  public void image(String name, String tag) {
+    image(name, tag, "layer of " + name);
+  }
+
+  /** Publishes an image whose layer depends on {@code content}. */
+  public void image(String name, String tag, String content) {
     String base = "/v2" + name.substring(name.indexOf('/')) + "/";
-    byte[] layer = program("layer of " + name);
+    byte[] layer = program(content);
     byte[] config = utf8("{\"os\":\"linux\",\"architecture\":\"amd64\",\"of\":\"" + name + "\"}");
     files.put(base + "blobs/" + DIGEST + Digests.of(layer), layer);
     files.put(base + "blobs/" + DIGEST + Digests.of(config), config);
@@ -192,13 +198,32 @@ public final class FakeUpstream implements AutoCloseable {
                 .formatted(DIGEST + "0".repeat(64), DIGEST + Digests.of(manifest))));
   }
 
+  /** Publishes a Helm chart in the registry. */
+  public void chart(String repository, String version, byte[] archive) {
+    String base = "/v2/" + repository + "/";
+    byte[] config =
+        utf8(
+            "{\"name\":\"%s\",\"version\":\"%s\"}"
+                .formatted(repository.replaceFirst(".*/", ""), version));
+    files.put(base + "blobs/" + DIGEST + Digests.of(archive), archive);
+    files.put(base + "blobs/" + DIGEST + Digests.of(config), config);
+    byte[] manifest =
+        utf8(
+            "{\"schemaVersion\":2,\"config\":%s,\"layers\":[%s]}"
+                .formatted(
+                    descriptor("application/vnd.cncf.helm.config.v1+json", config),
+                    descriptor("application/vnd.cncf.helm.chart.content.v1.tar+gzip", archive)));
+    files.put(base + "manifests/" + version, manifest);
+    files.put(base + "manifests/" + DIGEST + Digests.of(manifest), manifest);
+  }
+
   private static String descriptor(String type, byte[] content) {
     return "{\"mediaType\":\"%s\",\"digest\":\"%s\",\"size\":%d}"
         .formatted(type, DIGEST + Digests.of(content), content.length);
   }
 
   /** Some hundred kilobytes that differ by name. */
-  static byte[] program(String name) {
+  public static byte[] program(String name) {
     byte[] line = utf8("this would be " + name + "\n");
     byte[] content = new byte[300_000];
     for (int i = 0; i < content.length; i++) {
@@ -207,7 +232,7 @@ public final class FakeUpstream implements AutoCloseable {
     return content;
   }
 
-  private static byte[] archive(Map<String, String> entries) throws IOException {
+  public static byte[] archive(Map<String, String> entries) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(bytes))) {
       for (Map.Entry<String, String> each : new TreeMap<>(entries).entrySet()) {
@@ -222,50 +247,52 @@ public final class FakeUpstream implements AutoCloseable {
     return bytes.toByteArray();
   }
 
-  Upstream upstream() {
+  public Upstream upstream() {
     return upstream("", Optional.empty(), Map.of());
   }
 
   /** This server as the mirror of all hosts but Debian's, below {@code path}. */
-  Upstream upstream(
+  public Upstream upstream(
       String path, Optional<UpstreamSpec.Login> login, Map<String, String> environment) {
     UpstreamSpec.Mirror here =
         new UpstreamSpec.Mirror(URI.create(address("localhost") + path), login);
     return new Upstream(
         new UpstreamSpec(
             Map.of(),
-            Map.of(
-                "dl.k8s.io", here, "github.com", here, "registry.k8s.io", here, "ghcr.io", here)),
+            UpstreamSpec.HOSTS.stream()
+                .filter(host -> !host.endsWith(".debian.org"))
+                .collect(Collectors.toMap(host -> host, _ -> here))),
         environment);
   }
 
   /** Publishes {@code content} at {@code path} together with its checksum. */
-  void publish(String path, byte[] content) {
+  public void publish(String path, byte[] content) {
     files.put(path, content);
     files.put(path + ".sha256", utf8(Digests.of(content)));
   }
 
   /** Moves all content below {@code path}, and requires {@code basic} for files and tokens. */
-  void protect(String path, String basic) {
+  public void protect(String path, String basic) {
     for (String name : List.copyOf(files.keySet())) {
       String moved = name.startsWith("/v2/") ? "/v2" + path + name.substring(3) : path + name;
-      files.put(moved, content(name));
+      byte[] content = content(name);
       files.remove(name);
+      files.put(moved, content);
     }
     login = basic;
   }
 
   /** Makes the registry accept the login itself instead of a token. */
-  void withoutTokens() {
+  public void withoutTokens() {
     hasTokens = false;
   }
 
-  URI address(String host) {
+  public URI address(String host) {
     return URI.create("https://" + host + ":" + server.getAddress().getPort());
   }
 
   /** A network that trusts this server. */
-  Network network() {
+  public Network network() {
     return network(Duration.ofSeconds(30));
   }
 
@@ -281,7 +308,7 @@ public final class FakeUpstream implements AutoCloseable {
         Duration.ofSeconds(10));
   }
 
-  byte[] content(String path) {
+  public byte[] content(String path) {
     byte[] content = files.get(path);
     if (content == null) {
       throw new IllegalArgumentException("not served: " + path);
@@ -289,11 +316,11 @@ public final class FakeUpstream implements AutoCloseable {
     return content;
   }
 
-  void replace(String path, byte[] content) {
+  public void replace(String path, byte[] content) {
     files.put(path, content);
   }
 
-  void remove(String path) {
+  public void remove(String path) {
     files.remove(path);
   }
 
@@ -306,7 +333,7 @@ public final class FakeUpstream implements AutoCloseable {
     return requests.stream().filter(request -> request.path().equals(path)).toList();
   }
 
-  List<Request> requests() {
+  public List<Request> requests() {
     return List.copyOf(requests);
   }
 
@@ -389,6 +416,12 @@ public final class FakeUpstream implements AutoCloseable {
         send(exchange, 401, utf8("{}"));
         return;
       }
+      if (path.matches("/v2/.*/manifests/.*")) {
+        exchange
+            .getResponseHeaders()
+            .set("Content-Type", "application/vnd.oci.image.manifest.v1+json");
+        exchange.getResponseHeaders().set("Docker-Content-Digest", DIGEST + Digests.of(content));
+      }
       if (range.isEmpty()) {
         send(exchange, 200, content);
         return;
@@ -408,6 +441,11 @@ public final class FakeUpstream implements AutoCloseable {
   }
 
   static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.getResponseHeaders().set("Content-Length", String.valueOf(body.length));
+      exchange.sendResponseHeaders(status, -1);
+      return;
+    }
     exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
     if (body.length > 0) {
       exchange.getResponseBody().write(body);

@@ -1,8 +1,11 @@
 package dev.mainstay.cli.commands;
 
+import dev.mainstay.bundle.AddonCache;
+import dev.mainstay.bundle.AddonFiles;
 import dev.mainstay.bundle.ArtifactMirror;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.bundle.Source;
 import dev.mainstay.cli.options.BundleChoice;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
@@ -25,6 +28,9 @@ import picocli.CommandLine.Parameters;
 
 /** The {@code bundle} group of commands. */
 public final class BundleCommand {
+  private static final String WITH_ADDONS =
+      "Also caches the charts, manifests and images that the add-ons of the cluster file need.";
+
   private BundleCommand() {}
 
   public static CommandLine commands(Session session) {
@@ -64,7 +70,10 @@ public final class BundleCommand {
 
   @Command(
       name = "fetch",
-      description = "Download the official binaries and images from the upstream projects.")
+      description = {
+        "Download the official binaries and images from the upstream projects.",
+        WITH_ADDONS
+      })
   static final class Fetch implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     @Mixin BundleChoice choice = new BundleChoice();
@@ -78,13 +87,14 @@ public final class BundleCommand {
     @Override
     public Integer call() throws Exception {
       BundleChoice.Chosen chosen = choice.resolve(session, options);
-      print(
-          session, options, List.of(chosen.supply().fetch(chosen.version(), arch.architecture())));
+      print(session, options, List.of(chosen.prepare(arch.architecture(), Source.FETCH)));
       return ExitCode.DONE;
     }
   }
 
-  @Command(name = "build", description = "Build all binaries and images from source.")
+  @Command(
+      name = "build",
+      description = {"Build all binaries and images from source.", WITH_ADDONS})
   static final class Build implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     @Mixin BundleChoice choice = new BundleChoice();
@@ -98,8 +108,7 @@ public final class BundleCommand {
     @Override
     public Integer call() throws Exception {
       BundleChoice.Chosen chosen = choice.resolve(session, options);
-      print(
-          session, options, List.of(chosen.supply().build(chosen.version(), arch.architecture())));
+      print(session, options, List.of(chosen.prepare(arch.architecture(), Source.BUILD)));
       return ExitCode.DONE;
     }
   }
@@ -108,7 +117,8 @@ public final class BundleCommand {
       name = "export",
       description = {
         "Export a bundle to a directory, so that a web server can serve it to the hosts.",
-        "Select the bundle with --kubernetes and --arch."
+        "Select the bundle with --kubernetes and --arch. The export includes the images of the"
+            + " cluster file's add-ons."
       })
   static final class Export implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
@@ -130,7 +140,7 @@ public final class BundleCommand {
     @Override
     public Integer call() throws Exception {
       BundleChoice.Chosen chosen = choice.resolve(session, options);
-      Bundle bundle = chosen.supply().forApply(chosen.version(), arch.architecture());
+      Bundle bundle = chosen.forHosts(arch.architecture());
       Path target = folder.toAbsolutePath().normalize();
       BundleJson exported = BundleJson.of(bundle, target, ArtifactMirror.export(bundle, target));
       if (options.json()) {
@@ -150,7 +160,7 @@ public final class BundleCommand {
 
   @Command(
       name = "verify",
-      description = "Check every file of the cached bundles against its checksum.")
+      description = "Check every cached file of bundles and add-ons against its checksum.")
   static final class Verify implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
     private final Session session;
@@ -164,6 +174,9 @@ public final class BundleCommand {
       List<Problem> problems = new ArrayList<>();
       List<Bundle> bundles = cached(session);
       bundles.forEach(bundle -> problems.addAll(bundle.verify()));
+      List<AddonFiles> addons = cachedAddons(session);
+      addons.forEach(files -> problems.addAll(files.verify()));
+      int addonFiles = addons.stream().mapToInt(files -> files.artifacts().size()).sum();
       if (options.json()) {
         session
             .terminal()
@@ -175,9 +188,12 @@ public final class BundleCommand {
         session
             .terminal()
             .show(
-                "Verified %s and found %s."
+                "Verified %s%s and found %s."
                     .formatted(
                         Counts.of(bundles.size(), "bundle"),
+                        addons.isEmpty()
+                            ? ""
+                            : " and " + Counts.of(addonFiles, "add-on file") + ",",
                         Counts.of(problems.size(), "problem")));
       }
       return problems.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
@@ -187,6 +203,10 @@ public final class BundleCommand {
   @Command(name = "list", description = "List the bundles in the cache.")
   static final class ListBundles implements Callable<Integer> {
     @Mixin GlobalOptions options = new GlobalOptions();
+
+    @Option(names = "--addons", description = "List the cached files of add-ons instead.")
+    boolean addons;
+
     private final Session session;
 
     ListBundles(Session session) {
@@ -195,9 +215,38 @@ public final class BundleCommand {
 
     @Override
     public Integer call() {
-      print(session, options, cached(session));
+      if (addons) {
+        printAddons(cachedAddons(session).stream().map(BundleJson.Addon::of).toList());
+      } else {
+        print(session, options, cached(session));
+      }
       return ExitCode.DONE;
     }
+
+    private void printAddons(List<BundleJson.Addon> all) {
+      if (options.json()) {
+        session.terminal().showJson(all);
+      } else if (all.isEmpty()) {
+        session.terminal().tell("There are no files of add-ons in the cache.");
+      } else {
+        int width = all.stream().mapToInt(addon -> addon.name().length()).max().orElseThrow();
+        for (BundleJson.Addon addon : all) {
+          session
+              .terminal()
+              .show(
+                  String.format(
+                      Locale.ROOT,
+                      "%-" + width + "s %6.1f MB  %s",
+                      addon.name(),
+                      addon.bytes() / 1e6,
+                      addon.directory()));
+        }
+      }
+    }
+  }
+
+  private static List<AddonFiles> cachedAddons(Session session) {
+    return new AddonCache(BundleChoice.plainSupply(session).cache()).list();
   }
 
   private static List<Bundle> cached(Session session) {

@@ -2,9 +2,12 @@ package dev.mainstay.cli.options;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.Source;
 import dev.mainstay.cli.terminal.BundleView;
 import dev.mainstay.cli.terminal.CliError;
 import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -27,18 +30,37 @@ public final class BundleChoice {
       description = "The Kubernetes version (default: the one in the cluster file, or 1.36.3).")
   @Nullable String text;
 
-  /** The version, and where its bundle comes from. */
-  public record Chosen(BundleSupply supply, KubernetesVersion version) {}
+  /** The version, where its bundle comes from, and the cluster file if there is one. */
+  public record Chosen(BundleSupply supply, KubernetesVersion version, Optional<ClusterSpec> spec) {
+    /** Caches the bundle and everything that the add-ons of the cluster file need. */
+    public Bundle prepare(Architecture architecture, Source source) throws InterruptedException {
+      Bundle bundle =
+          switch (source) {
+            case FETCH -> supply.fetch(version, architecture);
+            case BUILD -> supply.build(version, architecture);
+          };
+      spec.ifPresent(its -> supply.addons().prepare(its, architecture, source));
+      return bundle;
+    }
+
+    /** The artifacts that {@code apply} delivers to hosts, including those of add-ons. */
+    public Bundle forHosts(Architecture architecture) throws InterruptedException {
+      Bundle bundle = supply.forApply(version, architecture);
+      return spec.isPresent() ? supply.addons().extend(bundle, spec.get()) : bundle;
+    }
+  }
 
   /** Reads the cluster file if the user named one or if the default file is valid. */
   public Chosen resolve(Session session, GlobalOptions options) {
     Optional<KubernetesVersion> named = Optional.ofNullable(text).map(BundleChoice::parse);
     Path file = options.clusterFile(session);
     if (file.equals(new GlobalOptions().file) && !isClusterFile(session, file)) {
-      return new Chosen(plainSupply(session), named.orElse(KubernetesVersion.DEFAULT));
+      return new Chosen(
+          plainSupply(session), named.orElse(KubernetesVersion.DEFAULT), Optional.empty());
     }
     ClusterSpec spec = GlobalOptions.validSpec(read(session, file));
-    return new Chosen(options.bundles(session, spec), named.orElse(spec.kubernetes()));
+    return new Chosen(
+        options.bundles(session, spec), named.orElse(spec.kubernetes()), Optional.of(spec));
   }
 
   /** Bundles without the mirrors, versions and lock file of a cluster file. */

@@ -36,6 +36,20 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
   }
 
   @Test
+  void installsHelmWhileTheOtherBinariesWaitForAnUpgrade() throws Exception {
+    Path stream =
+        input(
+            header("send", "one", "kubelet", 3)
+                + header("send", "two", "helm", 3).replace("/bin/", "/lib/mainstay/")
+                + "\nplain 3\noneplain 3\ntwo");
+    Result result =
+        sandbox(
+            "%s binaries-wait - < %s; cut -d' ' -f4 /var/lib/mainstay/installed; cat /usr/local/lib/mainstay/helm"
+                .formatted(script("provision/receive"), stream));
+    assertThat(result.out()).as(result.err()).isEqualTo("/usr/local/lib/mainstay/helm\ntwo");
+  }
+
+  @Test
   void restartsWhatRunsWithTheProgramOfBefore() throws Exception {
     Path stream = input(header("send", "one", "containerd", 3) + "\nplain 3\none");
     Result result =

@@ -1,7 +1,9 @@
 package dev.mainstay.operations.json;
 
+import dev.mainstay.bundle.AddonFiles;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Manifest;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +13,21 @@ public record BundleJson(
     String kubernetes, String arch, String directory, String digest, int artifacts, long bytes) {
   /** The output of {@code bundle verify}; each problem is a text that ends with its code. */
   public record Verified(int bundles, List<String> problems) {}
+
+  /** Cached files of an add-on, in the output of {@code bundle list --addons}. */
+  public record Addon(String name, String directory, List<String> images, long bytes) {
+    public static Addon of(AddonFiles files) {
+      return new Addon(
+          files.name(),
+          files.directory().toString(),
+          files.artifacts().stream()
+              .filter(artifact -> artifact.kind() == Kind.IMAGE)
+              .map(Artifact::reference)
+              .distinct()
+              .toList(),
+          files.artifacts().stream().mapToLong(Artifact::size).sum());
+    }
+  }
 
   /** A bundle in the cache. */
   public static BundleJson of(Bundle bundle) {
@@ -31,7 +48,7 @@ public record BundleJson(
         manifest.arch(),
         directory.toString(),
         bundle.digest(),
-        manifest.artifacts().size(),
+        bundle.artifacts().size(),
         bytes);
   }
 }
