@@ -86,7 +86,7 @@ final class PlanAddonArtifactsTest extends PlannerCase {
 
     assertThat(delivery(plan, "m1").artifacts()).containsExactly(HELM, SPEAKER);
     assertThat(delivery(plan, "w1").artifacts()).containsExactly(SPEAKER, TRAEFIK);
-    assertThat(plan.steps()).allMatch(step -> step.disruption() == Disruption.NONE);
+    assertThat(plan.steps()).allMatch(step -> step.disrupts() == Disruption.NONE);
     for (NodeSpec node : SPEC.nodes()) {
       assertThat(delivery(plan, node.name().value()).binariesWait()).isTrue();
       assertThat(step(plan, "hosts/deliver/" + node.name()).after()).isEmpty();
@@ -107,7 +107,7 @@ final class PlanAddonArtifactsTest extends PlannerCase {
         planWith(SPEC, List.of(HELM), host -> host.artifacts.remove("a".repeat(64)));
 
     assertThat(delivery(plan, "m1").binariesWait()).isFalse();
-    assertThat(step(plan, "hosts/deliver/m1").disruption()).isEqualTo(Disruption.NODE);
+    assertThat(step(plan, "hosts/deliver/m1").disrupts()).isEqualTo(Disruption.NODE);
   }
 
   @Test

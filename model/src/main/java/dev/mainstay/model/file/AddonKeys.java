@@ -206,11 +206,13 @@ final class AddonKeys {
   }
 
   private static String download() {
-    return "addons:\n"
-        + "  web:\n"
-        + "    manifests:\n"
-        + "      url: https://example.com/web.yaml\n"
-        + "      sha256: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08";
+    return """
+    addons:
+      web:
+        manifests:
+          url: https://example.com/web.yaml
+          sha256: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08\
+    """;
   }
 
   private static String privateImage() {
