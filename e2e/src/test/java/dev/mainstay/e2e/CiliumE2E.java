@@ -29,13 +29,38 @@ final class CiliumE2E {
       BundleCache.ofUser(System.getenv())
           .directory()
           .resolveSibling("cilium-" + Pack.CILIUM_VERSION + ".tar");
-  private static final String ADDONS =
+
+  /**
+   * The capabilities are the chart's, without SYS_RESOURCE and SYS_MODULE, which a container host
+   * may lack.
+   */
+  private static final String VALUES =
       """
-      {cilium: {timeout: 6m, images: [%s], values: {image: {override: "%2$s"}, operator: {image: {override: "%2$s"}},
-        envoy: {enabled: false}, l7Proxy: false, hubble: {enabled: false}, healthChecking: false}}}\
+      image: {override: "%1$s"}
+      operator: {image: {override: "%1$s"}}
+      envoy: {enabled: false}
+      l7Proxy: false
+      hubble: {enabled: false}
+      healthChecking: false
+      securityContext:
+        capabilities:
+          ciliumAgent: [CHOWN, KILL, NET_ADMIN, NET_RAW, IPC_LOCK, SYS_ADMIN, DAC_OVERRIDE, FOWNER, SETGID, SETUID, SYSLOG]
+          cleanCiliumState: [NET_ADMIN, SYS_ADMIN]
       """
-          .formatted(ARCHIVE, IMAGE)
-          .replace("\n", "");
+          .formatted(IMAGE);
+
+  /**
+   * The agent writes two settings that would affect the whole machine. It gets ordinary files
+   * instead.
+   */
+  private static final String SHIELD_KERNEL_SETTINGS =
+      """
+      set -e
+      for setting in unprivileged_bpf_disabled timer_migration; do
+        cat /proc/sys/kernel/$setting > /run/$setting
+        mount --bind /run/$setting /proc/sys/kernel/$setting
+      done
+      """;
 
   @BeforeAll
   static void buildImage() {
@@ -63,7 +88,10 @@ final class CiliumE2E {
         PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
     CLUSTER.set("network", "{plugin: cilium, pods: 10.200.0.0/16}");
     CLUSTER.set("kubeProxy", hasKubeProxy ? "" : "none");
-    CLUSTER.set("addons", ADDONS);
+    Files.writeString(CLUSTER.playground.clusterFile().resolveSibling("cilium.yaml"), VALUES);
+    CLUSTER.set(
+        "addons", "{cilium: {timeout: 4m, values: cilium.yaml, images: [" + ARCHIVE + "]}}");
+    List.of("m1", "w1").forEach(host -> CLUSTER.on(host, SHIELD_KERNEL_SETTINGS));
     CLUSTER.applyTwice();
     CLUSTER.isHealthy();
     assertThat(CLUSTER.kubectl("get daemonsets -A -o name").contains("kube-proxy"))

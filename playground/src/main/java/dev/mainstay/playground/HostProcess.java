@@ -145,8 +145,8 @@ final class HostProcess {
                 "--register=no",
                 "--keep-unit",
                 "--capability=all",
-                // containerd needs keyrings, flannel and kube-proxy's nftables bpf
-                "--system-call-filter=add_key keyctl bpf",
+                // containerd needs keyrings, nftables needs bpf, and Cilium needs perf events
+                "--system-call-filter=add_key keyctl bpf perf_event_open",
                 "--network-bridge=" + bridge,
                 "--resolv-conf=off",
                 "--timezone=off",

@@ -113,11 +113,21 @@ final class Causes {
                 : "/state/terminated");
     if (exit.path("exitCode").asInt(0) != 0 || text(waiting, "reason").equals("CrashLoopBackOff")) {
       return Optional.of(
-          "exited with status " + exit.path("exitCode").asInt(0) + " (" + reason(exit) + ")");
+          "exited with status "
+              + exit.path("exitCode").asInt(0)
+              + " ("
+              + text(exit, "reason")
+              + lastLine(text(exit, "message"))
+              + ")");
     }
     return STARTING.contains(text(waiting, "reason"))
         ? Optional.empty()
         : Optional.of("cannot start: " + reason(waiting));
+  }
+
+  /** A termination message may be the whole end of the container's log. */
+  private static String lastLine(String message) {
+    return message.strip().lines().reduce((_, later) -> later).map(line -> ": " + line).orElse("");
   }
 
   private static boolean isReady(JsonNode status) {
