@@ -171,6 +171,7 @@ public final class PlanHosts {
     if (!host.isNode()
         || !host.installed().isActive("containerd")
         || upgraded.contains(node.name())
+        || areAddons(host, lacking)
         || lacking.stream().noneMatch(artifact -> artifact.kind() == Kind.BINARY)) {
       return served(node);
     }
