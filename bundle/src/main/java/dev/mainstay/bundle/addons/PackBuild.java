@@ -1,6 +1,7 @@
 package dev.mainstay.bundle.addons;
 
 import dev.mainstay.bundle.AddonCache;
+import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.bundle.go.GoModule;
 import dev.mainstay.bundle.go.GoToolchain;
@@ -56,7 +57,9 @@ final class PackBuild {
   static String fingerprint(Pack pack) {
     return AddonCache.Key.digest(
         RECIPE,
-        pack == Pack.CILIUM ? PackSources.CILIUM_SUM : "",
+        pack == Pack.CILIUM
+            ? PackSources.CILIUM_SUM
+            : pack == Pack.NETWORK_POLICY ? ipsetWrapper() : "",
         PackSources.of(pack).stream().map(module -> module.goMod() + module.goSum()).toList());
   }
 
@@ -140,11 +143,20 @@ final class PackBuild {
         new ImageTools(
             debian.download(ImageTools.SUITE, ImageTools.PACKAGES, draft.scratch()),
             draft.scratch());
+    Path ipset = Files.writeString(draft.scratch().resolve("ipset.sh"), ipsetWrapper());
     image(
         PackImage.KUBE_ROUTER,
         PackSources.KUBE_ROUTER,
         "/usr/local/bin/kube-router",
-        List.of(tools.iptables(), tools.busybox(COMMANDS)));
+        List.of(
+            tools.iptables(),
+            tools.busybox(COMMANDS),
+            new Layer().file("usr/local/sbin/ipset", ipset, EXECUTABLE)));
+  }
+
+  /** Works around faults of the pinned kube-router version. The script describes them. */
+  private static String ipsetWrapper() {
+    return Pins.text("kube-router-" + PackSources.KUBE_ROUTER.version() + "/ipset.sh");
   }
 
   private void cilium() throws IOException, InterruptedException {
