@@ -149,10 +149,12 @@ final class ArchitectureTest {
               "upgrade", List.of("nodes", "plan", "lock", "observe", "hosts", "kubeadm", "remote")),
           Map.entry("rotation", List.of("certificates", "plan", "observe", "kubeadm", "remote")),
           Map.entry("secrets", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
+          Map.entry("policies", List.of("plan", "observe", "hosts", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
               List.of(
+                  "policies",
                   "charts",
                   "secrets",
                   "upgrade",
@@ -170,6 +172,7 @@ final class ArchitectureTest {
           Map.entry(
               "status",
               List.of(
+                  "policies",
                   "charts",
                   "upkeep",
                   "secrets",
@@ -314,7 +317,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Renewal|Rotation|Restore|Recovery|Encryption))")
+                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|Renewal|Rotation|Restore|Recovery|Encryption))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

@@ -49,6 +49,11 @@ final class ScriptsTest {
           "stored/description",
           "plan/drain",
           "addons/dns-could-move",
+          "addons/dns-corefile",
+          "addons/dns-configure", // changes the cluster, not the host
+          "policies/pods",
+          "policies/remove", // changes the cluster, not the host
+          "provision/routed",
           "addons/mark-nodes", // what it changes is the cluster
           "upgrade/removed-apis",
           "upgrade/rebooted",

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.addons;
 
 import dev.mainstay.cluster.plan.Action;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,8 +16,19 @@ public sealed interface AddonAction extends Action.OfAddons {
   /** Enables forwarding again after {@link StopForwardingDns}. */
   record ForwardDns() implements AddonAction {}
 
-  /** Moves one CoreDNS pod to another node when all of them are on one node. */
-  record SpreadDns() implements AddonAction {}
+  /**
+   * Applies the {@code dns} key.
+   *
+   * @param awaitsPods whether CoreDNS can become ready before the add-ons are installed
+   */
+  record ConfigureDns(DnsChange change, boolean awaitsPods) implements AddonAction {}
+
+  /**
+   * Moves one CoreDNS pod to another node when all of them are on one node.
+   *
+   * @param timeout how long to wait for a second schedulable node
+   */
+  record SpreadDns(Duration timeout) implements AddonAction {}
 
   /** Changes labels, annotations and taints of nodes, in the format of {@code mark-nodes.sh}. */
   record MarkNodes(List<String> changes) implements AddonAction {}

@@ -20,15 +20,15 @@ import tools.jackson.databind.ObjectMapper;
  * Finds hand edits in the objects of CoreDNS and kube-proxy. A pure function.
  *
  * <p>The API server records which client set each field. A field is an edit if a client other than
- * kubeadm and the controllers owns it and its value is not what kubeadm generates. A removed field
- * has no owner, so it is found by comparison with the generated object. kube-proxy's configuration
- * is a single field that holds YAML, and is compared key by key.
+ * kubeadm, Mainstay and the controllers owns it and its value is not what kubeadm generates. A
+ * removed field has no owner, so it is found by comparison with the generated object. kube-proxy's
+ * configuration is a single field that holds YAML, and is compared key by key.
  */
 final class AddonEdits {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int LONGEST_VALUE = 80;
   private static final Set<String> OWN_MANAGERS =
-      Set.of("kubeadm", "kube-controller-manager", "kube-apiserver");
+      Set.of("kubeadm", "mainstay", "kube-controller-manager", "kube-apiserver");
 
   /** Fields that kubeadm keeps, that Mainstay sets, or that configure nothing. */
   private static final Pattern NOT_LOST =

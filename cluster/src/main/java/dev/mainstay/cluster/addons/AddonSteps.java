@@ -4,11 +4,11 @@ import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.ControlPlane;
-import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
@@ -46,7 +46,9 @@ public final class AddonSteps {
           apply(manifests, "applying the pod network manifests");
       case AddonAction.StopForwardingDns() -> configureDns("addons/dns-without-forwarding");
       case AddonAction.ForwardDns() -> configureDns("addons/dns-with-forwarding");
-      case AddonAction.SpreadDns() -> spreadDns(progress);
+      case AddonAction.ConfigureDns(DnsChange change, boolean awaitsPods) ->
+          configureDns(change, awaitsPods);
+      case AddonAction.SpreadDns(Duration timeout) -> spreadDns(timeout, progress);
       case AddonAction.MarkNodes(List<String> changes) -> markNodes(changes);
       case AddonAction.UploadConfig(AddonAction.Settings settings, List<String> addons) ->
           configure(
@@ -106,16 +108,42 @@ public final class AddonSteps {
     return true;
   }
 
+  /**
+   * Reads the Corefile only now, because earlier steps of the run may have created or changed it.
+   */
+  private boolean configureDns(DnsChange change, boolean awaitsPods) throws InterruptedException {
+    NodeSpec master = controlPlane.readyMaster();
+    String corefile = "";
+    if (change.changesForwarding()) {
+      String current =
+          remote.run(
+              master, "reading the Corefile", "addons/dns-corefile", List.of(), Stdin.EMPTY, SHORT);
+      corefile =
+          Corefile.withForwarding(current, change.wanted().forward(), change.before().forward())
+              .orElseThrow(() ->
+                  new Failure.Failed(
+                      AddonError.COREFILE_UNSUPPORTED,
+                      "dns.forward cannot be applied, because the Corefile has no server block for"
+                          + " the root zone",
+                      "Run `kubectl -n kube-system edit configmap coredns` and restore the block"
+                          + " `.:53 { ... }`, with one directive on each line."));
+    }
+    remote.feed(
+        master,
+        "configuring CoreDNS",
+        "addons/dns-configure",
+        Secret.of(corefile),
+        List.of(change.patch(), awaitsPods ? "120" : "0"),
+        SHORT.multipliedBy(2));
+    return true;
+  }
+
   /** Where no other node takes one, they stay: that is no reason to fail. */
-  private boolean spreadDns(Progress progress) throws InterruptedException {
+  private boolean spreadDns(Duration timeout, Progress progress) throws InterruptedException {
     NodeSpec master = controlPlane.readyMaster();
     Output could =
         remote.until(
-            master,
-            "addons/dns-could-move",
-            VerifyCluster.LIMIT,
-            PAUSE,
-            not -> progress.at(not.tail(1)));
+            master, "addons/dns-could-move", timeout, PAUSE, not -> progress.at(not.tail(1)));
     return could.isSuccess()
         && !remote
             .run(

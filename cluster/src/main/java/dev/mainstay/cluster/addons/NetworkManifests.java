@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.cluster.plan.PlanError;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -14,9 +15,6 @@ import dev.mainstay.model.Networks;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,22 +24,30 @@ public final class NetworkManifests {
   private NetworkManifests() {}
 
   /**
-   * YAML texts in the order in which they are applied; empty for plugin {@code none} with no
-   * manifests.
+   * YAML texts in the order in which they are applied; empty if the plugin is not flannel and the
+   * cluster file lists no manifests.
    *
    * @throws Failure.InvalidFile if one of the user's own cannot be read
    */
   public static List<String> of(ClusterSpec spec, Bundle bundle) {
     if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
+      boolean isTunnel = spec.network().usesFlannelVxlan();
       return List.of(
-          flannel()
+          Scripts.resource("addons/flannel.yaml")
               // of an interface that is named by IPv6 flannel wants to be told both
               .replace(
                   "@ADDRESS@",
                   spec.network().pods().isDualStack() && spec.network().pods().first().isIpv6()
                       ? ", --public-ipv6=$(HOST_IP)"
                       : "")
-              .replace("@MTU@", flannelMtu(spec.network(), ", \"MTU\": %d"))
+              .replace(
+                  "@BACKEND@",
+                  "{\"Type\": \"%s\"%s}"
+                      .formatted(
+                          spec.network().backend().word(),
+                          isTunnel ? flannelMtu(spec.network(), ", \"MTU\": %d") : ""))
+              // host-gw has no MTU setting, so the CNI plugin is given the MTU directly
+              .replace("@BRIDGE_MTU@", isTunnel ? "" : flannelMtu(spec.network(), ", \"mtu\": %d"))
               // flannel reads its configuration once, so a new MTU has to replace its pods
               .replace(
                   "@ANNOTATIONS@",
@@ -78,7 +84,7 @@ public final class NetworkManifests {
   /** {@code format} with the MTU that flannel is given; empty if the cluster file sets none. */
   private static String flannelMtu(NetworkSpec network, String format) {
     // flannel subtracts 50 bytes for its tunnel, but over IPv6 the tunnel needs 70
-    int reserve = network.pods().of(true).isPresent() ? 20 : 0;
+    int reserve = network.usesFlannelVxlan() && network.pods().of(true).isPresent() ? 20 : 0;
     return network.mtu().isEmpty() ? "" : format.formatted(network.mtu().getAsInt() - reserve);
   }
 
@@ -94,17 +100,5 @@ public final class NetworkManifests {
                 Message.of(
                     "Rebuild the bundle with %s.",
                     mainstay("bundle build --kubernetes " + bundle.manifest().kubernetes()))));
-  }
-
-  private static String flannel() {
-    try (InputStream in =
-        NetworkManifests.class.getResourceAsStream("/dev/mainstay/cluster/addons/flannel.yaml")) {
-      if (in == null) {
-        throw new IllegalStateException("flannel.yaml is missing");
-      }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
-    }
   }
 }

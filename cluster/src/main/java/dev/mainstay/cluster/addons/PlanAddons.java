@@ -4,7 +4,6 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
-import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * Plans the changes that go through the Kubernetes API: the pod network, DNS and the stored
@@ -30,10 +28,6 @@ import java.util.regex.Pattern;
 public final class PlanAddons {
   public static final String ADDONS = "cluster/addons";
   public static final String SETTINGS = "cluster/settings";
-  // kubeadm's Corefile has "forward" and "loop" before and after the cache: who takes out exactly
-  // these is dns-without-forwarding.sh
-  private static final Pattern FORWARDING_WAS_STOPPED =
-      Pattern.compile("\\n *prometheus :9153\\n *cache 30( \\{[^}]*})?\\n *reload\\n");
 
   /**
    * The parts of the plan that add-on steps depend on.
@@ -151,8 +145,9 @@ public final class PlanAddons {
                 "",
                 isOlder ? StepReason.VERSION_DIFFERS : StepReason.SETTINGS_DIFFER,
                 isOlder
-                    ? "update kube-proxy, CoreDNS and the node join settings to %s (currently %s)"
+                    ? "update %sCoreDNS and the node join settings to %s (currently %s)"
                         .formatted(
+                            spec.network().hasKubeProxy() ? "kube-proxy, " : "",
                             spec.kubernetes(),
                             recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
                     : missing.isEmpty()
@@ -168,7 +163,7 @@ public final class PlanAddons {
 
   /** Those that the cluster has, and {@code missing}. */
   private List<String> addons(List<String> missing) {
-    return ClusterHealth.ADDONS.stream()
+    return ClusterHealth.kubeadmAddons(spec).stream()
         .filter(addon ->
             missing.contains(addon)
                 || facts.api().filter(api -> api.hasWorkload(addon)).isPresent())
@@ -212,10 +207,13 @@ public final class PlanAddons {
   public void plan(Surroundings around) {
     Set<String> last = new HashSet<>(around.settled());
     describeFounding(around).ifPresent(last::add);
-    forwardDns(around);
+    PlanDns dns = new PlanDns(spec, facts, draft);
+    Optional<String> forwarding = dns.forwardToHosts(around);
     Optional<String> network = applyNetwork(around);
     network.ifPresent(last::add);
-    spreadDns(around, network).ifPresent(last::add);
+    Optional<String> settings = dns.configure(around, forwarding, network);
+    settings.ifPresent(last::add);
+    dns.spread(around, network, settings).ifPresent(last::add);
     last.addAll(markNodes(around));
     configureKubeProxy(around).ifPresent(last::add);
     boolean same =
@@ -255,32 +253,6 @@ public final class PlanAddons {
                 description.foundingManifest(clusterId, facts.founder(spec)))));
   }
 
-  private void forwardDns(Surroundings around) {
-    if (around.apiComesBack()) {
-      return;
-    }
-    Optional<String> corefile = facts.api().map(api -> api.dns().corefile());
-    boolean could = facts.hosts().values().stream().anyMatch(host -> host.givesNameservers(spec));
-    if (could && corefile.map(FORWARDING_WAS_STOPPED.asPredicate()::test).orElse(false)) {
-      add(
-          "dns",
-          StepReason.SETTINGS_DIFFER,
-          "enable forwarding of external names in CoreDNS, because a host now has a nameserver",
-          around.founded(),
-          new AddonAction.ForwardDns());
-    }
-    boolean forwards =
-        corefile.map(text -> text.contains("forward . /etc/resolv.conf")).orElse(true);
-    if (!could && forwards) {
-      add(
-          "dns",
-          StepReason.NO_NAMESERVER,
-          "disable forwarding of external names in CoreDNS, because no host has a nameserver",
-          around.founded(),
-          new AddonAction.StopForwardingDns());
-    }
-  }
-
   private Optional<String> applyNetwork(Surroundings around) {
     boolean same =
         around.apiComesBack()
@@ -295,17 +267,6 @@ public final class PlanAddons {
             "apply the pod network manifests: " + spec.network().plugin().word(),
             around.founded(),
             new AddonAction.ApplyNetwork(description.networkManifests())));
-  }
-
-  private Optional<String> spreadDns(Surroundings around, Optional<String> network) {
-    return spreadsDnsAfter(around, network)
-        .map(after ->
-            add(
-                "dns-spread",
-                StepReason.DNS_ON_ONE_NODE,
-                "move one CoreDNS pod to another node so that DNS survives a node failure",
-                after,
-                new AddonAction.SpreadDns()));
   }
 
   private Optional<String> configureKubeProxy(Surroundings around) {
@@ -361,38 +322,5 @@ public final class PlanAddons {
             Disruption.NONE,
             after,
             new AddonAction.MarkNodes(changes)));
-  }
-
-  /**
-   * What the spreading of CoreDNS's pods waits for; empty where there is nothing to spread.
-   *
-   * @param network the step without which no node is ready, where it is still to come
-   */
-  private Optional<Set<String>> spreadsDnsAfter(Surroundings around, Optional<String> network) {
-    if (network.isEmpty() && MissingNetwork.isAwaited(spec, facts)) {
-      return Optional.empty();
-    }
-    Optional<Set<String>> joins = around.joins().map(Set::of);
-    if (facts.api().isEmpty()) {
-      // kubeadm starts them all where it makes the cluster
-      return facts.clusterExists() ? Optional.empty() : joins;
-    }
-    ClusterApi.Dns dns = facts.api().get().dns();
-    if (network.isPresent() && dns.candidates().isEmpty() && spec.nodes().size() > 1) {
-      // they all go to the first node that becomes ready
-      Set<String> after = new HashSet<>(around.founded());
-      after.add(network.get());
-      around.joins().ifPresent(after::add);
-      return Optional.of(after);
-    }
-    Set<String> leaving = new HashSet<>();
-    facts.removals().forEach(removal -> leaving.add(spec.kubernetesName(removal.node()).value()));
-    if (around.empties() && dns.candidates().size() == 2) {
-      // while one of two nodes is emptied, all of them are on the other
-      return Optional.of(around.founded());
-    }
-    return dns.onlyNode()
-        .filter(node -> !leaving.contains(node)) // from there they are drained
-        .flatMap(node -> dns.couldLeave(node, leaving) ? Optional.of(around.founded()) : joins);
   }
 }

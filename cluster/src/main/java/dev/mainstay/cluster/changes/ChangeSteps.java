@@ -13,6 +13,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.CommonSteps;
 import dev.mainstay.cluster.plan.ControlPlane;
 import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.policies.PolicySteps;
 import dev.mainstay.cluster.provision.HostSteps;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.secrets.SecretsSteps;
@@ -36,6 +37,7 @@ public final class ChangeSteps implements StepRunner<Action> {
   private final CertificateSteps certificates;
   private final UpgradeSteps upgrades;
   private final SecretsSteps secrets;
+  private final PolicySteps policies;
   private final CommonSteps common;
   private final VerifyCluster verify;
 
@@ -78,6 +80,7 @@ public final class ChangeSteps implements StepRunner<Action> {
             controlPlane,
             lock);
     this.secrets = new SecretsSteps(spec, facts, remote, controlPlane, nodes);
+    this.policies = new PolicySteps(spec, remote, controlPlane);
     this.common = new CommonSteps(spec, remote, observe.clock());
     this.verify = new VerifyCluster(spec, facts, remote, controlPlane, observe);
   }
@@ -92,6 +95,7 @@ public final class ChangeSteps implements StepRunner<Action> {
       case Action.OfCertificates action -> certificates.run(action, progress);
       case Action.OfUpgrades action -> upgrades.run(action, progress);
       case Action.OfSecrets action -> secrets.run(action, progress);
+      case Action.OfPolicies action -> policies.run(action, progress);
       case Action.RegisterNode(NodeSpec node) -> common.register(node);
       case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
       case Action.Verify() -> verify.await(progress);

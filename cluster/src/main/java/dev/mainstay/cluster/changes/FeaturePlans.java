@@ -2,6 +2,7 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.PlanAddons;
+import dev.mainstay.cluster.addons.PlanDns;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.certificates.RecoveryTokens;
@@ -21,6 +22,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.policies.PlanPolicies;
 import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.stored.ClusterDescription;
@@ -78,6 +80,7 @@ final class FeaturePlans {
   private final PlanHosts hosts;
   private final PlanAddons addons;
   private final PlanUpgrade upgrade;
+  private final PlanPolicies policies;
   private Set<String> lastJoin = Set.of();
 
   FeaturePlans(
@@ -94,6 +97,7 @@ final class FeaturePlans {
     this.removals = new PlanRemovals(spec, facts, drainTimeout);
     this.joins = new PlanJoins(spec, facts, draft, this::prepared);
     this.upgrade = new PlanUpgrade(spec, facts, bundle, drainTimeout, draft);
+    this.policies = new PlanPolicies(spec, facts, bundle, draft);
     this.amendments = new PlanAmendments(spec, facts, upgrade.nodes());
     this.hosts =
         new PlanHosts(spec, facts, bundle, clusterId, draft, joins.joining(), upgrade.nodes());
@@ -404,6 +408,10 @@ final class FeaturePlans {
             amendments.quorumIsLost()));
   }
 
+  void switchPolicies(Dependencies unused) {
+    policies.plan();
+  }
+
   void approveServingCertificates(Dependencies unused) {
     extras
         .approval()
@@ -425,6 +433,10 @@ final class FeaturePlans {
 
   void changeCharts(Dependencies unused) {
     extras.charts().addTo(draft, draft.ids());
+  }
+
+  void spreadDnsAfterNetwork(Dependencies unused) {
+    new PlanDns(spec, facts, draft).spreadAfterNetwork();
   }
 
   void verifyCluster(Dependencies unused) {

@@ -28,6 +28,8 @@ import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.policies.PolicyHealth;
+import dev.mainstay.cluster.provision.CheckDirectRoutes;
 import dev.mainstay.cluster.provision.CheckMtu;
 import dev.mainstay.cluster.provision.CheckPorts;
 import dev.mainstay.cluster.provision.PlanMissingImages;
@@ -283,6 +285,7 @@ public final class PlanChanges {
             newId);
     List<Problem> problems = new ArrayList<>(Preflight.check(file, facts));
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
+    problems.addAll(new CheckDirectRoutes(hosts).check(spec, facts));
     if (problems.stream().noneMatch(Problem::isError)) {
       problems.addAll(new CheckPorts(hosts).check(spec, facts));
     }
@@ -294,6 +297,7 @@ public final class PlanChanges {
     Bundle kubernetes = source.forAll(spec.kubernetes(), facts.hosts().values());
     Bundle bundle = addons.extend(kubernetes, spec);
     NodeFaults.all(spec, facts).forEach(fault -> problems.add(fault.asWarning()));
+    PolicyHealth.conflict(spec, facts).ifPresent(problems::add);
     Map<NodeName, HostCertificates> ofNodes = ofNodes(spec, facts, certificates);
     PlanRenewal.Renewal renewal = PlanRenewal.ofDue(spec, ofNodes, observe.clock().instant());
     List<String> manifests = NetworkManifests.of(spec, bundle);

@@ -18,6 +18,7 @@ import static dev.mainstay.cluster.changes.Milestone.SETTINGS_STORED;
 import static dev.mainstay.cluster.changes.PlanTask.task;
 
 import dev.mainstay.cluster.addons.PlanAddons;
+import dev.mainstay.cluster.addons.PlanDns;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.certificates.RecoveryTokens;
@@ -28,6 +29,7 @@ import dev.mainstay.cluster.nodes.PlanPermissions;
 import dev.mainstay.cluster.nodes.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.policies.PlanPolicies;
 import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
@@ -150,6 +152,7 @@ final class PlanOrder {
               .when(FeaturePlans::canInspectAddons)
               .after(API_AVAILABLE, SETTINGS_STORED, NODES_UPDATED, MASTERS_JOINED, NODES_REMOVED)
               .phase(PlanAddons.ADDONS, "apply add-ons and store the configuration"),
+          task(FeaturePlans::switchPolicies).phase(PlanPolicies.PHASE, PlanPolicies.TITLE),
           task(FeaturePlans::approveServingCertificates)
               .phase(FindServingRequests.PHASE, "approve kubelet serving certificates"),
           task(FeaturePlans::switchEncryption)
@@ -157,6 +160,8 @@ final class PlanOrder {
           task(FeaturePlans::changeCharts)
               .phase(PlanCharts.REMOVE, "remove add-ons")
               .phase(PlanCharts.INSTALL, "install and upgrade add-ons, one at a time"),
+          task(FeaturePlans::spreadDnsAfterNetwork)
+              .phase(PlanDns.AFTER_NETWORK, "spread the CoreDNS pods"),
           task(FeaturePlans::verifyCluster).phase(VerifyCluster.ID, VerifyCluster.TITLE));
 
   private PlanOrder() {}

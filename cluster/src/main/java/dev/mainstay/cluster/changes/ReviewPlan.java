@@ -86,7 +86,7 @@ final class ReviewPlan {
   }
 
   private void refuseWithoutNetwork() {
-    if (MissingNetwork.isAwaited(spec, facts)
+    if (MissingNetwork.isAbsent(spec, facts)
         && (has(PlanUpgrade.MASTERS) || has("workers/upgrade") || has("nodes/reboot"))) {
       throw new Failure.Refused(
           ObservationError.POD_NETWORK_MISSING,
@@ -101,7 +101,8 @@ final class ReviewPlan {
   }
 
   private Set<String> overwrittenAddons() {
-    Set<String> addons = new TreeSet<>(has(PlanUpgrade.MASTERS) ? ClusterHealth.ADDONS : List.of());
+    Set<String> addons =
+        new TreeSet<>(has(PlanUpgrade.MASTERS) ? ClusterHealth.kubeadmAddons(spec) : List.of());
     plan.steps().forEach(step -> addons.addAll(FindLostEdits.overwrittenBy(step.action())));
     addons.removeIf(addon -> facts.api().filter(api -> api.hasWorkload(addon)).isEmpty());
     return addons;

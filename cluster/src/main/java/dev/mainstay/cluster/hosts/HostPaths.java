@@ -30,6 +30,7 @@ public final class HostPaths {
                   NodeIdentity.PATH,
                   "/etc/mainstay/haproxy.cfg",
                   "/etc/mainstay/ca.crt",
+                  "/etc/mainstay/patches/corednsdeployment0+strategic.yaml",
                   "/etc/mainstay/patches/etcd0+strategic.yaml",
                   "/etc/mainstay/patches/kube-apiserver0+strategic.yaml",
                   "/etc/mainstay/patches/kube-controller-manager0+strategic.yaml",

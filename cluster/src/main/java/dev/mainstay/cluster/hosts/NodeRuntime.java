@@ -12,9 +12,11 @@ import java.util.Set;
  *
  * @param missingImages images that manifests of the control plane name and containerd does not have
  * @param etcdCrash the error that etcd exited with, if it does not respond
- * @param linkMtu the MTU of the interface that carries flannel's tunnel; empty without a tunnel
+ * @param linkMtu the MTU of the interface that carries flannel's traffic; empty without flannel
  * @param hasNewDropIns whether containerd's drop-ins changed since containerd started
  * @param permissions those of the files that a security profile restricts, by path
+ * @param hasPolicyRules whether the NetworkPolicy controller has run here and its firewall rules
+ *     have not been removed since
  */
 public record NodeRuntime(
     StaticPodState staticPods,
@@ -24,7 +26,8 @@ public record NodeRuntime(
     OptionalInt linkMtu,
     boolean hasNewDropIns,
     EncryptionState encryption,
-    Map<String, Permissions> permissions) {
+    Map<String, Permissions> permissions,
+    boolean hasPolicyRules) {
   public static final NodeRuntime NONE = parse(Map.of(), Map.of());
 
   public NodeRuntime {
@@ -48,7 +51,8 @@ public record NodeRuntime(
         values(lines, "link-mtu").stream().mapToInt(Integer::parseInt).findFirst(),
         lines.containsKey("new-drop-ins"),
         EncryptionState.parse(lines, manifests.getOrDefault("kube-apiserver", "")),
-        Permissions.parse(values(lines, "permissions")));
+        Permissions.parse(values(lines, "permissions")),
+        lines.containsKey("policy-rules"));
   }
 
   private static List<String> values(Map<String, List<String>> lines, String key) {

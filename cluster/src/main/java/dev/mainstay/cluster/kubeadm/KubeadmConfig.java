@@ -288,6 +288,11 @@ public final class KubeadmConfig {
             "dnsDomain",
             spec.network().dnsDomain()));
 
+    if (!spec.network().hasKubeProxy()) {
+      // kubeadm stores this in the cluster, so upgrades skip kube-proxy too
+      cluster.put("proxy", Map.of("disabled", true));
+    }
+
     Map<String, String> flags = new TreeMap<>(spec.settings().apiServer());
     // kubeadm would copy etcd's advertise-client-urls with $(NODE_NAME) unexpanded
     flags.put("etcd-servers", "https://127.0.0.1:2379");

@@ -5,10 +5,13 @@ import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterApi.Member;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterApi.Workload;
+import dev.mainstay.model.DnsSpec;
 import dev.mainstay.model.NodeMarks;
+import dev.mainstay.model.Quantity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -78,6 +81,7 @@ final class ClusterAnswers {
     JsonNode status = part(parts, "etcd-status");
     Map<String, Long> strangers = strangers(list, status);
     long reached = reached(list, status);
+    String description = part(parts, "description").path("data").path("cluster.json").asString("");
     return Optional.of(
         new ClusterApi(
             nodes(nodes),
@@ -87,7 +91,7 @@ final class ClusterAnswers {
                 .toList(),
             members(list, status),
             endpoints(part(parts, "endpoints")),
-            part(parts, "description").path("data").path("cluster.json").asString(""),
+            description,
             stored(part(parts, "description").path("metadata").path("annotations")),
             dns(parts, trouble),
             Set.copyOf(strangers.keySet()),
@@ -97,7 +101,9 @@ final class ClusterAnswers {
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet()),
             status.toString().contains("NOSPACE"),
-            Map.of()));
+            Map.of(),
+            !part(parts, "policies").path("items").isEmpty(),
+            ClusterApi.recordedIn(description)));
   }
 
   /** What Nodes had, by their names, of which {@code deleted-nodes.sh} printed {@code text}. */
@@ -247,9 +253,8 @@ final class ClusterAnswers {
               daemon
                   ? status.path("desiredNumberScheduled").asInt(0)
                   : item.path("spec").path("replicas").asInt(1),
-              daemon
-                  ? status.path("numberReady").asInt(0)
-                  : status.path("readyReplicas").asInt(0)));
+              daemon ? status.path("numberReady").asInt(0) : status.path("readyReplicas").asInt(0),
+              item.path("metadata").path("labels").path(Workload.DIGEST).asString("")));
     }
     return List.copyOf(workloads);
   }
@@ -370,7 +375,30 @@ final class ClusterAnswers {
         part(parts, "corefile").path("data").path("Corefile").asString(""),
         isKnown ? List.copyOf(nodes) : List.of(),
         candidates,
-        trouble);
+        trouble,
+        dnsResources(part(parts, "deployments")));
+  }
+
+  private static Map<DnsSpec.Resource, Quantity> dnsResources(JsonNode deployments) {
+    Map<DnsSpec.Resource, Quantity> resources = new EnumMap<>(DnsSpec.Resource.class);
+    deployments
+        .path("items")
+        .valueStream()
+        .filter(item -> item.at("/metadata/name").asString("").equals("coredns"))
+        .flatMap(item -> item.at("/spec/template/spec/containers").valueStream())
+        .filter(container -> container.path("name").asString("").equals("coredns"))
+        .forEach(container -> {
+          for (DnsSpec.Resource resource : DnsSpec.Resource.values()) {
+            Quantity.parse(
+                    container
+                        .path("resources")
+                        .path(resource.group())
+                        .path(resource.key())
+                        .asString(""))
+                .ifPresent(quantity -> resources.put(resource, quantity));
+          }
+        });
+    return resources;
   }
 
   /** Whether somebody said on which nodes it is to be. */

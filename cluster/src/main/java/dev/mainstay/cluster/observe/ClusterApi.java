@@ -2,10 +2,12 @@ package dev.mainstay.cluster.observe;
 
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.DnsSpec;
 import dev.mainstay.model.IndexedList;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Quantity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import tools.jackson.databind.ObjectMapper;
  *     restore raises the revision so far that old data never catches up
  * @param full whether the etcd database has reached its quota and rejects writes
  * @param deleted the labels, annotations and taints of recently deleted Nodes, by full name
+ * @param hasNetworkPolicies whether any namespace has a NetworkPolicy
  * @param recorded the cluster file as the cluster last stored it; empty where it has none
  */
 public record ClusterApi(
@@ -43,6 +46,7 @@ public record ClusterApi(
     Set<String> newer,
     boolean full,
     Map<String, NodeMarks> deleted,
+    boolean hasNetworkPolicies,
     Optional<ClusterSpec> recorded) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -87,6 +91,7 @@ public record ClusterApi(
         newer,
         full,
         deleted,
+        false,
         recordedIn(description));
   }
 
@@ -193,8 +198,20 @@ public record ClusterApi(
     public static final Stored NONE = new Stored("", "", "");
   }
 
-  /** A DaemonSet or Deployment of kube-system or of the network plugin. */
-  public record Workload(String kind, String name, int wanted, int ready) {
+  /**
+   * A DaemonSet or Deployment of kube-system or of the network plugin.
+   *
+   * @param digest the digest of the manifest that Mainstay created it from; empty for most
+   */
+  public record Workload(String kind, String name, int wanted, int ready, String digest) {
+    /** The label that holds the digest. */
+    public static final String DIGEST = "mainstay.dev/manifest";
+
+    /** One without a digest. */
+    public Workload(String kind, String name, int wanted, int ready) {
+      this(kind, name, wanted, ready, "");
+    }
+
     /**
      * Whether it has all its pods, but for those on {@code silent} nodes that nothing is expected
      * of; of a Deployment one pod has to be there.
@@ -213,8 +230,19 @@ public record ClusterApi(
    *     scheduled yet, or if the pods are pinned to nodes
    * @param candidates the nodes that could run a CoreDNS pod now
    * @param trouble the last log line of a pod in a crash loop; empty if there is none
+   * @param resources those of the CoreDNS container
    */
-  public record Dns(String corefile, List<String> nodes, Set<String> candidates, String trouble) {
+  public record Dns(
+      String corefile,
+      List<String> nodes,
+      Set<String> candidates,
+      String trouble,
+      Map<DnsSpec.Resource, Quantity> resources) {
+    /** One whose resources are unknown. */
+    public Dns(String corefile, List<String> nodes, Set<String> candidates, String trouble) {
+      this(corefile, nodes, candidates, trouble, Map.of());
+    }
+
     /** One whose pods are well. */
     public Dns(String corefile, List<String> nodes, Set<String> candidates) {
       this(corefile, nodes, candidates, "");
@@ -287,7 +315,9 @@ public record ClusterApi(
         revision,
         newer,
         full,
-        Map.copyOf(deleted));
+        Map.copyOf(deleted),
+        hasNetworkPolicies,
+        recorded);
   }
 
   /** Whether {@code master} is a member of its etcd, as far as names and who answers there say. */
@@ -316,7 +346,11 @@ public record ClusterApi(
 
   /** Whether there is a DaemonSet or Deployment {@code name} in kube-system. */
   public boolean hasWorkload(String name) {
-    return workloads.stream().anyMatch(workload -> workload.name().equals(name));
+    return workload(name).isPresent();
+  }
+
+  public Optional<Workload> workload(String name) {
+    return workloads.stream().filter(workload -> workload.name().equals(name)).findFirst();
   }
 
   public Optional<KubeNode> node(KubernetesName name) {

@@ -18,10 +18,12 @@ import java.util.stream.Collectors;
  * function.
  */
 public final class ClusterHealth {
-  /** What kubeadm adds to a new cluster. */
-  public static final List<String> ADDONS = List.of("coredns", "kube-proxy");
-
   private ClusterHealth() {}
+
+  /** The add-ons that kubeadm installs and upgrades in the cluster of {@code spec}. */
+  public static List<String> kubeadmAddons(ClusterSpec spec) {
+    return spec.network().hasKubeProxy() ? List.of("coredns", "kube-proxy") : List.of("coredns");
+  }
 
   /**
    * One health problem.
@@ -111,7 +113,10 @@ public final class ClusterHealth {
     endpoints(spec, facts, api, serving, lacks);
     for (ClusterApi.Workload workload : api.workloads()) {
       // every Deployment waits for a Ready node
-      boolean isExcused = noNetwork && !workload.name().equals("kube-proxy");
+      boolean isExcused =
+          (noNetwork && !workload.name().equals("kube-proxy"))
+              || (workload.name().equals("coredns")
+                  && MissingNetwork.awaitsServiceProxy(spec, api));
       if (!isExcused && !workload.isReadyWithout(silent.size())) {
         lacks.add(
             new Lack(
@@ -138,11 +143,11 @@ public final class ClusterHealth {
 
   /** Those of kubeadm's add-ons that somebody deleted and the cluster needs. */
   public static List<String> missingAddons(ClusterSpec spec, ClusterApi api) {
-    return ADDONS.stream()
+    return kubeadmAddons(spec).stream()
         .filter(addon -> !api.hasWorkload(addon))
-        // other networks may do its work
-        .filter(addon ->
-            addon.equals("coredns") || spec.network().plugin() == NetworkSpec.Plugin.FLANNEL)
+        // the user's own network plugin may have replaced kube-proxy
+        .filter(
+            addon -> addon.equals("coredns") || spec.network().plugin() != NetworkSpec.Plugin.NONE)
         .toList();
   }
 

@@ -53,6 +53,9 @@ public sealed interface Action {
   /** Actions that change objects through the Kubernetes API. */
   non-sealed interface OfAddons extends Action {}
 
+  /** Actions that switch the enforcement of NetworkPolicies. */
+  non-sealed interface OfPolicies extends Action {}
+
   /** Actions that renew certificates. */
   non-sealed interface OfCertificates extends Action {}
 

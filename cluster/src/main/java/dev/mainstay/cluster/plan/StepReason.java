@@ -32,6 +32,8 @@ public enum StepReason implements Reason {
   REBOOT_ASKED,
   /** Pods have no network, or another one than the file says. */
   NETWORK_DIFFERS,
+  /** NetworkPolicies are not enforced as the file specifies. */
+  POLICIES_DIFFER,
   /** The file has an add-on that is not installed. */
   ADDON_MISSING,
   /** The chart, the manifests or the values of an add-on have changed. */

@@ -6,7 +6,6 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -66,7 +65,7 @@ public final class CheckPorts {
     if (from.isMaster()) {
       ports.add(KUBELET);
     }
-    if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
+    if (spec.network().usesFlannelVxlan()) {
       ports.add(PODS);
     }
     return ports;
@@ -91,8 +90,7 @@ public final class CheckPorts {
         listeners.put(
             said.node().name(),
             new Listener(words.get(1), Set.copyOf(words.subList(2, words.size()))));
-      } else if (words.contains("no-listener")
-          && spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
+      } else if (words.contains("no-listener") && spec.network().usesFlannelVxlan()) {
         problems.add(
             Problem.warning(
                 ProvisionError.PORT_CHECK_SKIPPED,

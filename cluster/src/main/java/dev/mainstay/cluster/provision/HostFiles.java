@@ -6,6 +6,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
+import dev.mainstay.cluster.kubeadm.CoreDnsPatch;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.proxy.MasterWatch;
@@ -87,6 +88,7 @@ public final class HostFiles {
         KubeadmConfig.kubeletPatch(spec, facts.settings().resolvConf(), facts.os().cgroup() == 1));
     if (node.isMaster()) {
       files.addAll(KubeadmConfig.patches(spec, node));
+      files.add(CoreDnsPatch.file(spec.network().dns()));
       // a master in use gets other ones with the apiserver that reads them, when it is its turn
       if (!facts.isProvisioned()
           || StaticPod.filesOf(facts.bindings().manifests().getOrDefault("kube-apiserver", ""))
@@ -132,7 +134,7 @@ public final class HostFiles {
     files.add(hostsUnit(spec.network()));
     files.addAll(UpkeepFiles.of(spec, node));
     if (facts.settings().otherNetwork() && spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
-      files.add(podNetwork());
+      files.add(podNetwork(spec.network()));
     }
     files.addAll(UnmanagedInterfaces.of(facts));
     if (facts.bindings().cloudInit()) {
@@ -242,7 +244,11 @@ public final class HostFiles {
    * What flannel's own pod writes once it runs. Until then another network of the host would count,
    * and pods that are on it stay there; with this file they wait.
    */
-  private static HostFile podNetwork() {
+  private static HostFile podNetwork(NetworkSpec network) {
+    String mtu =
+        network.usesFlannelVxlan() || network.mtu().isEmpty()
+            ? ""
+            : ", \"mtu\": " + network.mtu().getAsInt();
     return new HostFile(
         "/etc/cni/net.d/" + POD_NETWORK,
         "644",
@@ -251,11 +257,12 @@ public final class HostFiles {
           "name": "cbr0",
           "cniVersion": "0.3.1",
           "plugins": [
-            {"type": "flannel", "delegate": {"hairpinMode": true, "isDefaultGateway": true}},
+            {"type": "flannel", "delegate": {"hairpinMode": true, "isDefaultGateway": true%s}},
             {"type": "portmap", "capabilities": {"portMappings": true}}
           ]
         }
-        """);
+        """
+            .formatted(mtu));
   }
 
   /**

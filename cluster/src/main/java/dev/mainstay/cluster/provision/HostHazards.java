@@ -72,7 +72,7 @@ final class HostHazards {
               }
             }
             case "no-vxlan" -> {
-              if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
+              if (spec.network().usesFlannelVxlan()) {
                 problems.add(
                     Problem.error(
                         ProvisionError.KERNEL_MODULE_MISSING,
@@ -85,7 +85,7 @@ final class HostHazards {
               }
             }
             case "vxlan-taken" -> {
-              if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
+              if (spec.network().usesFlannelVxlan()) {
                 problems.add(
                     Problem.error(
                         ProvisionError.VXLAN_PORT_IN_USE,
@@ -161,9 +161,8 @@ final class HostHazards {
             case "modules-denied" -> {
               String needed =
                   Stream.of(at.split(" ", -1))
-                      .filter(module ->
-                          !module.equals("vxlan")
-                              || spec.network().plugin() == NetworkSpec.Plugin.FLANNEL)
+                      .filter(
+                          module -> !module.equals("vxlan") || spec.network().usesFlannelVxlan())
                       .collect(Collectors.joining(" "));
               if (!needed.isEmpty()) {
                 problems.add(

@@ -22,7 +22,8 @@ final class MtuFiles {
       return List.of(HostFile.absent(SERVICE), HostFile.absent(SCRIPT));
     }
     // VXLAN over IPv4, or over IPv6
-    int overhead = network.pods().of(true).isPresent() ? 70 : 50;
+    int tunnel = network.pods().of(true).isPresent() ? 70 : 50;
+    int overhead = network.backend() == NetworkSpec.Backend.HOST_GW ? 0 : tunnel;
     return List.of(
         new HostFile(SCRIPT, "755", Scripts.onHost("provision/mtu")),
         new HostFile(

@@ -31,12 +31,12 @@ public final class Scripts {
 
   /** The script called {@code name}, preceded by {@code prelude.sh} and the preludes it needs. */
   public static String script(String name) {
-    return LOADED.computeIfAbsent(name, _ -> assemble(read(name + ".sh")));
+    return LOADED.computeIfAbsent(name, _ -> assemble(resource(name + ".sh")));
   }
 
   /** Prepends {@code prelude.sh}, then each needed prelude once, after those that it needs. */
   public static String assemble(String script) {
-    StringBuilder text = new StringBuilder(read("remote/prelude.sh"));
+    StringBuilder text = new StringBuilder(resource("remote/prelude.sh"));
     appendWithNeeds(script, new HashSet<>(), text);
     return text.toString();
   }
@@ -62,7 +62,7 @@ public final class Scripts {
    * shares its code with the steps instead, and is assembled like them.
    */
   public static String onHost(String name) {
-    String script = read(name.replace("/", "/host/") + ".sh");
+    String script = resource(name.replace("/", "/host/") + ".sh");
     if (!script.startsWith("#!")) {
       return "#!/bin/bash\n# Written by Mainstay; changes are undone by the next apply.\n"
           + assemble(script);
@@ -88,10 +88,11 @@ public final class Scripts {
 
   private static String prelude(String name) {
     String path = name.contains("/") ? name : "remote/" + name;
-    return read(path.replace("/", "/prelude-") + ".sh");
+    return resource(path.replace("/", "/prelude-") + ".sh");
   }
 
-  private static String read(String file) {
+  /** The text of a file that is stored with the scripts, such as {@code addons/flannel.yaml}. */
+  public static String resource(String file) {
     try (InputStream in = Scripts.class.getResourceAsStream(ROOT + file)) {
       if (in == null) {
         throw new IllegalArgumentException("no such resource: " + file);

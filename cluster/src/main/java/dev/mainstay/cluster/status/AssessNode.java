@@ -105,9 +105,12 @@ final class AssessNode {
               StatusError.SERVICES_UNREACHABLE,
               where,
               "Service IP addresses are unreachable from this node",
-              "This can happen after a firewall reload. In that case, kube-proxy restores its rules"
-                  + " within a minute. If the problem persists, check `kubectl -n kube-system logs"
-                  + " -l k8s-app=kube-proxy`."));
+              spec.network().hasKubeProxy()
+                  ? "This can happen after a firewall reload. In that case, kube-proxy restores its"
+                      + " rules within a minute. If the problem persists, check `kubectl -n"
+                      + " kube-system logs -l k8s-app=kube-proxy`."
+                  : "The cluster has no kube-proxy. Check that its replacement is installed and"
+                      + " runs on this node."));
     }
     kube.ifPresent(seen ->
         seen.pressures()

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.policies.PolicyHealth;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.secrets.EncryptionHealth;
 import dev.mainstay.engine.FanOut;
@@ -95,6 +96,7 @@ public final class ShowStatus {
     probes.addAll(new MeasureTunnels(hosts).check(spec, facts, healths));
     probes.addAll(new ChartHealth(hosts).check(spec, facts));
     probes.addAll(EncryptionHealth.problems(file, facts));
+    probes.addAll(PolicyHealth.problems(spec, facts));
     return new Look(
         facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes));
   }

@@ -124,13 +124,28 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
           }
         });
     ClusterApi.recordedIn(stored)
-        .map(before -> before.network().dnsDomain())
-        .filter(there -> !there.equals(spec.network().dnsDomain()))
-        .ifPresent(there ->
-            differences.add(
-                "network.dnsDomain: %s instead of %s"
-                    .formatted(spec.network().dnsDomain(), there)));
+        .ifPresent(before -> {
+          Map<String, String> there = immutableInFile(before.network());
+          immutableInFile(spec.network())
+              .forEach((key, here) -> {
+                if (!here.equals(there.get(key))) {
+                  differences.add("%s: %s instead of %s".formatted(key, here, there.get(key)));
+                }
+              });
+        });
     return differences;
+  }
+
+  /** The immutable settings that are compared with the stored cluster file, by key. */
+  private static Map<String, String> immutableInFile(NetworkSpec network) {
+    return new TreeMap<>(
+        Map.of(
+            "network.dnsDomain",
+            network.dnsDomain(),
+            "network.backend",
+            network.backend().word(),
+            "kubeProxy",
+            network.hasKubeProxy() ? "enabled" : "none"));
   }
 
   /** Whether {@code stored} says that these very manifests were applied. */

@@ -223,7 +223,8 @@ public final class PlanUpgrade {
                       + ": "
                       + around(master, "restart the control plane and the kubelet")
                       + (master.equals(masters.getLast())
-                          ? "; then upgrade CoreDNS and kube-proxy"
+                          ? "; then upgrade CoreDNS"
+                              + (spec.network().hasKubeProxy() ? " and kube-proxy" : "")
                           : ""),
                   disruption(master),
                   previous,

@@ -34,12 +34,12 @@ data:
       "name": "cbr0",
       "cniVersion": "0.3.1",
       "plugins": [
-        {"type": "flannel", "delegate": {"hairpinMode": true, "isDefaultGateway": true}},
+        {"type": "flannel", "delegate": {"hairpinMode": true, "isDefaultGateway": true@BRIDGE_MTU@}},
         {"type": "portmap", "capabilities": {"portMappings": true}}
       ]
     }
   net-conf.json: |
-    {@NETWORK@, "EnableNFTables": false, "Backend": {"Type": "vxlan"@MTU@}}
+    {@NETWORK@, "EnableNFTables": false, "Backend": @BACKEND@}
 ---
 apiVersion: apps/v1
 kind: DaemonSet

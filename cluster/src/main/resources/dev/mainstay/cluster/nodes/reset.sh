@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership private-files step-lock units wipe
+# Needs: digest files hosts-file input leftovers node ownership policies/rules private-files step-lock units wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -29,6 +29,8 @@ if [ -x /usr/local/bin/kubeadm ] && [ -e /etc/mainstay/stage ]; then
   # the phase that is left out empties /var/lib/etcd, whosever it is, also on a worker
   timeout 180 kubeadm reset -f --skip-phases remove-etcd-member --cri-socket unix:///run/containerd/containerd.sock > /run/mainstay/reset.log 2>&1 || { tail -n 10 /run/mainstay/reset.log >&2; die "kubeadm reset failed"; }
 fi
+# This needs an image, so it comes before the images are deleted.
+forget_network_policies || echo "some firewall rules of NetworkPolicies could not be removed; a reboot removes them" >&2
 systemctl stop mainstay-share.service 2>/dev/null || true
 # Only masters have all of them; a list in which one is missing would not be stopped or disabled at all
 for unit in mainstay-{etcd-backup,renewal,defrag,metrics}.{timer,service} mainstay-{repair,apiserver-watch,etcd-watch}.service kubelet.service mainstay-{proxy,hosts}.service; do

@@ -11,6 +11,7 @@ ask daemonsets /apis/apps/v1/namespaces/kube-system/daemonsets
 ask deployments /apis/apps/v1/namespaces/kube-system/deployments
 ask network /apis/apps/v1/namespaces/kube-flannel/daemonsets
 ask endpoints '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name%3Dkubernetes'
+ask policies '/apis/networking.k8s.io/v1/networkpolicies?limit=1'
 ask description $system/configmaps/mainstay
 ask corefile $system/configmaps/coredns
 ask dns "$system/pods?labelSelector=k8s-app%3Dkube-dns&fieldSelector=status.phase%21%3DFailed%2Cstatus.phase%21%3DSucceeded"

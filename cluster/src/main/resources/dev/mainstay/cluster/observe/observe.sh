@@ -280,6 +280,7 @@ if [ -e /etc/mainstay/stage ]; then
   disk_usage /var/lib/etcd /var/lib/kubelet /var/lib/containerd /var/lib/mainstay /var/log /etc/kubernetes
   [ -n "$ready" ] || etcd_crash
   link_mtu
+  [ ! -e /var/lib/mainstay/network-policies ] || say policy-rules 1
   report_encryption
   stat -L -c 'permissions %a %U:%G %n' "${kubelet_private_files[@]}" /var/lib/etcd 2> /dev/null
   has_new_drop_ins && say new-drop-ins 1

@@ -33,10 +33,14 @@ missing_images() {
   manifest_images /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml /var/lib/mainstay/upgrade/old/{etcd,kube-*}.yaml |
     grep -vxF "$1" | sed 's/^/missing-image /'
 }
-# Prints "link-mtu BYTES" for the interface that carries flannel's tunnel.
+# Prints "link-mtu BYTES" for the interface that carries flannel's traffic.
 link_mtu() {
   local file
   for file in /sys/class/net/flannel{.1,-v6.1}/lower_*/mtu; do
     [ ! -f "$file" ] || { echo "link-mtu $(< "$file")"; return 0; }
   done
+  # The backend host-gw has no tunnel.
+  [ -f /run/flannel/subnet.env ] && [ -s /etc/mainstay/address ] || return 0
+  file=/sys/class/net/$(ip -o address show to "$(< /etc/mainstay/address)" 2> /dev/null | awk '{print $2; exit}')/mtu
+  [ ! -f "$file" ] || echo "link-mtu $(< "$file")"
 }

@@ -1,6 +1,6 @@
 # Undoes what kubeadm did on this host. Its etcd member must have been removed before. $1: the stage that it was seen at, -
 # for none; or "aside" where its data was put aside. Another run may have made it a master again meanwhile.
-# Needs: restore restore-paths step-lock wipe
+# Needs: policies/rules restore restore-paths step-lock wipe
 one_at_a_time
 if [ "$1" = aside ]; then
   [ ! -e /var/lib/etcd/member ] || fail host-changed-during-run "another run has put etcd data on this host; nothing was reset" 75
@@ -28,8 +28,9 @@ ours=/etc/cni/net.d/00-mainstay-flannel.conflist
 [ ! -f $ours ] || mv $ours /etc/mainstay/
 forget_cni /etc/cni/net.d
 [ ! -f /etc/mainstay/${ours##*/} ] || mv /etc/mainstay/${ours##*/} $ours
-rm -rf /run/flannel /var/lib/cni
+forget_network_policies || echo "some firewall rules of NetworkPolicies could not be removed" >&2
 forget_pod_network
+rm -rf /run/flannel /var/lib/cni
 # what an upgrade or a change of settings that broke off would go on with
 rm -rf /var/lib/mainstay/{retired,upgrade,ca-rotation,renewal,amending,kubelet-before.yaml}
 rm -f /etc/mainstay/stage

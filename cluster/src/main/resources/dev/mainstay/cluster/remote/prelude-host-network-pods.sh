@@ -8,7 +8,7 @@ host_network_pods() {
 # Restarts those pods (the network plugin and kube-proxy), so that they use the current address of this host, which is node $1. The pods are
 # deleted. If a webhook would block their replacements, their containers are restarted instead. The API may be unavailable at times, because
 # the API servers restart too.
-restart_host_network_pods() {
+replace_host_network_pods() {
   local all="" left namespace pod webhook tries=0 said=/run/mainstay/said
   while :; do
     # An API server that has just started may report an existing pod as "not found". Only the next list shows whether a pod was deleted.
@@ -34,4 +34,24 @@ restart_host_network_pods() {
     [ $tries -lt 240 ] || die "cannot delete the host-network pods on $1: $(tail -n 1 $said)"
     sleep 0.25
   done
+}
+# Whether a running pod on node $1 reports another host address than the Node has. $2: the kubectl to use.
+has_outdated_host_ips() {
+  local addresses hosts
+  addresses=$("$2" --request-timeout 5s get node "$1" -o 'jsonpath={range .status.addresses[*]}{.address}{"\n"}{end}' 2> /dev/null) || return 0
+  hosts=$("$2" --request-timeout 5s get pods -A --field-selector "spec.nodeName=$1,status.phase=Running" \
+    -o 'jsonpath={range .items[*]}{.status.hostIP}{"\n"}{end}' 2> /dev/null) || return 0
+  grep -vxF "$addresses" <<< "$hosts" | grep -q .
+}
+# Makes the pods on node $1 use the address that its Node now has. $2: the kubectl to use.
+restart_host_network_pods() {
+  local deadline=$SECONDS
+  # The NetworkPolicy controller finds the pods of its node by their status.hostIP, and does not isolate any others. A running kubelet
+  # takes more than a minute to update that field. It updates every pod when it starts.
+  if [ -e /var/lib/mainstay/network-policies ]; then
+    systemctl restart kubelet.service
+    deadline=$((SECONDS + 120))
+  fi
+  replace_host_network_pods "$@"
+  while [ $SECONDS -lt $deadline ] && has_outdated_host_ips "$@"; do sleep 0.5; done
 }

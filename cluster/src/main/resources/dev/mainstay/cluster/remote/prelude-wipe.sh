@@ -32,6 +32,12 @@ delete_folder() {
 }
 # Removes the network interfaces and packet filter rules of pods and Services.
 forget_pod_network() {
+  # The routes of flannel's backend host-gw are on the host's own interface, so deleting the interfaces below does not remove them.
+  if [ ! -e /sys/class/net/flannel.1 ] && [ ! -e /sys/class/net/flannel-v6.1 ] && [ -f /run/flannel/subnet.env ]; then
+    sed -n 's/^FLANNEL_NETWORK=/-4 /p; s/^FLANNEL_IPV6_NETWORK=/-6 /p' /run/flannel/subnet.env | while read -r family network; do
+      ip "$family" route flush root "$network" 2> /dev/null || true
+    done
+  fi
   for link in flannel.1 flannel-v6.1 cni0; do
     ip link del $link 2>/dev/null || true
   done

@@ -45,6 +45,9 @@ final class DnsScriptsIT extends ScriptSandbox {
             kubernetes cluster.local in-addr.arpa ip6.arpa {
                ttl 30
             }
+            forward . 192.0.2.53 {
+               policy sequential
+            }
             prometheus :9153
             forward . /etc/resolv.conf {
                max_concurrent 1000
@@ -78,7 +81,8 @@ final class DnsScriptsIT extends ScriptSandbox {
                     script("addons/dns-without-forwarding"),
                     script("addons/dns-with-forwarding")));
     assertThat(result.err()).isEmpty();
-    String without = kubeadms.replaceAll("(?s)    forward .*?}\n", "").replace("    loop\n", "");
+    String without =
+        kubeadms.replaceAll("(?s)    forward . /etc.*?}\n", "").replace("    loop\n", "");
     assertThat(result.out()).isEqualTo(without + kubeadms);
   }
 

@@ -59,7 +59,8 @@ final class ReviewPlanTest extends PlannerCase {
         OptionalInt.empty(),
         false,
         NodeRuntime.NONE.encryption(),
-        Map.of());
+        Map.of(),
+        false);
   }
 
   @Test

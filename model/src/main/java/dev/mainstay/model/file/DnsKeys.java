@@ -39,10 +39,12 @@ final class DnsKeys {
                               + " node.")
                       .elsewhereCalled("stubdomains", "upstreamnameservers", "forwarders")
                       .example(
-                          "dns:\n"
-                              + "  forward:\n"
-                              + "    corp.example: [10.0.0.53, \"10.0.0.54:5353\"]\n"
-                              + "    .: [192.0.2.53]")
+                          """
+                          dns:
+                            forward:
+                              corp.example: [10.0.0.53, "10.0.0.54:5353"]
+                              .: [192.0.2.53]
+                          """)
                       .onChange("The CoreDNS pods are replaced in a rolling update.")
                       .storedAs(spec -> forward(spec.network().dns())),
                   key(
@@ -63,10 +65,12 @@ final class DnsKeys {
                           "The resources of each CoreDNS pod. A value that you omit keeps kubeadm's"
                               + " default.")
                       .example(
-                          "dns:\n"
-                              + "  resources:\n"
-                              + "    requests: {cpu: 200m, memory: 128Mi}\n"
-                              + "    limits: {cpu: 1, memory: 512Mi}")
+                          """
+                          dns:
+                            resources:
+                              requests: {cpu: 200m, memory: 128Mi}
+                              limits: {cpu: 1, memory: 512Mi}
+                          """)
                       .onChange("The CoreDNS pods are replaced in a rolling update.")
                       .containing(
                           List.of(

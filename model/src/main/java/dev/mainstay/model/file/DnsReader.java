@@ -111,6 +111,14 @@ final class DnsReader {
           item,
           "CoreDNS would forward queries to itself at " + server.get().address(),
           "Use the address at which pods reach the nameserver.");
+    } else if (services.of(server.get().address().isIpv6()).isEmpty()) {
+      yaml.error(
+          ClusterFileError.IP_FAMILY_MISMATCH,
+          item,
+          "CoreDNS cannot reach %s, because pods have no address of that IP family"
+              .formatted(server.get().address()),
+          "Use a nameserver with an %s address."
+              .formatted(services.first().isIpv6() ? "IPv6" : "IPv4"));
     }
     return server;
   }

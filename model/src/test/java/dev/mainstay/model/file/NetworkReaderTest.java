@@ -8,6 +8,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Problem;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,38 @@ final class NetworkReaderTest {
         "name: demo\nkubernetes: 1.36.3\n" + nodes + "\nnetwork: {" + network + "}\n",
         Path.of("cluster.yaml"),
         Path.of("/home/ann"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "plugin: cilium, policies: true | none | | true",
+        "plugin: none | none | | true",
+        "backend: host-gw, policies: true | {} | | true",
+        "plugin: flannel | none | no-service-proxy | true",
+        "plugin: none, policies: true | {} | key-needs-flannel | true",
+        "plugin: cilium, policies: false | {} | key-needs-flannel | true",
+        "plugin: cilium, backend: vxlan | {} | key-needs-flannel | false",
+        "backend: wireguard | {} | invalid-value | false",
+        "plugin: cilium | false | wrong-value-type | false",
+      })
+  void checksSettingsAgainstThePlugin(
+      String network, String kubeProxy, String code, boolean isValid) {
+    Decoded decoded = decode(IPV4 + "\nkubeProxy: " + kubeProxy, network);
+    assertThat(decoded.problems())
+        .extracting(problem -> problem.code().id())
+        .isEqualTo(Stream.ofNullable(code).toList());
+    assertThat(decoded.spec().isPresent()).isEqualTo(isValid);
+    decoded
+        .spec()
+        .ifPresent(spec ->
+            assertThat(
+                    ClusterFile.decodeStored(
+                            ClusterFileText.of(spec), Path.of("stored"), Path.of("/"))
+                        .orElseThrow()
+                        .network())
+                .isEqualTo(spec.network()));
   }
 
   @ParameterizedTest

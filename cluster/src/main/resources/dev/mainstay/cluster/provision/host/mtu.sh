@@ -1,7 +1,7 @@
 #!/bin/bash
 # Written by Mainstay; changes are undone by the next apply.
 # Keeps the cluster's packets within network.mtu. $1: that MTU, or "default" to return to the MTU of the interface. $2: the bytes that
-# flannel's tunnel adds to a packet.
+# flannel's tunnel adds to a packet; 0 with the backend host-gw, which has no tunnel.
 set -u
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/lib/mainstay/tools/bin
 mtu=$1 overhead=$2
@@ -33,8 +33,14 @@ for tunnel in flannel.1 flannel-v6.1; do
   pod_mtu=$((mtu - overhead))
   ip link set $tunnel mtu $pod_mtu || exit 1
 done
+if [ "$overhead" = 0 ]; then
+  # With host-gw, this file has the MTU of the node's interface.
+  [ "$mtu" != default ] || mtu=$(sed -n 's/^FLANNEL_MTU=//p' /run/flannel/subnet.env 2> /dev/null)
+  pod_mtu=$mtu
+elif [ -n "${pod_mtu:-}" ] && [ -f /run/flannel/subnet.env ]; then
+  sed -i "s/^FLANNEL_MTU=.*/FLANNEL_MTU=$pod_mtu/" /run/flannel/subnet.env
+fi
 [ -n "${pod_mtu:-}" ] || exit 0
-[ ! -f /run/flannel/subnet.env ] || sed -i "s/^FLANNEL_MTU=.*/FLANNEL_MTU=$pod_mtu/" /run/flannel/subnet.env
 # A pod may be deleted meanwhile.
 for namespace in /run/netns/cni-*; do nsenter --net="$namespace" ip link set eth0 mtu "$pod_mtu" 2> /dev/null; done
 for port in /sys/class/net/cni0/brif/* cni0; do ip link set "${port##*/}" mtu "$pod_mtu" 2> /dev/null; done

@@ -1,0 +1,17 @@
+package dev.mainstay.cluster.policies;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.model.NodeSpec;
+import java.util.List;
+
+/** The actions that switch the enforcement of NetworkPolicies on and off. */
+public sealed interface PolicyAction extends Action.OfPolicies {
+  /** Applies the controller's manifest, and waits until it has synchronized on {@code nodes}. */
+  record Install(PolicyManifest manifest, List<NodeSpec> nodes) implements PolicyAction {}
+
+  /** Deletes the controller's objects. Its rules stay in force. */
+  record Remove() implements PolicyAction {}
+
+  /** Removes the controller's firewall rules and ipsets from a node. */
+  record Clean(NodeSpec node) implements PolicyAction {}
+}

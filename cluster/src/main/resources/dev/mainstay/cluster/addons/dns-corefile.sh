@@ -1,0 +1,3 @@
+# Prints the Corefile. Changes nothing.
+# Needs: addons/corefile
+read_corefile

@@ -1,0 +1,81 @@
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: @NAME@, namespace: kube-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: @NAME@}
+rules:
+# kube-router does not start until it has listed all of these, even those that policies do not need
+- {apiGroups: [""], resources: [endpoints, namespaces, nodes, pods, services], verbs: [get, list, watch]}
+- {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch]}
+- {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, list, watch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: @NAME@}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: @NAME@}
+subjects:
+- {kind: ServiceAccount, name: @NAME@, namespace: kube-system}
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: @NAME@
+  namespace: kube-system
+  labels: {k8s-app: @NAME@, mainstay.dev/manifest: "@DIGEST@"}
+spec:
+  selector:
+    matchLabels: {k8s-app: @NAME@}
+  # The rules stay in force while a pod restarts. With a lower limit, unreachable nodes would block the update.
+  updateStrategy:
+    rollingUpdate: {maxUnavailable: "100%"}
+  template:
+    metadata:
+      labels: {k8s-app: @NAME@, mainstay.dev/manifest: "@DIGEST@"}
+    spec:
+      hostNetwork: true
+      priorityClassName: system-node-critical
+      serviceAccountName: @NAME@
+      terminationGracePeriodSeconds: 5
+      nodeSelector: {kubernetes.io/os: linux}
+      tolerations:
+      - {operator: Exists}
+      containers:
+      - name: @NAME@
+        image: @IMAGE@
+        imagePullPolicy: IfNotPresent
+        args:
+        - --run-firewall=true
+        - --run-router=false
+        - --run-service-proxy=false
+        - --enable-cni=false
+        - --enable-ipv4=@IPV4@
+        - --enable-ipv6=@IPV6@
+        - --service-cluster-ip-range=@SERVICES@
+        - --service-node-port-range=@NODE_PORTS@
+        - --iptables-sync-period=1m
+        - --health-port=0
+        # The mark appears in the rules after the first complete synchronization. kube-router's health port responds before that.
+        startupProbe:
+          exec:
+            command: [/bin/sh, -c, "@IPTABLES@-save -t filter | grep -q 0x20000/0x20000"]
+          periodSeconds: 1
+          timeoutSeconds: 10
+          failureThreshold: 300
+        resources:
+          requests: {cpu: 25m, memory: 64Mi}
+        securityContext:
+          capabilities: {add: [NET_ADMIN, NET_RAW]}
+        env:
+        # the local proxy, so that policies depend neither on kube-proxy nor on any one master
+        - {name: KUBERNETES_SERVICE_HOST, value: "@ENDPOINT_NAME@"}
+        - {name: KUBERNETES_SERVICE_PORT, value: "@ENDPOINT_PORT@"}
+        - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+        volumeMounts:
+        - {name: xtables-lock, mountPath: /run/xtables.lock}
+        - {name: marker, mountPath: /run/mainstay-marker, readOnly: true}
+      volumes:
+      - {name: xtables-lock, hostPath: {path: /run/xtables.lock, type: FileOrCreate}}
+      # The kubelet creates this directory before the first rule exists. It tells Mainstay which nodes have rules to remove.
+      - {name: marker, hostPath: {path: /var/lib/mainstay/network-policies, type: DirectoryOrCreate}}

@@ -1,0 +1,65 @@
+package dev.mainstay.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Switches NetworkPolicies and DNS forwarding on and off on a running dual-stack cluster. */
+@Order(SharedCluster.ORDER + 2)
+@ExtendWith(SharedCluster.class)
+final class PoliciesE2E {
+  private static final Cluster CLUSTER = SharedCluster.CLUSTER;
+
+  @Test
+  void enforcesPoliciesAndForwardsAZoneUntilBothAreSwitchedOff() throws IOException {
+    Path file = CLUSTER.playground.clusterFile();
+    String original = Files.readString(file);
+    String corefile = corefile();
+    try (IsolatedPods pods =
+            new IsolatedPods(
+                CLUSTER, "m1." + SharedCluster.DOMAIN, "w1." + SharedCluster.DOMAIN, 2);
+        ZoneServer zones = new ZoneServer(CLUSTER)) {
+      assertThat(problems()).contains("policies-not-enforced");
+
+      Files.writeString(file, original.replace("network: {", "network: {policies: true, "));
+      CLUSTER.set("dns", "{forward: {corp.example: [%s]}}".formatted(zones.address()));
+      CLUSTER.applyTwice();
+      SharedCluster.NODES.forEach(
+          node -> assertThat(IsolatedPods.rulesOn(CLUSTER, node)).contains("KUBE-ROUTER-FORWARD"));
+      pods.check(true);
+      assertThat(IsolatedPods.ipsetsOn(CLUSTER, "w1")).contains("inet6:KUBE-");
+      zones.resolves("db.corp.example", true);
+      zones.resolves("www.other.example", false);
+      assertThat(problems()).doesNotContain("polic");
+
+      Files.writeString(file, original);
+      CLUSTER.applyTwice();
+      for (String node : SharedCluster.NODES) {
+        assertThat(IsolatedPods.rulesOn(CLUSTER, node) + IsolatedPods.ipsetsOn(CLUSTER, node))
+            .as(node)
+            .isEmpty();
+      }
+      assertThat(
+              CLUSTER.kubectl(
+                  "get daemonsets,serviceaccounts,clusterroles,clusterrolebindings -A -o name"))
+          .doesNotContain("network-policies");
+      pods.check(false);
+      assertThat(corefile()).isEqualTo(corefile);
+    } finally {
+      Files.writeString(file, original);
+    }
+  }
+
+  private static String problems() {
+    return CLUSTER.status().path("problems").toString();
+  }
+
+  private static String corefile() {
+    return CLUSTER.kubectl("-n kube-system get configmap coredns -o jsonpath='{.data.Corefile}'");
+  }
+}
