@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
  * Generates a playground's cluster.yaml. The file is written once and then belongs to the user.
- * Later, only its addresses are updated.
+ * Later, it is changed only on request.
  */
 final class ClusterFile {
   private ClusterFile() {}
@@ -194,7 +194,8 @@ final class ClusterFile {
         .isPresent();
   }
 
-  private static Optional<Node> value(Node mapping, String key) {
+  /** The value of {@code key}; empty if it is missing or {@code mapping} is not a mapping. */
+  static Optional<Node> value(Node mapping, String key) {
     return mapping instanceof MappingNode node
         ? node.getValue().stream()
             .filter(tuple -> tuple.getKeyNode() instanceof ScalarNode k && k.getValue().equals(key))

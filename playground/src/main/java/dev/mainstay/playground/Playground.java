@@ -6,6 +6,7 @@ import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -30,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -575,7 +577,10 @@ public final class Playground {
       bridge.addresses(after.subnets());
       bridge.forgetNeighbours();
       if (edit) {
-        rewriteClusterFile(to);
+        editClusterFile(text -> ClusterFile.moved(text, to));
+        List<Address> nodes = nodes().stream().map(PlaygroundHost::address).toList();
+        editClusterFile(
+            text -> PlaygroundAddons.afterMove(text, before.subnets(), nodes, after.addresses()));
       }
     });
   }
@@ -614,10 +619,27 @@ public final class Playground {
     }
   }
 
-  private void rewriteClusterFile(Map<NodeName, Address> to) {
+  /**
+   * Adds NetworkPolicies and the built-in add-ons to the cluster file, unless it has them. The load
+   * balancer gets free addresses in the subnet of the nodes.
+   *
+   * @param spec the content of the cluster file
+   */
+  public void addBuiltInAddons(ClusterSpec spec) {
+    change(record -> {
+      Cidr subnet =
+          nodes().stream()
+              .map(node -> Subnets.of(node.address()))
+              .findFirst()
+              .orElse(record.subnet());
+      editClusterFile(
+          text -> PlaygroundAddons.withAll(text, spec.network(), subnet, record.addresses()));
+    });
+  }
+
+  private void editClusterFile(UnaryOperator<String> edit) {
     try {
-      WholeFile.write(
-          clusterFile(), ClusterFile.moved(Files.readString(clusterFile()), to), "rw-r--r--");
+      WholeFile.write(clusterFile(), edit.apply(Files.readString(clusterFile())), "rw-r--r--");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -325,7 +325,11 @@ public final class PlaygroundCommand {
         description = "The new address of each host.")
     Map<String, String> addresses = Map.of();
 
-    @Option(names = "--edit", description = "Also write the new addresses to the cluster file.")
+    @Option(
+        names = "--edit",
+        description =
+            "Also write the new addresses to the cluster file. If the nodes leave their subnet, the"
+                + " addresses of the load balancer add-on move with them.")
     boolean edit;
 
     private final Session session;

@@ -75,6 +75,15 @@ final class PlaygroundUpCommand implements Callable<Integer> {
       description = "Create the hosts and the cluster file, but do not install the cluster.")
   boolean hostsOnly;
 
+  @Option(
+      names = "--addons",
+      paramLabel = "all",
+      description =
+          "Enforce NetworkPolicies and install the built-in add-ons: metrics-server, local-storage,"
+              + " load-balancer and ingress. This adds them to the cluster file, also for an"
+              + " existing playground.")
+  @Nullable String addons;
+
   @Spec @Nullable CommandSpec command;
 
   private final Session session;
@@ -88,6 +97,12 @@ final class PlaygroundUpCommand implements Callable<Integer> {
     Playground playground = choice.playground(session, options);
     options.playground = choice.name;
     PlaygroundSpec asked = asked();
+    if (addons != null && !addons.equals("all")) {
+      throw Usage.error(
+          "--addons: \"" + addons + "\" is not supported",
+          "Use `--addons all`. To install only some add-ons, list them under `addons` in the"
+              + " playground's cluster file.");
+    }
     // not after the minutes that a bundle may take
     Playground.requireHosts();
     // what is wrong with it is said later, by who needs it
@@ -105,6 +120,9 @@ final class PlaygroundUpCommand implements Callable<Integer> {
           .forPlayground(present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes()));
     }
     playground.up(asked, PlaygroundCommand.talk(session));
+    if (addons != null) {
+      playground.addBuiltInAddons(present.orElseGet(() -> options.spec(session)));
+    }
     int code = ExitCode.DONE;
     if (!hostsOnly) {
       options.yes = true;

@@ -87,6 +87,13 @@ final class PlaygroundCommandTest {
   }
 
   @Test
+  void upAcceptsOnlyAllAddons() {
+    assertThat(run(2, "playground", "up", "--name", "play", "--addons", "ingress").err())
+        .contains("Use `--addons all`");
+    assertThat(its.resolve("cluster.yaml")).hasContent(FILE);
+  }
+
+  @Test
   void upSaysWhichOptionsAPlaygroundThatExistsIgnores() {
     assertThat(ignored(Optional.of(spec()), "--workers", "3"))
         .containsExactly(
