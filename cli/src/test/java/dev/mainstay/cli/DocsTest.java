@@ -23,7 +23,7 @@ final class DocsTest {
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
     Stream.of("CONTRIBUTING.md", "CHANGELOG.md", "STYLE.md").map(ROOT::resolve).forEach(pages::add);
-    for (String folder : List.of("docs", "bench")) {
+    for (String folder : List.of("docs", "bench", "examples")) {
       try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
         all.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
       }

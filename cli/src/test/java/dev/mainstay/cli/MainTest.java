@@ -7,6 +7,7 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.Runs;
+import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
 import java.io.IOException;
@@ -193,6 +194,13 @@ final class MainTest {
     run(0, "init", "--file=~/tilde.yaml");
     assertThat(home.resolve("tilde.yaml")).exists();
     assertThat(Path.of("~")).doesNotExist();
+  }
+
+  @Test
+  void initEnablesNetworkPolicies() {
+    init();
+    assertThat(ClusterFile.read(Path.of(file), home).spec().orElseThrow().network().policies())
+        .isTrue();
   }
 
   @Test

@@ -22,9 +22,24 @@ workers:
   w1: 192.0.2.21
   w2: 192.0.2.22
 
-# The pod and Service networks must not overlap each other or the network of the hosts.
-# For your own network plugin, set "plugin: none" and list its files under "manifests:".
-# network: {pods: 10.244.0.0/16, services: 10.96.0.0/12, plugin: flannel}
+network:
+  # Enforce NetworkPolicies.
+  policies: true
+  # The pod and Service networks must not overlap each other or the network of the hosts.
+  # pods: 10.244.0.0/16
+  # services: 10.96.0.0/12
+  # flannel, cilium, or none if an add-on installs your own network plugin. You cannot change it later.
+  # plugin: flannel
+
+# Nameservers for your own DNS zones.
+# dns: {forward: {corp.example: [192.0.2.53]}}
+
+# Add-ons are installed in this order. These four are built in. Others are Helm charts or manifests.
+# addons:
+#   metrics-server: {}
+#   local-storage: {}
+#   load-balancer: {addresses: [192.0.2.100-192.0.2.120]}
+#   ingress: {}
 
 # Settings of Kubernetes components. A change is rolled out to one node at a time.
 # A file that an API server flag refers to is read from the directory of this file.
