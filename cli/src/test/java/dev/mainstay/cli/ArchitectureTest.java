@@ -317,7 +317,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|Renewal|Rotation|Restore|Recovery|Encryption))")
+                + "|Plan(Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|Renewal|Rotation|Restore|Recovery|Encryption))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

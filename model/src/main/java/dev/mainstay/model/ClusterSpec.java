@@ -1,7 +1,5 @@
 package dev.mainstay.model;
 
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.BuiltInAddon;
 import java.util.List;
 import java.util.Optional;
 

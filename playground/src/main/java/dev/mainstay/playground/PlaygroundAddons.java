@@ -1,9 +1,9 @@
 package dev.mainstay.playground;
 
 import dev.mainstay.model.Address;
+import dev.mainstay.model.AddressRange;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.NetworkSpec;
-import dev.mainstay.model.addons.AddressRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

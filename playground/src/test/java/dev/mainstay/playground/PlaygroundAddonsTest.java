@@ -2,10 +2,10 @@ package dev.mainstay.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.addons.AddonSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,9 +2,9 @@ package dev.mainstay.bundle.addons;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleException;
+import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.addons.AddonSource;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

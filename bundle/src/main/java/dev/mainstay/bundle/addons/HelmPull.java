@@ -6,7 +6,7 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Command;
 import dev.mainstay.bundle.download.LocalRegistry;
 import dev.mainstay.bundle.download.Proxies;
-import dev.mainstay.model.addons.AddonSource;
+import dev.mainstay.model.AddonSource;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

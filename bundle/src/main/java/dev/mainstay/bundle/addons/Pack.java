@@ -1,10 +1,10 @@
 package dev.mainstay.bundle.addons;
 
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.BuiltInAddon;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package dev.mainstay.cluster.builtin;
 
 import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddressRange;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddressRange;
-import dev.mainstay.model.addons.BuiltInAddon;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.builtin;
 
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
 import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.charts;
 
 import dev.mainstay.cluster.objects.KubeObject;
-import dev.mainstay.model.addons.AddonSpec;
+import dev.mainstay.model.AddonSpec;
 import java.util.Optional;
 
 /** Identifies a Helm release. */

@@ -2,9 +2,9 @@ package dev.mainstay.cluster.charts;
 
 import dev.mainstay.cluster.objects.HiddenValues;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.ChartValues;
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.ChartValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

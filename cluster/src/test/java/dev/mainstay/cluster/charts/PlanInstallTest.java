@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.objects.LiveObjects;
 import dev.mainstay.cluster.objects.Manifests;
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

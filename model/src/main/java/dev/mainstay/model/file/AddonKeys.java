@@ -2,11 +2,11 @@ package dev.mainstay.model.file;
 
 import static dev.mainstay.model.file.Key.key;
 
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.ImageSource;
+import dev.mainstay.model.ImageSource;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.mainstay.model.file;
 
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.AddressRange;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.UpstreamSpec;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.AddressRange;
-import dev.mainstay.model.addons.BuiltInAddon;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.net.URI;

@@ -1,16 +1,16 @@
 package dev.mainstay.model.file;
 
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.ChartValues;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.ImageSource;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.UpstreamSpec;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.ChartValues;
-import dev.mainstay.model.addons.ImageSource;
 import dev.mainstay.model.yaml.KubernetesYaml;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;

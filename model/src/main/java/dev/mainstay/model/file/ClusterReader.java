@@ -2,6 +2,7 @@ package dev.mainstay.model.file;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterFile;
@@ -25,7 +26,6 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.UpgradeSpec;
 import dev.mainstay.model.UserPath;
-import dev.mainstay.model.addons.AddonSpec;
 import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;

@@ -1,10 +1,10 @@
 package dev.mainstay.model.file;
 
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.AddressRange;
+import dev.mainstay.model.ImageSource;
 import dev.mainstay.model.SecretSource;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.AddressRange;
-import dev.mainstay.model.addons.ImageSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

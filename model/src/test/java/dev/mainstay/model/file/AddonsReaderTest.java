@@ -2,15 +2,15 @@ package dev.mainstay.model.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Address;
+import dev.mainstay.model.AddressRange;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
-import dev.mainstay.model.addons.AddonSource;
-import dev.mainstay.model.addons.AddonSpec;
-import dev.mainstay.model.addons.AddressRange;
-import dev.mainstay.model.addons.BuiltInAddon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

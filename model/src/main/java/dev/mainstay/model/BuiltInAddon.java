@@ -1,4 +1,4 @@
-package dev.mainstay.model.addons;
+package dev.mainstay.model;
 
 import java.util.Locale;
 import java.util.Optional;

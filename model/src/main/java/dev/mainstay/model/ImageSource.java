@@ -1,4 +1,4 @@
-package dev.mainstay.model.addons;
+package dev.mainstay.model;
 
 import dev.mainstay.model.UpstreamSpec.Login;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
-package dev.mainstay.model.addons;
+package dev.mainstay.model;
 
-import dev.mainstay.model.SecretSource;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

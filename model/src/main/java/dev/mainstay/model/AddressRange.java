@@ -1,7 +1,5 @@
-package dev.mainstay.model.addons;
+package dev.mainstay.model;
 
-import dev.mainstay.model.Address;
-import dev.mainstay.model.Cidr;
 import java.util.Arrays;
 import java.util.Optional;
 
