@@ -32,7 +32,7 @@ final class PoliciesE2E {
       SharedCluster.NODES.forEach(
           node -> assertThat(IsolatedPods.rulesOn(CLUSTER, node)).contains("KUBE-ROUTER-FORWARD"));
       pods.check(true);
-      assertThat(IsolatedPods.ipsetsOn(CLUSTER, "w1")).contains("inet6:KUBE-");
+      assertThat(IsolatedPods.ipsetsOn(CLUSTER, "w1")).contains("KUBE-SRC-");
       zones.resolves("db.corp.example", true);
       zones.resolves("www.other.example", false);
       assertThat(problems()).doesNotContain("polic");
