@@ -74,6 +74,8 @@ final class AddonsE2E {
     CLUSTER.set("addons", "{worker: {chart: charts/worker}}");
     assertThat(fails(3, "plan"))
         .contains("addons.worker: the chart cannot be rendered", "token is required");
+    CLUSTER.set("addons", "{ingress: {values: {replica: 3}}}");
+    assertThat(fails(3, "plan")).contains("addons.ingress", "'replica' not allowed");
   }
 
   @Test
@@ -171,15 +173,18 @@ final class AddonsE2E {
         {apiVersion: v1, kind: ConfigMap, metadata: {name: text, namespace: plain}, data: {template: "{{ .Values }}"}}
         ---
         {apiVersion: v1, kind: Namespace, metadata: {name: plain}}
+        ---
+        {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: unused, namespace: plain}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}
         """);
     list("own: {manifests: plain}");
     assertThat(fails(6, "plan"))
         .contains("the Helm release default/own exists, but Mainstay did not install it");
 
-    list("plain: {manifests: plain}");
+    list("plain: {manifests: plain, wait: false}");
     assertThat(fails(10, "plan"))
         .contains(
             "remove worker from the namespace jobs",
+            "+ ConfigMap goodbye (a delete hook of the chart)",
             "- Deployment worker",
             "= PersistentVolumeClaim worker (is kept)");
     assertThat(fails(6, "apply", "--yes")).contains("--remove worker");
@@ -199,7 +204,7 @@ final class AddonsE2E {
   @Order(6)
   void anAddonReturnsToItsVolumeAndAllAddonsCanBeRemoved() throws IOException {
     String volume = worker("pvc worker -o jsonpath='{.spec.volumeName}'");
-    list("plain: {manifests: plain}", WORKER.formatted(""));
+    list("plain: {manifests: plain, wait: false}", WORKER.formatted(""));
     CLUSTER.applyTwice();
     assertThat(worker("pvc worker -o jsonpath='{.spec.volumeName}'")).isEqualTo(volume);
 

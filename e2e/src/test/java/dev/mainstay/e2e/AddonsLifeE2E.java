@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,12 +112,17 @@ final class AddonsLifeE2E {
   @Order(4)
   void warnsOfTheVolumesOnANodeThatIsRemovedOrReplaced() throws IOException {
     String warning = "the data of these volumes exists only on this machine: default/data-web-";
-    Result replace = CLUSTER.mainstay("plan", "--replace", "w1");
-    assertThat(replace.out() + replace.err()).contains(warning);
     String file = Files.readString(FILE);
     edit("(?m)^  w2: .*\n", "");
     Result remove = CLUSTER.mainstay("plan");
     Files.writeString(FILE, file);
     assertThat(remove.out() + remove.err()).contains(warning, "spec.replicas: 2 -> 1");
+
+    NodeName host = new NodeName("w1");
+    CLUSTER.playground.remove(host);
+    CLUSTER.playground.add(Role.WORKER, host, PreparedHost.OPTIONS);
+    edit("(?m)^  w1: .*\n", "  " + CLUSTER.playground.line(host).strip() + "\n");
+    Result replace = CLUSTER.mainstay("plan", "--replace", "w1", "--accept-new-host-keys");
+    assertThat(replace.out() + replace.err()).contains(warning);
   }
 }

@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param name also the name of its Helm release
  * @param namespace the namespace of its release, and of its objects that do not name one
- * @param images the images to deliver to every node
+ * @param images the images to deliver to every node * @param isAwaited whether the next add-on
+ *     waits until its objects are ready
  * @param timeout how long to wait until its objects are ready
  * @param ignoreDrift whether changes that others make to its objects are left alone
  */
@@ -19,6 +20,7 @@ public record AddonSpec(
     AddonSource source,
     ChartValues values,
     List<ImageSource> images,
+    boolean isAwaited,
     Duration timeout,
     boolean ignoreDrift) {
   public static final String DEFAULT_NAMESPACE = "default";
@@ -34,7 +36,7 @@ public record AddonSpec(
   /** An add-on with the default of every other key. */
   public static AddonSpec of(String name, String namespace, AddonSource source) {
     return new AddonSpec(
-        name, namespace, source, ChartValues.NONE, List.of(), DEFAULT_TIMEOUT, false);
+        name, namespace, source, ChartValues.NONE, List.of(), true, DEFAULT_TIMEOUT, false);
   }
 
   /** Empty for the user's own add-ons. */

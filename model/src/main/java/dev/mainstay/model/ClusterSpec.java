@@ -131,6 +131,23 @@ public record ClusterSpec(
         addons);
   }
 
+  /** The same cluster without the entries of {@code addons}. */
+  public ClusterSpec withoutAddons() {
+    return new ClusterSpec(
+        name,
+        domain,
+        kubernetes,
+        nodes,
+        network,
+        settings,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery,
+        security,
+        List.of());
+  }
+
   /** The same cluster with other security settings. */
   public ClusterSpec with(SecuritySpec other) {
     return new ClusterSpec(

@@ -11,11 +11,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The chart of a built-in add-on for one cluster.
@@ -92,13 +96,45 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
         addon == BuiltInAddon.LOCAL_STORAGE || addon == BuiltInAddon.LOAD_BALANCER;
     return new BuiltInChart(
         Map.of(
-            "Chart.yaml", "apiVersion: v2\nname: " + addon.word() + "\nversion: 0.0.0\n",
-            "values.yaml", resource(addon.word() + "/values.yaml"),
-            "templates/objects.yaml", resource(addon.word() + "/objects.yaml"),
-            "templates/_common.tpl", resource("common.tpl")),
+            "Chart.yaml",
+            "apiVersion: v2\nname: " + addon.word() + "\nversion: 0.0.0\n",
+            "values.yaml",
+            resource(addon.word() + "/values.yaml"),
+            "values.schema.json",
+            schema(addon, values.keySet()),
+            "templates/objects.yaml",
+            resource(addon.word() + "/objects.yaml"),
+            "templates/_common.tpl",
+            resource("common.tpl")),
         JsonMapper.shared().writeValueAsString(values),
         (isPrivileged ? PRIVILEGED_NAMESPACE.formatted(addon.namespace()) : "")
             + (pack.crds().isPresent() ? Files.readString(pack.crds().get()) : ""));
+  }
+
+  /** Makes Helm reject a value that the chart would ignore. */
+  private static String schema(BuiltInAddon addon, Set<String> implied) {
+    ObjectNode schema = JsonMapper.shared().createObjectNode();
+    List<String> own =
+        switch (addon) {
+          case METRICS_SERVER -> List.of("extraArgs");
+          case LOCAL_STORAGE -> List.of("path", "defaultClass", "reclaimPolicy");
+          case LOAD_BALANCER -> List.of("interfaces");
+          case INGRESS -> List.of("defaultClass", "extraArgs");
+        };
+    allowOnly(
+        schema,
+        Stream.of(implied, own, List.of("resources", "nodeSelector", "tolerations"))
+            .flatMap(Collection::stream));
+    if (schema.at("/properties/service") instanceof ObjectNode service) {
+      allowOnly(
+          service, Stream.of("type", "annotations", "ipFamilyPolicy", "externalTrafficPolicy"));
+    }
+    return schema.toString();
+  }
+
+  private static void allowOnly(ObjectNode schema, Stream<String> keys) {
+    ObjectNode properties = schema.put("additionalProperties", false).putObject("properties");
+    keys.sorted().forEach(properties::putObject);
   }
 
   private static void requireServingCertificates(ClusterSpec spec) {

@@ -35,6 +35,7 @@ public final class Cilium {
             source,
             own.values(),
             own.images(),
+            own.isAwaited(),
             timeout,
             own.ignoreDrift()));
   }

@@ -100,7 +100,15 @@ final class FeaturePlans {
     this.policies = new PlanPolicies(spec, facts, bundle, draft);
     this.amendments = new PlanAmendments(spec, facts, upgrade.nodes());
     this.hosts =
-        new PlanHosts(spec, facts, bundle, clusterId, draft, joins.joining(), upgrade.nodes());
+        new PlanHosts(
+            spec,
+            facts,
+            bundle,
+            clusterId,
+            draft,
+            joins.joining(),
+            upgrade.nodes(),
+            extras.charts().isComplete());
     this.addons = new PlanAddons(spec, facts, description, clusterId, draft);
   }
 

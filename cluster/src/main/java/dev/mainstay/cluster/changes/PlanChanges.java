@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.CachedAddons;
@@ -295,7 +296,21 @@ public final class PlanChanges {
     }
     AddonSupply addons = source.addons();
     Bundle kubernetes = source.forAll(spec.kubernetes(), facts.hosts().values());
-    Bundle bundle = addons.extend(kubernetes, spec);
+    Bundle bundle;
+    try {
+      bundle = addons.extend(kubernetes, spec);
+    } catch (BundleException unavailable) {
+      if (wishes.inspectsAddons()) {
+        throw unavailable;
+      }
+      problems.add(
+          Problem.warning(
+              unavailable.code(),
+              unavailable.where(),
+              unavailable.what(),
+              "This plan delivers no images for add-ons. " + unavailable.advice()));
+      bundle = addons.extend(kubernetes, spec.withoutAddons());
+    }
     NodeFaults.all(spec, facts).forEach(fault -> problems.add(fault.asWarning()));
     PolicyHealth.conflict(spec, facts).ifPresent(problems::add);
     Map<NodeName, HostCertificates> ofNodes = ofNodes(spec, facts, certificates);
@@ -360,7 +375,7 @@ public final class PlanChanges {
     PlanCharts charts =
         wishes.inspectsAddons()
             ? charts(spec, wanted.kubernetes(), facts, addons)
-            : PlanCharts.NONE;
+            : PlanCharts.NOT_INSPECTED;
     warnings.addAll(charts.warnings());
     if (!charts.removals().isEmpty()) {
       // a master that joined since the last add-on left the file has no Helm yet
@@ -386,17 +401,23 @@ public final class PlanChanges {
 
   /**
    * Add-ons are installed by the plan that reaches the {@code last} Kubernetes version of an
-   * upgrade. The earlier plans only check that they can be. While the API is down, the next plan
-   * inspects them.
+   * upgrade. The earlier plans only check that they can be, unless they remove an add-on, whose
+   * successor must not wait for the whole upgrade. While the API is down, the next plan inspects
+   * them.
    */
   private PlanCharts charts(
       ClusterSpec spec, KubernetesVersion last, ClusterFacts facts, AddonSupply addons)
       throws InterruptedException {
     if (Changes.isApiDown(spec, facts)) {
-      return PlanCharts.NONE;
+      return PlanCharts.NOT_INSPECTED;
     }
     PlanCharts charts = new FindChartChanges(hosts, spec.with(last), facts, addons).find();
-    return spec.kubernetes().equals(last) ? charts : charts.withoutInstalls();
+    if (spec.kubernetes().equals(last)) {
+      return charts;
+    }
+    return charts.removals().isEmpty()
+        ? charts.withoutInstalls()
+        : new FindChartChanges(hosts, spec, facts, addons).find();
   }
 
   /** A rebuilt cluster must be able to read the Secrets in its backup, whatever its file says. */

@@ -43,7 +43,8 @@ import java.util.stream.Collectors;
  * 1. refuse if a second manifest would override a static pod that the plan replaces
  * 2. refuse upgrades and reboots while no node can become Ready
  * 3. refuse if admission control rejects pods that the plan replaces
- * 4. warn of drains that cannot finish * 5. warn of volumes on nodes that leave
+ * 4. warn of drains that cannot finish
+ * 5. warn of volumes on nodes that leave
  * 6. warn of hand edits of the add-ons that will be lost
  * </pre>
  */

@@ -26,7 +26,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,6 +39,12 @@ import java.util.stream.Stream;
 public final class ChartSteps {
   private static final Duration MARGIN = Duration.ofMinutes(5);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(15);
+
+  private static final Message NOT_ROLLED_BACK =
+      Message.of(
+          "Mainstay did not roll back or uninstall the add-on. Correct the cause, then run %s"
+              + " again. If the add-on only needs more time, raise its `timeout`.",
+          mainstay("apply"));
 
   private final RemoteScripts remote;
   private final ControlPlane controlPlane;
@@ -59,17 +67,19 @@ public final class ChartSteps {
   /**
    * One run of a script that calls Helm.
    *
-   * @param arguments those after the namespace, the name and the timeout
+   * @param arguments those after the ones that the prelude reads
    * @param files their content in base64, by name
    * @param objects those whose pods and events may explain a failure
    */
   private record HelmRun(
       String script,
       String doing,
+      boolean isAwaited,
       List<String> arguments,
       Map<String, String> files,
       List<KubeObject> objects,
-      HiddenValues hidden) {}
+      HiddenValues hidden,
+      Message advice) {}
 
   /** The work of one step. */
   private final class OnMaster {
@@ -100,31 +110,30 @@ public final class ChartSteps {
           "crds",
           references(
               install.prerequisites.stream().filter(object -> object.id().isCrd()).toList()));
-      files.put(
-          "kept",
-          references(owned(wanted.name(), old.stream().filter(KeptObjects::includes).toList())));
-      String prerequisites =
+      files.put("kept", references(toProtect(wanted.name(), old)));
+      List<String> prerequisites =
           install.rendered.prerequisites().stream()
               .map(KubeObject::id)
               .filter(id -> id.isCrd() || id.is("", "Namespace"))
               .map(id -> id.kind() + "/" + id.name())
-              .collect(Collectors.joining(" "));
+              .toList();
+      files.put("finished", base64(Revision.finished(wanted.inputs(), prerequisites)));
       helm(
           wanted.name(),
           timeout,
           new HelmRun(
               "charts/install",
               before.isPresent() ? "upgrading" : "installing",
+              wanted.addon().isAwaited(),
               List.of(
-                  wanted.inputs(),
-                  prerequisites,
                   wanted.secretPaths(),
                   PlanInstall.fieldManager(wanted.addon()),
                   String.valueOf(install.adopts)),
               files,
               Stream.concat(install.rendered.objects().stream(), install.rendered.hooks().stream())
                   .toList(),
-              wanted.hidden(before.map(Release::revisions).orElse(List.of()))));
+              wanted.hidden(before.map(Release::revisions).orElse(List.of())),
+              NOT_ROLLED_BACK));
       if (before.filter(release -> !release.isDeployed()).isPresent()) {
         deleteLeftovers(wanted.name(), old);
       }
@@ -148,13 +157,13 @@ public final class ChartSteps {
           new HelmRun(
               "charts/restore",
               "restoring",
-              List.of(
-                  wanted.inputs(),
-                  String.join(" ", revision.prerequisites()),
-                  String.valueOf(revision.number())),
-              Map.of(),
+              wanted.addon().isAwaited(),
+              List.of(String.valueOf(revision.number())),
+              Map.of(
+                  "finished", base64(Revision.finished(wanted.inputs(), revision.prerequisites()))),
               release.objects(),
-              wanted.hidden(List.of())));
+              wanted.hidden(List.of()),
+              NOT_ROLLED_BACK));
       return true;
     }
 
@@ -174,10 +183,16 @@ public final class ChartSteps {
           new HelmRun(
               "charts/uninstall",
               "removing",
+              true,
               List.of(),
               Map.of(),
-              deleted,
-              new HiddenValues(List.of())));
+              Stream.concat(deleted.stream(), release.get().latest().deleteHooks().stream())
+                  .toList(),
+              new HiddenValues(List.of()),
+              Message.of(
+                  "Some of its objects may remain. Check for a failed delete hook, and for"
+                      + " finalizers that block the deletion. Then run %s again.",
+                  mainstay("apply --remove " + name.name()))));
       return true;
     }
 
@@ -203,7 +218,6 @@ public final class ChartSteps {
                   .filter(object -> now.stream().noneMatch(other -> other.id().mayBe(object.id())))
                   .toList());
       if (!leftovers.isEmpty()) {
-
         remote.feed(
             master,
             "deleting the objects of a failed revision",
@@ -214,19 +228,31 @@ public final class ChartSteps {
       }
     }
 
-    private List<KubeObject> deletable(ReleaseName name, List<KubeObject> objects)
+    /** The existing objects among {@code old} that an upgrade must not delete. */
+    private List<KubeObject> toProtect(ReleaseName name, List<KubeObject> old)
         throws InterruptedException {
-      return owned(name, objects.stream().filter(object -> !KeptObjects.includes(object)).toList());
+      return existing(
+          old,
+          (object, live) ->
+              KeptObjects.includes(object)
+                  || ReleaseName.ownerOf(live).filter(owner -> !owner.equals(name)).isPresent());
     }
 
-    private List<KubeObject> owned(ReleaseName name, List<KubeObject> objects)
+    private List<KubeObject> deletable(ReleaseName name, List<KubeObject> objects)
+        throws InterruptedException {
+      return existing(objects, (object, live) -> !KeptObjects.includes(object) && name.owns(live));
+    }
+
+    private List<KubeObject> existing(
+        List<KubeObject> objects, BiPredicate<KubeObject, KubeObject> withLive)
         throws InterruptedException {
       if (objects.isEmpty()) {
         return objects;
       }
       LiveObjects live = queries.find(objects).objects();
       return objects.stream()
-          .filter(object -> live.find(object).filter(name::owns).isPresent())
+          .filter(
+              object -> live.find(object).filter(found -> withLive.test(object, found)).isPresent())
           .toList();
     }
 
@@ -241,17 +267,22 @@ public final class ChartSteps {
     }
 
     private void helm(ReleaseName name, Duration timeout, HelmRun run) throws InterruptedException {
+      // the digest of the input is on a command line, and must not allow guessing a secret value
       String input =
-          run.files().entrySet().stream()
-              .map(file -> file.getKey() + " " + file.getValue() + "\n")
-              .collect(Collectors.joining());
+          "salt "
+              + base64(UUID.randomUUID().toString())
+              + "\n"
+              + run.files().entrySet().stream()
+                  .map(file -> file.getKey() + " " + file.getValue() + "\n")
+                  .collect(Collectors.joining());
       List<String> arguments =
           new ArrayList<>(
               List.of(
                   HostFile.sha256(input),
                   name.namespace(),
                   name.name(),
-                  timeout.toSeconds() + "s"));
+                  timeout.toSeconds() + "s",
+                  run.isAwaited() ? "watcher" : "hookOnly"));
       arguments.addAll(run.arguments());
       Thread reporter = Thread.startVirtualThread(() -> reportCauses(run));
       Output output;
@@ -277,10 +308,7 @@ public final class ChartSteps {
                 .redact(
                     "%s the add-on %s failed: %s"
                         .formatted(run.doing(), name.name(), String.join("\n", lines))),
-            Message.of(
-                "Mainstay did not roll back or uninstall the add-on. Correct the cause, then run %s"
-                    + " again. If the add-on only needs more time, raise its `timeout`.",
-                mainstay("apply")));
+            run.advice());
       }
     }
 

@@ -46,6 +46,7 @@ public final class FindChartChanges {
   private final List<Problem> warnings = new ArrayList<>();
   private final Set<ReleaseName> removed = new HashSet<>();
   private final List<String> newApiVersions = new ArrayList<>();
+  private final Set<String> claimed = new HashSet<>();
   private Optional<ChartQueries.Survey> survey = Optional.empty();
 
   /** {@code spec} has the settings that the profile adds, and the final Kubernetes version. */
@@ -107,7 +108,11 @@ public final class FindChartChanges {
       }
     }
     return new PlanCharts(
-        removals, installs, wanted.stream().map(WantedRelease::contentDigest).toList(), warnings);
+        removals,
+        installs,
+        wanted.stream().map(WantedRelease::contentDigest).toList(),
+        warnings,
+        true);
   }
 
   private List<WantedRelease> load() throws InterruptedException {
@@ -188,7 +193,14 @@ public final class FindChartChanges {
                     .toList(),
                 true)
             .objects();
-    return new PlanInstall(wanted, rendered, installed, existing, staying).step(drift);
+    Step<Action> step =
+        new PlanInstall(wanted, rendered, installed, existing, staying, claimed).step(drift);
+    Stream.concat(rendered.prerequisites().stream(), rendered.objects().stream())
+        .map(KubeObject::id)
+        .filter(ObjectId::isCrd)
+        .map(ObjectId::name)
+        .forEach(claimed::add);
+    return step;
   }
 
   private List<String> drift(

@@ -20,15 +20,20 @@ import java.util.stream.Stream;
  * @param removals in the reverse order of installation
  * @param installs in the order of the cluster file
  * @param contents the digests of the charts and values that the steps use
+ * @param isComplete false if the plan leaves releases that may differ from the cluster file
  */
 public record PlanCharts(
     List<Step<Action>> removals,
     List<Step<Action>> installs,
     List<String> contents,
-    List<Problem> warnings) {
+    List<Problem> warnings,
+    boolean isComplete) {
   public static final String REMOVE = "addons/remove";
   public static final String INSTALL = "addons/install";
-  public static final PlanCharts NONE = new PlanCharts(List.of(), List.of(), List.of(), List.of());
+  public static final PlanCharts NONE =
+      new PlanCharts(List.of(), List.of(), List.of(), List.of(), true);
+  public static final PlanCharts NOT_INSPECTED =
+      new PlanCharts(List.of(), List.of(), List.of(), List.of(), false);
 
   public PlanCharts {
     removals = List.copyOf(removals);
@@ -52,7 +57,7 @@ public record PlanCharts(
   }
 
   public PlanCharts withoutInstalls() {
-    return new PlanCharts(removals, List.of(), List.of(), warnings);
+    return new PlanCharts(removals, List.of(), List.of(), warnings, installs.isEmpty());
   }
 
   /** The names of the add-ons that {@code plan} removes. */
@@ -83,7 +88,12 @@ public record PlanCharts(
         Disruption.NONE,
         Set.of(),
         new ChartAction.Remove(
-            name, release.objects().stream().map(object -> removalLine(object, text)).toList()));
+            name,
+            Stream.concat(
+                    release.latest().deleteHooks().stream()
+                        .map(hook -> text.line('+', hook.id(), "a delete hook of the chart")),
+                    release.objects().stream().map(object -> removalLine(object, text)))
+                .toList()));
   }
 
   /** What happens to an object that is no longer part of a release. */

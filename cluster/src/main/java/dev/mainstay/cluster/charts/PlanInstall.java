@@ -28,6 +28,7 @@ final class PlanInstall {
   private final Optional<Release> installed;
   private final LiveObjects live;
   private final Set<ReleaseName> staying;
+  private final Set<String> claimed;
   private final DiffText text;
   private final List<String> diff = new ArrayList<>();
 
@@ -36,13 +37,16 @@ final class PlanInstall {
    *
    * @param live the existing objects among those of {@code rendered}
    * @param staying the Helm releases in the cluster that this plan does not remove
+   * @param claimed the names of the CRDs that earlier steps of this plan apply
    */
   PlanInstall(
       WantedRelease wanted,
       RenderedChart rendered,
       Optional<Release> installed,
       LiveObjects live,
-      Set<ReleaseName> staying) {
+      Set<ReleaseName> staying,
+      Set<String> claimed) {
+    this.claimed = Set.copyOf(claimed);
     this.wanted = wanted;
     this.rendered = rendered;
     this.installed = installed;
@@ -79,7 +83,7 @@ final class PlanInstall {
     }
     List<KubeObject> prerequisites =
         rendered.prerequisites().stream().filter(this::mayApply).toList();
-    prerequisites.forEach(this::describePrerequisite);
+    rendered.prerequisites().forEach(this::describePrerequisite);
     boolean adopts = describeObjects();
     diff.addAll(drift);
     StepReason reason =
@@ -126,25 +130,32 @@ final class PlanInstall {
 
   /** Charts often bundle the CRDs of other projects. Applying an older copy would break those. */
   private boolean mayApply(KubeObject prerequisite) {
-    return live.find(prerequisite)
-        .map(found ->
-            ReleaseName.ownerOf(found).filter(staying::contains).isEmpty()
-                && (wanted.isManifests()
-                    || found
-                        .tree()
-                        .at("/metadata/managedFields")
-                        .valueStream()
-                        .anyMatch(entry ->
-                            entry
-                                .path("manager")
-                                .asString("")
-                                .equals(fieldManager(wanted.addon())))))
-        .orElse(true);
+    Optional<KubeObject> found = live.find(prerequisite);
+    if (found.isEmpty()) {
+      return wanted.isManifests()
+          || !prerequisite.id().isCrd()
+          || !claimed.contains(prerequisite.id().name());
+    }
+    return wanted.name().owns(found.get())
+        || (ReleaseName.ownerOf(found.get()).filter(staying::contains).isEmpty()
+            && (wanted.isManifests() || wasAppliedByAddon(found.get())));
+  }
+
+  /** A CRD no longer counts once somebody else has replaced its versions. */
+  private boolean wasAppliedByAddon(KubeObject found) {
+    return found
+        .tree()
+        .at("/metadata/managedFields")
+        .valueStream()
+        .filter(entry -> entry.path("manager").asString("").equals(fieldManager(wanted.addon())))
+        .anyMatch(entry -> !found.id().isCrd() || entry.at("/fieldsV1/f:spec").has("f:versions"));
   }
 
   private void describePrerequisite(KubeObject prerequisite) {
     Optional<KubeObject> found = live.find(prerequisite);
-    if (found.isEmpty()) {
+    if (!mayApply(prerequisite)) {
+      diff.add(text.line('=', prerequisite.id(), "is not managed by this add-on"));
+    } else if (found.isEmpty()) {
       diff.add(text.line('+', prerequisite.id(), ""));
     } else {
       diff.addAll(text.changed(prerequisite.id(), "", Drift.estimated(prerequisite, found.get())));
@@ -164,6 +175,8 @@ final class PlanInstall {
         diff.addAll(text.changed(object.id(), "", FieldChange.between(old.tree(), object.tree())));
       } else if (found.isEmpty()) {
         diff.add(text.line('+', object.id(), ""));
+        // the namespace is created before the release, because Helm stores the release in it
+        adopts |= isOwnNamespace(object);
       } else {
         if (!wanted.name().owns(found.get())) {
           refuseForeign(object, found.get());
@@ -179,13 +192,18 @@ final class PlanInstall {
     return adopts;
   }
 
+  private boolean isOwnNamespace(KubeObject object) {
+    return object.id().is("", "Namespace") && object.id().name().equals(wanted.addon().namespace());
+  }
+
   /**
-   * Plain manifests adopt existing objects, as kubectl would. So does anything that a removed
-   * release left.
+   * Plain manifests adopt existing objects, as kubectl would. A chart adopts what a removed release
+   * left, its own namespace, and its own prerequisites.
    */
   private void refuseForeign(KubeObject object, KubeObject found) {
     Optional<ReleaseName> owner = ReleaseName.ownerOf(found);
-    if (owner.map(staying::contains).orElse(!wanted.isManifests())) {
+    boolean mayAdopt = wanted.isManifests() || isOwnNamespace(object) || wasAppliedByAddon(found);
+    if (owner.map(staying::contains).orElse(!mayAdopt)) {
       throw new Failure.Refused(
           ChartError.ADDON_CONFLICT,
           "%s: %s exists already, and %s"
@@ -195,8 +213,10 @@ final class PlanInstall {
                   owner
                       .map(release -> "belongs to the Helm release " + release)
                       .orElse("was not created by Helm")),
-          "Nothing was changed. Delete that object, or change the add-on so that it does not"
-              + " contain the object.");
+          "Nothing was changed. Change the add-on so that it does not contain the object"
+              + (KeptObjects.includes(object)
+                  ? ". Deleting the object may delete data."
+                  : ", or delete the object."));
     }
   }
 }

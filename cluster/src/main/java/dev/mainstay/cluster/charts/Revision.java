@@ -30,6 +30,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class Revision {
   static final String DEPLOYED = "deployed";
+  private static final String INPUTS = "mainstay.dev/inputs";
+  private static final String PREREQUISITES = "mainstay.dev/prerequisites";
 
   private final KubeObject secret;
   private final JsonNode record;
@@ -64,12 +66,12 @@ final class Revision {
 
   /** The digest of the chart and values that it was installed from; empty if it is not finished. */
   String inputs() {
-    return secret.annotation("mainstay.dev/inputs");
+    return secret.annotation(INPUTS);
   }
 
   /** The CRDs and namespaces that were applied before it, each as {@code KIND/NAME}. */
   List<String> prerequisites() {
-    return Stream.of(secret.annotation("mainstay.dev/prerequisites").split(" ", -1))
+    return Stream.of(secret.annotation(PREREQUISITES).split(" ", -1))
         .filter(name -> !name.isEmpty())
         .toList();
   }
@@ -94,11 +96,39 @@ final class Revision {
 
   /** Its objects, without hooks. */
   List<KubeObject> objects() {
+    return objectsOf(record);
+  }
+
+  private List<KubeObject> objectsOf(JsonNode part) {
     try {
-      return Manifests.parse(record.path("manifest").asString(""), secret.id().namespace());
+      return Manifests.parse(part.path("manifest").asString(""), secret.id().namespace());
     } catch (Manifests.Invalid invalid) {
       throw unreadable(secret, String.valueOf(invalid.getMessage()));
     }
+  }
+
+  /** The objects that Helm creates when it uninstalls the release. */
+  List<KubeObject> deleteHooks() {
+    return record
+        .path("hooks")
+        .valueStream()
+        .filter(hook ->
+            hook.path("events")
+                .valueStream()
+                .anyMatch(event -> event.asString("").endsWith("-delete")))
+        .flatMap(hook -> objectsOf(hook).stream())
+        .toList();
+  }
+
+  /** The patch that marks the Secret of a revision as finished. */
+  static String finished(String inputs, List<String> prerequisites) {
+    ObjectNode patch = JsonMapper.shared().createObjectNode();
+    patch
+        .putObject("metadata")
+        .putObject("annotations")
+        .put(INPUTS, inputs)
+        .put(PREREQUISITES, String.join(" ", prerequisites));
+    return patch.toString();
   }
 
   /** Its Secret with the status {@code failed}, which lets Helm change the release again. */

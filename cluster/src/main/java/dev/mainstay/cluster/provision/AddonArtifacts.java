@@ -9,6 +9,7 @@ import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
+import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
@@ -45,7 +46,9 @@ final class AddonArtifacts {
 
   private boolean runsWorkloads(NodeSpec master) {
     // The built-in add-ons tolerate the masters' taint if no node is schedulable.
-    if (master.isSchedulable() || !hasSchedulableNode) {
+    if (master.isSchedulable()
+        || !hasSchedulableNode
+        || spec.addons().stream().anyMatch(AddonArtifacts::mayTolerate)) {
       return true;
     }
     // A user may have removed kubeadm's taint with kubectl.
@@ -54,6 +57,11 @@ final class AddonArtifacts {
         .flatMap(api -> api.node(spec.kubernetesName(master)))
         .filter(node -> node.marks().taints().orElse(List.of()).isEmpty())
         .isPresent();
+  }
+
+  private static boolean mayTolerate(AddonSpec addon) {
+    return addon.builtIn().isPresent()
+        && (addon.values().file().isPresent() || addon.values().inline().contains("tolerations"));
   }
 
   /**

@@ -61,6 +61,7 @@ public final class PlanHosts {
   private final WorkerTurns replacing;
   private final PlanBackups backups;
   private final AddonArtifacts addons;
+  private final boolean unpinsImages;
   private Set<String> disturbed = Set.of();
 
   /** What keeps the disk of the master in use before this one busy. */
@@ -71,6 +72,7 @@ public final class PlanHosts {
    *
    * @param joining the masters that join, in their order
    * @param upgraded the nodes that get another version: their binaries wait until it is their turn
+   * @param unpinsImages false if releases that the plan does not change may need older images
    */
   public PlanHosts(
       ClusterSpec spec,
@@ -79,7 +81,9 @@ public final class PlanHosts {
       String clusterId,
       PlanDraft draft,
       List<NodeSpec> joining,
-      Set<NodeName> upgraded) {
+      Set<NodeName> upgraded,
+      boolean unpinsImages) {
+    this.unpinsImages = unpinsImages;
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
@@ -155,6 +159,7 @@ public final class PlanHosts {
     }
     addons
         .unpin(node, host, configured.map(Set::of).orElse(before))
+        .filter(_ -> unpinsImages)
         .ifPresent(step -> draft.add(IMAGES, step));
     if (node.isMaster()) {
       backups

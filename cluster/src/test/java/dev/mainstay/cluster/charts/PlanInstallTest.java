@@ -36,7 +36,10 @@ final class PlanInstallTest {
         + "\"name\": \"things.example.com\"}}";
   }
 
-  private static ChartAction.Install plan(AddonSource source, String live, ReleaseName... staying) {
+  private Set<String> claimed = Set.of();
+  private String objects = configMap("");
+
+  private ChartAction.Install plan(AddonSource source, String live, ReleaseName... staying) {
     WantedRelease wanted =
         new WantedRelease(
             AddonSpec.of("web", "default", source),
@@ -49,12 +52,17 @@ final class PlanInstallTest {
         new RenderedChart(
             "",
             "1.0.0",
-            Manifests.parse(configMap(""), "default"),
+            Manifests.parse(objects, "default"),
             List.of(),
             Manifests.parse(crd(""), "default"));
     return (ChartAction.Install)
         new PlanInstall(
-                wanted, rendered, Optional.empty(), LiveObjects.parse(live), Set.of(staying))
+                wanted,
+                rendered,
+                Optional.empty(),
+                LiveObjects.parse(live),
+                Set.of(staying),
+                claimed)
             .step(List.of())
             .action();
   }
@@ -92,16 +100,39 @@ final class PlanInstallTest {
         .hasMessageContaining("was not created by Helm");
   }
 
+  private static String managed(String addon, String field) {
+    return "\"managedFields\": [{\"manager\": \"mainstay-addon-%s\", \"fieldsV1\": {\"f:spec\": {\"f:%s\": {}}}}],"
+        .formatted(addon, field);
+  }
+
+  @Test
+  void aChartLeavesACrdToAnEarlierAddonOfTheSamePlan() {
+    claimed = Set.of("things.example.com");
+    assertThat(plan(CHART, "").prerequisites).isEmpty();
+    assertThat(plan(CHART, "").diff())
+        .contains("= CustomResourceDefinition things.example.com (is not managed by this add-on)");
+  }
+
+  @Test
+  void aChartAdoptsItsOwnCrdThatHasBecomeATemplate() {
+    objects = crd("");
+    assertThat(plan(CHART, crd(managed("web", "versions"))).adopts).isTrue();
+    assertThatThrownBy(() -> plan(CHART, crd(""))).hasMessageContaining("was not created by Helm");
+  }
+
+  @Test
+  void aChartMayContainTheNamespaceOfItsRelease() {
+    objects =
+        "{\"apiVersion\": \"v1\", \"kind\": \"Namespace\", \"metadata\": {\"name\": \"default\"}}";
+    assertThat(plan(CHART, "").adopts).isTrue();
+    assertThat(plan(CHART, objects).adopts).isTrue();
+  }
+
   @Test
   void aChartUpdatesOnlyTheCrdsThatItCreated() {
-    assertThat(
-            plan(CHART, crd("\"managedFields\": [{\"manager\": \"mainstay-addon-web\"}],"))
-                .prerequisites)
-        .hasSize(1);
-    assertThat(
-            plan(CHART, crd("\"managedFields\": [{\"manager\": \"mainstay-addon-ingress\"}],"))
-                .prerequisites)
-        .isEmpty();
+    assertThat(plan(CHART, crd(managed("web", "versions"))).prerequisites).hasSize(1);
+    assertThat(plan(CHART, crd(managed("web", "group"))).prerequisites).isEmpty();
+    assertThat(plan(CHART, crd(managed("ingress", "versions"))).prerequisites).isEmpty();
     assertThat(plan(MANIFESTS, crd("")).prerequisites).hasSize(1);
     assertThat(plan(MANIFESTS, crd(OWNED_BY_OTHER), OTHER).prerequisites).isEmpty();
   }

@@ -25,7 +25,8 @@ final class AddonKeys {
           key("url", Type.HTTP_URL, "The URL of a manifest file, without credentials.")
               .required()
               .example(download())
-              .storedAs(manifests -> manifests.url().toString()),
+              // the query may contain a token
+              .storedAs(manifests -> manifests.url().toString().replaceFirst("\\?.*", "")),
           key(
                   "sha256",
                   Type.matching("SHA-256 digest", "^[0-9a-fA-F]{64}$"),
@@ -160,6 +161,16 @@ final class AddonKeys {
               .example("addons:\n  load-balancer: {addresses: [192.0.2.100-192.0.2.120]}")
               .onChange("A Service whose address is no longer listed gets a new address.")
               .storedAs(StoredAddons::addresses),
+          key(
+                  "wait",
+                  Type.BOOLEAN,
+                  "If `false`, Mainstay waits only for the hooks of the add-on. Use this for"
+                      + " objects that do not become ready, such as a claim that no pod uses yet,"
+                      + " or a Job that deletes itself.")
+              .byDefault(true)
+              .example(example("chart: charts/web, wait: false"))
+              .onChange("The change takes effect immediately.")
+              .storedAs(AddonSpec::isAwaited),
           key(
                   "timeout",
                   Type.DURATION,

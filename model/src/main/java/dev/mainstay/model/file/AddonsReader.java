@@ -85,6 +85,7 @@ final class AddonsReader {
         entries.get("images").map(yaml::items).orElse(List.of()).stream()
             .flatMap(item -> image(item).stream())
             .toList();
+    boolean isAwaited = entries.bool("wait").orElse(true);
     Duration timeout = timeout(entries);
     boolean ignoreDrift = entries.bool("ignoreDrift").orElse(false);
     return source.map(from ->
@@ -94,6 +95,7 @@ final class AddonsReader {
             from,
             values,
             images,
+            isAwaited,
             timeout,
             ignoreDrift));
   }
