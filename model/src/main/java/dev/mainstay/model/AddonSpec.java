@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param name also the name of its Helm release
  * @param namespace the namespace of its release, and of its objects that do not name one
- * @param images the images to deliver to every node * @param isAwaited whether the next add-on
- *     waits until its objects are ready
+ * @param images the images to deliver to every node
+ * @param isAwaited whether the next add-on waits until its objects are ready
  * @param timeout how long to wait until its objects are ready
  * @param ignoreDrift whether changes that others make to its objects are left alone
  */

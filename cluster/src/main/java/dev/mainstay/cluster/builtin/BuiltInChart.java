@@ -29,16 +29,6 @@ import tools.jackson.databind.node.ObjectNode;
  * @param prerequisites YAML with its namespace and its CRDs
  */
 public record BuiltInChart(Map<String, String> files, String values, String prerequisites) {
-  private static final String PRIVILEGED_NAMESPACE =
-      """
-      apiVersion: v1
-      kind: Namespace
-      metadata:
-        name: %s
-        labels: {pod-security.kubernetes.io/enforce: privileged, pod-security.kubernetes.io/warn: privileged, pod-security.kubernetes.io/audit: privileged}
-      ---
-      """;
-
   public BuiltInChart {
     files = Map.copyOf(files);
   }
@@ -107,8 +97,20 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
             "templates/_common.tpl",
             resource("common.tpl")),
         JsonMapper.shared().writeValueAsString(values),
-        (isPrivileged ? PRIVILEGED_NAMESPACE.formatted(addon.namespace()) : "")
+        (isPrivileged ? privilegedNamespace(addon.namespace()) : "")
             + (pack.crds().isPresent() ? Files.readString(pack.crds().get()) : ""));
+  }
+
+  private static String privilegedNamespace(String name) {
+    return """
+    apiVersion: v1
+    kind: Namespace
+    metadata:
+      name: %s
+      labels: {pod-security.kubernetes.io/enforce: privileged, pod-security.kubernetes.io/warn: privileged, pod-security.kubernetes.io/audit: privileged}
+    ---
+    """
+        .formatted(name);
   }
 
   /** Makes Helm reject a value that the chart would ignore. */

@@ -158,7 +158,7 @@ final class RenderChart {
         Future<byte[]> output = streams.submit(() -> process.getInputStream().readAllBytes());
         Future<byte[]> errors = streams.submit(() -> process.getErrorStream().readAllBytes());
         // Helm may fail before it reads its input. Its own message then says why.
-        Future<?> unused =
+        var _ =
             streams.submit(() -> {
               try (OutputStream in = process.getOutputStream()) {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
