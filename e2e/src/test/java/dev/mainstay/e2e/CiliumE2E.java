@@ -105,12 +105,11 @@ final class CiliumE2E {
                   .split(" ", -1))
           .allMatch(address -> address.startsWith("10.200."));
       CLUSTER.kubectl(
-          "apply -f - <<EOF\n"
-              + "kind: NetworkPolicy\n"
-              + "apiVersion: networking.k8s.io/v1\n"
-              + "metadata: {name: deny}\n"
-              + "spec: {podSelector: {}}\n"
-              + "EOF");
+          """
+          apply -f - <<EOF
+          {kind: NetworkPolicy, apiVersion: networking.k8s.io/v1, metadata: {name: deny}, spec: {podSelector: {}}}
+          EOF\
+          """);
       await()
           .atMost(Duration.ofMinutes(2))
           .untilAsserted(
