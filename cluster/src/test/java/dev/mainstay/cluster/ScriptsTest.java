@@ -144,7 +144,7 @@ final class ScriptsTest {
   @Test
   void scriptsThatChangeAHostRunOneAtATime() throws IOException {
     for (String name : FakeHosts.Vocabulary.NAMES) {
-      boolean locks = own(name).lines().anyMatch(line -> line.matches("one_at_a_time( [0-9]+)?"));
+      boolean locks = own(name).lines().anyMatch(line -> line.matches("one_at_a_time( \\S+)?"));
       assertThat(locks).describedAs(name).isEqualTo(!WITHOUT_STEP_LOCK.contains(name));
     }
     assertThat(FakeHosts.Vocabulary.NAMES).containsAll(WITHOUT_STEP_LOCK);

@@ -1,4 +1,4 @@
-# Deletes the objects that standard input names.
+# Deletes the objects that are named on standard input.
 # Needs: clients input step-lock
 take_input "$1"
 one_at_a_time
