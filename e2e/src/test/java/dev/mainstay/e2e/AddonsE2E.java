@@ -76,6 +76,8 @@ final class AddonsE2E {
         .contains("addons.worker: the chart cannot be rendered", "token is required");
     CLUSTER.set("addons", "{ingress: {values: {replica: 3}}}");
     assertThat(fails(3, "plan")).contains("addons.ingress", "'replica' not allowed");
+    CLUSTER.set("addons", "{load-balancer: {addresses: [198.51.100.10]}}");
+    assertThat(fails(10, "plan")).contains("[addresses-behind-router]");
   }
 
   @Test
@@ -87,7 +89,8 @@ final class AddonsE2E {
         .contains(
             "install web 1.0.0 in the namespace default",
             "+ StatefulSet web",
-            "+ CustomResourceDefinition things.example.test");
+            "+ CustomResourceDefinition things.example.test")
+        .doesNotContain("addresses-behind-router");
     CLUSTER.applyTwice();
     WEB.store("stored");
     CLUSTER.kubectl("delete pod web-0 --grace-period 1");

@@ -11,15 +11,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The chart of a built-in add-on for one cluster.
@@ -91,7 +87,7 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
             "values.yaml",
             resource(addon.word() + "/values.yaml"),
             "values.schema.json",
-            schema(addon, values.keySet()),
+            resource(addon.word() + "/values.schema.json"),
             "templates/objects.yaml",
             resource(addon.word() + "/objects.yaml"),
             "templates/_common.tpl",
@@ -111,32 +107,6 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
     ---
     """
         .formatted(name);
-  }
-
-  /** Makes Helm reject a value that the chart would ignore. */
-  private static String schema(BuiltInAddon addon, Set<String> implied) {
-    ObjectNode schema = JsonMapper.shared().createObjectNode();
-    List<String> own =
-        switch (addon) {
-          case METRICS_SERVER -> List.of("extraArgs");
-          case LOCAL_STORAGE -> List.of("path", "defaultClass", "reclaimPolicy");
-          case LOAD_BALANCER -> List.of("interfaces");
-          case INGRESS -> List.of("defaultClass", "extraArgs");
-        };
-    allowOnly(
-        schema,
-        Stream.of(implied, own, List.of("resources", "nodeSelector", "tolerations"))
-            .flatMap(Collection::stream));
-    if (schema.at("/properties/service") instanceof ObjectNode service) {
-      allowOnly(
-          service, Stream.of("type", "annotations", "ipFamilyPolicy", "externalTrafficPolicy"));
-    }
-    return schema.toString();
-  }
-
-  private static void allowOnly(ObjectNode schema, Stream<String> keys) {
-    ObjectNode properties = schema.put("additionalProperties", false).putObject("properties");
-    keys.sorted().forEach(properties::putObject);
   }
 
   private static void requireServingCertificates(ClusterSpec spec) {

@@ -30,6 +30,7 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.policies.PolicyHealth;
+import dev.mainstay.cluster.provision.CheckAddressPool;
 import dev.mainstay.cluster.provision.CheckDirectRoutes;
 import dev.mainstay.cluster.provision.CheckMtu;
 import dev.mainstay.cluster.provision.CheckPorts;
@@ -287,6 +288,7 @@ public final class PlanChanges {
     List<Problem> problems = new ArrayList<>(Preflight.check(file, facts));
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     problems.addAll(new CheckDirectRoutes(hosts).check(spec, facts));
+    problems.addAll(new CheckAddressPool(hosts).check(spec, facts));
     if (problems.stream().noneMatch(Problem::isError)) {
       problems.addAll(new CheckPorts(hosts).check(spec, facts));
     }

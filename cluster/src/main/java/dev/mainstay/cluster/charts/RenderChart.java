@@ -188,6 +188,9 @@ final class RenderChart {
     return LoadAddons.invalid(
         wanted.addon(),
         "the chart cannot be rendered: " + wanted.hidden(List.of()).redact(why),
-        "Correct the chart or its values.");
+        wanted.addon().builtIn().isPresent()
+            ? "Correct its `values`. docs/tasks/built-in-addons.md lists the values of each"
+                + " built-in add-on."
+            : "Correct the chart or its values.");
   }
 }

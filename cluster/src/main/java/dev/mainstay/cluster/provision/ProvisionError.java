@@ -5,6 +5,7 @@ import dev.mainstay.model.ErrorCode;
 /** Error codes for preflight checks and host preparation. */
 public enum ProvisionError implements ErrorCode {
   HOST_BEHIND_ROUTER,
+  ADDRESSES_BEHIND_ROUTER,
   ADDRESS_NOT_ON_HOST,
   APISERVER_FILE_MISSING,
   AUTOMATIC_REBOOTS_ENABLED,

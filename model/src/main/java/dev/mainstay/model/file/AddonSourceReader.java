@@ -190,8 +190,8 @@ final class AddonSourceReader {
             ClusterFileError.INVALID_ADDRESS,
             item,
             "\"" + text.get() + "\" is not an address range",
-            "Use FIRST-LAST with two complete addresses, a network in CIDR notation, or one"
-                + " address.");
+            "Use one address, a network in CIDR notation, or FIRST-LAST with two complete addresses"
+                + " and the lower one first.");
       }
       range
           .flatMap(it -> conflict(it, ranges))
