@@ -1,6 +1,7 @@
 package dev.mainstay.model;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -8,6 +9,8 @@ import java.util.Optional;
  *
  * @param nodes the masters and then the workers, each in file order
  * @param addons in file order
+ * @param host the preparation of every host
+ * @param pools by name
  */
 public record ClusterSpec(
     ClusterName name,
@@ -21,7 +24,11 @@ public record ClusterSpec(
     UpgradeSpec upgrade,
     DeliverySpec delivery,
     SecuritySpec security,
-    List<AddonSpec> addons) {
+    List<AddonSpec> addons,
+    HostSpec host,
+    Map<String, PoolSpec> pools,
+    EndpointSpec endpoints,
+    CloudProvider cloudProvider) {
 
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
@@ -43,12 +50,13 @@ public record ClusterSpec(
   public ClusterSpec {
     nodes = Nodes.of(nodes);
     addons = List.copyOf(addons);
+    pools = Overrides.sorted(pools);
     if (nodes.stream().noneMatch(NodeSpec::isMaster)) {
       throw new IllegalArgumentException("a cluster needs a master");
     }
   }
 
-  /** With the default security settings and without add-ons. */
+  /** With the defaults of all other keys. */
   public ClusterSpec(
       ClusterName name,
       Domain domain,
@@ -72,7 +80,11 @@ public record ClusterSpec(
         upgrade,
         delivery,
         SecuritySpec.DEFAULT,
-        List.of());
+        List.of(),
+        HostSpec.NONE,
+        Map.of(),
+        EndpointSpec.NONE,
+        CloudProvider.NONE);
   }
 
   /** With the defaults for backups of etcd, upgrades and delivery. */
@@ -99,70 +111,63 @@ public record ClusterSpec(
 
   /** The same cluster with {@code version}. */
   public ClusterSpec with(KubernetesVersion version) {
+    return copy(version, settings, security, addons);
+  }
+
+  /** The same with other settings of components. */
+  public ClusterSpec with(ComponentSettings others) {
+    return copy(kubernetes, others, security, addons);
+  }
+
+  /** The same cluster with other security settings. */
+  public ClusterSpec with(SecuritySpec other) {
+    return copy(kubernetes, settings, other, addons);
+  }
+
+  /** The same cluster without the entries of {@code addons}. */
+  public ClusterSpec withoutAddons() {
+    return copy(kubernetes, settings, security, List.of());
+  }
+
+  private ClusterSpec copy(
+      KubernetesVersion version,
+      ComponentSettings components,
+      SecuritySpec secured,
+      List<AddonSpec> installed) {
     return new ClusterSpec(
         name,
         domain,
         version,
         nodes,
         network,
-        settings,
+        components,
         certificates,
         etcdBackup,
         upgrade,
         delivery,
-        security,
-        addons);
+        secured,
+        installed,
+        host,
+        pools,
+        endpoints,
+        cloudProvider);
   }
 
-  /** The same with other settings of components. */
-  public ClusterSpec with(ComponentSettings others) {
-    return new ClusterSpec(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        network,
-        others,
-        certificates,
-        etcdBackup,
-        upgrade,
-        delivery,
-        security,
-        addons);
+  /**
+   * The settings of {@code node}: those of the cluster, overridden by its pool, and then by the
+   * node.
+   */
+  public NodeSettings settingsOf(NodeSpec node) {
+    return new NodeSettings(settings.kubelet(), settings.containerd(), host)
+        .overriddenBy(overridesOf(node));
   }
 
-  /** The same cluster without the entries of {@code addons}. */
-  public ClusterSpec withoutAddons() {
-    return new ClusterSpec(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        network,
-        settings,
-        certificates,
-        etcdBackup,
-        upgrade,
-        delivery,
-        security,
-        List.of());
-  }
-
-  /** The same cluster with other security settings. */
-  public ClusterSpec with(SecuritySpec other) {
-    return new ClusterSpec(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        network,
-        settings,
-        certificates,
-        etcdBackup,
-        upgrade,
-        delivery,
-        other,
-        addons);
+  /** What the pool of {@code node} and the node itself override. */
+  public NodeSettings overridesOf(NodeSpec node) {
+    return node.pool()
+        .map(pools::get)
+        .map(pool -> pool.settings().overriddenBy(node.settings()))
+        .orElse(node.settings());
   }
 
   /** The same cluster with each of {@code defaults} that it does not set itself. */

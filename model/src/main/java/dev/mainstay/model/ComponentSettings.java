@@ -66,22 +66,21 @@ public record ComponentSettings(
     files.keySet().removeAll(apiServer.keySet());
     Map<Controller, Map<String, String>> flags = new EnumMap<>(Controller.class);
     for (Controller controller : Controller.values()) {
-      flags.put(controller, merged(defaults.of(controller), of(controller)));
+      flags.put(controller, Overrides.merge(defaults.of(controller), of(controller)));
     }
     return new ComponentSettings(
-        merged(defaults.kubelet, kubelet),
-        merged(defaults.apiServer, apiServer),
-        merged(files, apiServerFiles),
-        merged(defaults.kubeProxy, kubeProxy),
+        Overrides.merge(defaults.kubelet, kubelet),
+        Overrides.merge(defaults.apiServer, apiServer),
+        Overrides.merge(files, apiServerFiles),
+        Overrides.merge(defaults.kubeProxy, kubeProxy),
         containerd,
-        merged(defaults.etcd, etcd),
+        Overrides.merge(defaults.etcd, etcd),
         flags);
   }
 
-  private static <V> Map<String, V> merged(Map<String, V> defaults, Map<String, V> explicit) {
-    Map<String, V> merged = new HashMap<>(defaults);
-    merged.putAll(explicit);
-    return merged;
+  /** The file with the nameservers for pods, if the settings of the whole cluster name one. */
+  public Optional<String> nameserverFile() {
+    return new NodeSettings(kubelet, containerd, HostSpec.NONE).nameserverFile();
   }
 
   /** The flags of {@code controller}; empty where it has none. */
@@ -105,28 +104,40 @@ public record ComponentSettings(
     };
   }
 
-  /** The file that pods' nameservers come from, where the cluster file names one. */
-  public Optional<String> nameserverFile() {
-    return Optional.ofNullable(kubelet.get("resolvConf"))
-        .map(String::valueOf)
-        .filter(file -> !file.isEmpty());
-  }
-
   /**
    * The containerd settings of the cluster file.
    *
    * @param proxy the proxy for registries; empty if containerd connects directly
+   * @param registries by host
+   * @param runtimes by name
    */
   public record ContainerdSettings(
-      Map<String, List<String>> registryMirrors, Optional<Proxy> proxy) {
+      Map<String, List<String>> registryMirrors,
+      Optional<Proxy> proxy,
+      Map<String, RegistrySpec> registries,
+      Map<String, RuntimeSpec> runtimes) {
     public static final ContainerdSettings NONE = new ContainerdSettings(Map.of());
 
     public ContainerdSettings {
       registryMirrors = Map.copyOf(registryMirrors);
+      registries = Overrides.sorted(registries);
+      runtimes = Overrides.sorted(runtimes);
+    }
+
+    public ContainerdSettings(Map<String, List<String>> registryMirrors, Optional<Proxy> proxy) {
+      this(registryMirrors, proxy, Map.of(), Map.of());
     }
 
     public ContainerdSettings(Map<String, List<String>> registryMirrors) {
       this(registryMirrors, Optional.empty());
+    }
+
+    ContainerdSettings overriddenBy(ContainerdSettings later) {
+      return new ContainerdSettings(
+          Overrides.merge(registryMirrors, later.registryMirrors),
+          later.proxy.or(() -> proxy),
+          Overrides.merge(registries, later.registries),
+          Overrides.merge(runtimes, later.runtimes));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.mainstay.model;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The labels, annotations and taints that the cluster file sets on a Node. They belong to the node
@@ -19,5 +20,29 @@ public record NodeMarks(
     labels = Map.copyOf(labels);
     annotations = Map.copyOf(annotations);
     taints = taints.map(List::copyOf);
+  }
+
+  /**
+   * These entries, in which {@code later} wins key by key. An empty list of taints removes all
+   * taints.
+   */
+  public NodeMarks overriddenBy(NodeMarks later) {
+    return new NodeMarks(
+        Overrides.merge(labels, later.labels),
+        Overrides.merge(annotations, later.annotations),
+        later.taints.map(this::withTaints).or(() -> taints));
+  }
+
+  private List<String> withTaints(List<String> later) {
+    List<String> keys = later.stream().map(NodeMarks::keyOf).toList();
+    return Stream.concat(
+            taints.orElse(List.of()).stream()
+                .filter(taint -> !later.isEmpty() && !keys.contains(keyOf(taint))),
+            later.stream())
+        .toList();
+  }
+
+  private static String keyOf(String taint) {
+    return taint.replaceFirst("[=:].*", "");
   }
 }

@@ -1,8 +1,28 @@
 package dev.mainstay.model;
 
-/** One node of the cluster file. {@code ssh} includes the settings inherited from the cluster. */
-public record NodeSpec(NodeName name, Role role, Address address, SshSpec ssh, NodeMarks marks) {
+import java.util.Optional;
+
+/**
+ * One node of the cluster file.
+ *
+ * @param ssh includes the settings inherited from the cluster
+ * @param marks includes those of its pool, and the labels for its container runtimes
+ * @param settings only those of its own entry; see {@link ClusterSpec#settingsOf}
+ */
+public record NodeSpec(
+    NodeName name,
+    Role role,
+    Address address,
+    SshSpec ssh,
+    NodeMarks marks,
+    Optional<String> pool,
+    NodeSettings settings) {
   private static final Address UNKNOWN = new Address("0.0.0.0");
+
+  /** A node without a pool and without settings of its own. */
+  public NodeSpec(NodeName name, Role role, Address address, SshSpec ssh, NodeMarks marks) {
+    this(name, role, address, ssh, marks, Optional.empty(), NodeSettings.NONE);
+  }
 
   /** A node of which the file says no labels, annotations or taints. */
   public NodeSpec(NodeName name, Role role, Address address, SshSpec ssh) {

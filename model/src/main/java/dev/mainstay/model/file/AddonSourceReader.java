@@ -33,11 +33,11 @@ final class AddonSourceReader {
       Pattern.compile("v?\\d+\\.\\d+\\.\\d+([-+][0-9A-Za-z.+-]+)?");
 
   private final YamlFile yaml;
-  private final AddonFields fields;
+  private final Fields fields;
   private final List<NodeSpec> nodes;
   private final NetworkSpec network;
 
-  AddonSourceReader(YamlFile yaml, AddonFields fields, List<NodeSpec> nodes, NetworkSpec network) {
+  AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkSpec network) {
     this.yaml = yaml;
     this.fields = fields;
     this.nodes = nodes;

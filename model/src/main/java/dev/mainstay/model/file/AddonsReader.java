@@ -35,11 +35,11 @@ final class AddonsReader {
           "([\\w.-]+(:\\d+)?/)?[a-z0-9][a-z0-9._/-]*(?=[:@])(:\\w[\\w.-]{0,127})?(@sha256:[0-9a-f]{64})?");
 
   private final YamlFile yaml;
-  private final AddonFields fields;
+  private final Fields fields;
   private final List<NodeSpec> nodes;
   private final NetworkSpec network;
 
-  AddonsReader(YamlFile yaml, AddonFields fields, List<NodeSpec> nodes, NetworkSpec network) {
+  AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkSpec network) {
     this.yaml = yaml;
     this.fields = fields;
     this.nodes = nodes;

@@ -48,6 +48,7 @@ public final class ClusterFileText {
             files.add(apiServerFile(flag));
           }
         });
+    files.addAll(StoredFiles.of(spec));
     spec.addons().forEach(addon -> files.addAll(StoredAddons.files(addon)));
     return files;
   }

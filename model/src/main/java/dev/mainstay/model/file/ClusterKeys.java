@@ -159,7 +159,7 @@ final class ClusterKeys {
           ComponentKeys.CONTROLLER_MANAGER,
           ComponentKeys.SCHEDULER,
           ComponentKeys.KUBE_PROXY,
-          ComponentKeys.CONTAINERD,
+          ContainerdKeys.CONTAINERD,
           CERTIFICATES,
           EtcdKeys.ETCD,
           UPGRADE,
@@ -168,7 +168,9 @@ final class ClusterKeys {
           DeliveryKeys.UPSTREAM,
           SecurityKeys.SECRETS,
           SecurityKeys.PROFILE,
-          AddonKeys.ADDONS);
+          AddonKeys.ADDONS,
+          PoolKeys.POOLS,
+          HostKeys.HOST);
 
   private ClusterKeys() {}
 }

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.CertificateSpec;
+import dev.mainstay.model.CloudProvider;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterFile.Decoded;
 import dev.mainstay.model.ClusterFileError;
@@ -13,15 +14,18 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.Domain;
+import dev.mainstay.model.EndpointSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.HostNames;
+import dev.mainstay.model.HostSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NameResolver;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.UpgradeSpec;
@@ -191,22 +195,28 @@ public final class ClusterReader {
         required(top, entries, "kubernetes").flatMap(this::version);
     NodesReader nodesReader = new NodesReader(yaml, this::path, named, nodeValues);
     required(top, entries, "masters");
-    List<NodeSpec> nodes = nodesReader.read(entries);
+    List<NodeSpec> listed = nodesReader.read(entries);
     NetworkSpec network =
-        new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues).read(entries, nodes);
+        new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues).read(entries, listed);
     ManagedSettings managed = new ManagedSettings(name.map(ClusterName::value).orElse(""), network);
     EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd(), this::path).read(entries);
     ComponentSettings settings =
         new SettingsReader(yaml, componentYaml, this::path, source.isOnDisk(), managed)
             .read(entries, version, etcd.flags());
+    Fields fields = new Fields(yaml, this::path, source.isOnDisk());
+    PoolsReader poolsReader = new PoolsReader(yaml, componentYaml, fields, version, managed);
+    Map<String, PoolSpec> pools = poolsReader.pools(entries);
+    List<NodeSpec> nodes =
+        listed.stream()
+            .map(node -> poolsReader.complete(node, nodesReader.entriesOf(node), pools, settings))
+            .toList();
+    HostSpec host = new HostReader(yaml, fields, network).read(entries);
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
     UpgradeSpec upgrade = upgrade(entries);
     DeliverySpec delivery = new DeliveryReader(yaml, this::path).read(entries);
     SecuritySpec security = new SecurityReader(yaml).read(entries);
-    List<AddonSpec> addons =
-        new AddonsReader(yaml, new AddonFields(yaml, this::path, source.isOnDisk()), nodes, network)
-            .read(entries);
+    List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
     nodesReader.refuseLoopback(nodes);
     domain.ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
@@ -226,7 +236,11 @@ public final class ClusterReader {
             upgrade,
             delivery,
             security,
-            addons));
+            addons,
+            host,
+            pools,
+            EndpointSpec.NONE,
+            CloudProvider.NONE));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

@@ -1,24 +1,16 @@
 package dev.mainstay.model.file;
 
 import static dev.mainstay.model.file.Key.key;
-import static dev.mainstay.model.file.Key.section;
 
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.components.ApiServerFlags;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
-/** Declares the keys that configure the Kubernetes components and containerd. */
+/** Declares the keys that configure the Kubernetes components. */
 final class ComponentKeys {
-  // a registry becomes a directory name on the host, and its mirrors are written to a file there
-  static final Pattern REGISTRY =
-      Pattern.compile("_default|[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?(:[0-9]{1,5})?");
-  static final Pattern MIRROR = Pattern.compile("https?://[^\\s\"\\\\]+");
-
   /** For {@code onChange}. */
   static final String ROLLING_RESTART =
       "The component restarts on one master at a time. With three or more masters, no API request"
@@ -84,60 +76,6 @@ final class ComponentKeys {
           .storedAs(spec ->
               spec.network().hasKubeProxy() ? new TreeMap<>(spec.settings().kubeProxy()) : "none");
 
-  private static final List<Key<ComponentSettings.Proxy>> PROXY =
-      List.of(
-          key(
-                  "url",
-                  Type.matching("HTTP, HTTPS or SOCKS5 URL", "^(https?|socks5h?)://"),
-                  "The URL of the proxy. It may contain credentials, as in"
-                      + " `http://USER:PASSWORD@proxy.example.com:3128`. On the hosts, only root"
-                      + " can read these credentials.")
-              .required()
-              .storedAs(proxy -> ClusterFileText.withoutCredentials(proxy.url())),
-          key(
-                  "except",
-                  Type.listOf("list of hosts, domains and networks", Type.STRING),
-                  "Destinations that bypass the proxy. List every mirror that the proxy cannot"
-                      + " reach. The cluster's own names and networks always bypass the proxy.")
-              .storedAs(ComponentSettings.Proxy::except));
-
-  static final Key<ClusterSpec> CONTAINERD =
-      section(
-              "containerd",
-              """
-              Settings for how containerd pulls images: registry mirrors and a proxy.
-
-              Mainstay stores a copy of the cluster file in the cluster, but leaves out any credentials in mirror and proxy URLs. If you recreate the cluster file from that copy with `mainstay init --from-cluster`, add the credentials again.\
-              """)
-          .onChange("containerd restarts. Pods keep running.")
-          .containing(
-              List.of(
-                  key(
-                          "registryMirrors",
-                          Type.mapOf(
-                              "mapping of registry hosts to lists of URLs",
-                              Type.matching("registry", "^(" + REGISTRY + ")$"),
-                              Type.listOf(
-                                  "list of URLs", Type.matching("URL", "^" + MIRROR + "$"))),
-                          "The mirror URLs for each registry. Mirrors that you list under the key"
-                              + " `_default` apply to every registry that has no entry of its own."
-                              + " There are no separate keys for a mirror's user name and"
-                              + " password.")
-                      .example(
-                          "containerd:\n"
-                              + "  registryMirrors: {docker.io: [https://mirror.example.com]}")
-                      .storedAs(spec ->
-                          withoutCredentials(spec.settings().containerd().registryMirrors())),
-                  section(
-                          "proxy",
-                          "The proxy through which containerd reaches registries. Proxy environment"
-                              + " variables on the hosts are ignored.")
-                      .example(
-                          "containerd:\n"
-                              + "  proxy: {url: \"http://proxy.example.com:3128\", except:"
-                              + " [mirror.example.com]}")
-                      .containing(spec -> spec.settings().containerd().proxy(), PROXY)));
-
   private ComponentKeys() {}
 
   private static Key<ClusterSpec> flagsOf(Controller controller) {
@@ -160,12 +98,6 @@ final class ComponentKeys {
     Map<String, String> stored = new TreeMap<>(flags);
     stored.replaceAll((flag, value) ->
         value.equals(ApiServerFlags.path(flag)) ? ClusterFileText.apiServerFile(flag) : value);
-    return stored;
-  }
-
-  private static Map<String, List<String>> withoutCredentials(Map<String, List<String>> mirrors) {
-    Map<String, List<String>> stored = new TreeMap<>(mirrors);
-    stored.replaceAll((_, urls) -> urls.stream().map(ClusterFileText::withoutCredentials).toList());
     return stored;
   }
 }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -58,6 +59,13 @@ record Key<S>(
           .ifPresent(value -> entries.put(key.name, value));
     }
     return entries;
+  }
+
+  /** The stored values of each of the named {@code entries}, in the order of their names. */
+  static <S> Map<String, Object> writeEach(List<Key<S>> keys, Map<String, S> entries) {
+    Map<String, Object> written = new TreeMap<>();
+    entries.forEach((name, entry) -> written.put(name, write(keys, entry)));
+    return written;
   }
 
   private Optional<?> toWrite(Object value) {

@@ -3,20 +3,61 @@ package dev.mainstay.model.file;
 import static dev.mainstay.model.file.Key.key;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.PoolSpec;
+import dev.mainstay.model.RuntimeSpec;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Declares {@code masters}, {@code workers} and the keys of a node. */
 final class NodeKeys {
   /** A node with the cluster that it inherits settings from. */
-  record Member(NodeSpec node, ClusterSpec cluster) {}
+  record Member(NodeSpec node, ClusterSpec cluster) {
+    /** Its labels, annotations and taints, without those that it inherits. */
+    NodeMarks ownMarks() {
+      NodeMarks all = node.marks();
+      NodeMarks inherited =
+          node.pool().map(cluster.pools()::get).map(PoolSpec::marks).orElse(NodeMarks.NONE);
+      Map<String, String> labels = without(all.labels(), inherited.labels());
+      cluster
+          .settingsOf(node)
+          .containerd()
+          .runtimes()
+          .keySet()
+          .forEach(name -> labels.remove(RuntimeSpec.LABEL_PREFIX + name));
+      Optional<List<String>> taints =
+          all.taints().filter(_ -> !all.taints().equals(inherited.taints()));
+      Optional<List<String>> added =
+          taints.map(its ->
+              its.stream()
+                  .filter(taint -> !inherited.taints().orElse(List.of()).contains(taint))
+                  .toList());
+      boolean isEnough =
+          inherited
+              .overriddenBy(new NodeMarks(Map.of(), Map.of(), added))
+              .taints()
+              .equals(all.taints());
+      return new NodeMarks(
+          labels, without(all.annotations(), inherited.annotations()), isEnough ? added : taints);
+    }
+
+    private static Map<String, String> without(
+        Map<String, String> all, Map<String, String> inherited) {
+      Map<String, String> own = new HashMap<>(all);
+      own.entrySet().removeAll(inherited.entrySet());
+      return own;
+    }
+  }
 
   static final List<String> EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
 
-  private static final String UPDATES_NODE =
+  static final String UPDATES_NODE =
       "Mainstay updates the Node. An entry that you remove from the cluster file is removed from"
           + " the Node. Entries that were added in other ways, such as with `kubectl`, are kept.";
   private static final String JOIN_OR_LEAVE =
@@ -36,7 +77,15 @@ final class NodeKeys {
               .required()
               .notStored());
 
-  static final List<Key<Member>> NODE =
+  static final Type PAIRS = Type.mapOf("mapping of keys to values", Type.SCALAR);
+  static final Type TAINTS =
+      Type.listOf(
+          "list of `KEY=VALUE:EFFECT` strings or of mappings",
+          Type.either(
+              Type.matching("taint", "^[^:]+:(" + String.join("|", EFFECTS) + ")$"),
+              Type.mapping(TAINT)));
+
+  private static final List<Key<Member>> BASIC =
       List.of(
           key(
                   "address",
@@ -74,7 +123,7 @@ final class NodeKeys {
               .storedAs(member -> member.node().ssh().hostKey()),
           key(
                   "labels",
-                  Type.mapOf("mapping of keys to values", Type.SCALAR),
+                  PAIRS,
                   """
                   Labels for the Node object.
 
@@ -82,21 +131,14 @@ final class NodeKeys {
                   """)
               .example("masters:\n  m1: {address: 192.0.2.11, labels: {zone: a}}")
               .onChange(UPDATES_NODE)
-              .storedAs(member -> new TreeMap<>(member.node().marks().labels())),
-          key(
-                  "annotations",
-                  Type.mapOf("mapping of keys to values", Type.SCALAR),
-                  "Annotations for the Node object.")
+              .storedAs(member -> new TreeMap<>(member.ownMarks().labels())),
+          key("annotations", PAIRS, "Annotations for the Node object.")
               .example("masters:\n  m1: {address: 192.0.2.11, annotations: {example.com/rack: r7}}")
               .onChange(UPDATES_NODE)
-              .storedAs(member -> new TreeMap<>(member.node().marks().annotations())),
+              .storedAs(member -> new TreeMap<>(member.ownMarks().annotations())),
           key(
                   "taints",
-                  Type.listOf(
-                      "list of `KEY=VALUE:EFFECT` strings or of mappings",
-                      Type.either(
-                          Type.matching("taint", "^[^:]+:(" + String.join("|", EFFECTS) + ")$"),
-                          Type.mapping(TAINT))),
+                  TAINTS,
                   """
                   Taints for the Node object. On a master, this list replaces the default `control-plane` taint, so `taints: []` makes a master schedulable for all pods.
 
@@ -111,7 +153,27 @@ final class NodeKeys {
                       taints: [gpu=yes:NoSchedule, {key: team, value: ml, effect: NoExecute}]
                   """)
               .onChange(UPDATES_NODE)
-              .storedAs(member -> member.node().marks().taints()));
+              .storedAs(member -> member.ownMarks().taints()),
+          key(
+                  "pool",
+                  Type.DNS_LABEL,
+                  "The name of the node's entry in [`pools`](#pools). The node's own keys override"
+                      + " those of the pool.")
+              .example(
+                  "masters:\n"
+                      + "  m1: {address: 192.0.2.11, pool: large}\n"
+                      + "pools:\n"
+                      + "  large: {kubelet: {maxPods: 200}}")
+              .onChange("The node gets the settings of its new pool. It is not drained.")
+              .storedAs(member -> member.node().pool()));
+
+  static final List<Key<Member>> NODE =
+      Stream.concat(
+              BASIC.stream(),
+              OverrideKeys.<Member>of(
+                  "masters:\n  m1: {address: 192.0.2.11, %s}", member -> member.node().settings())
+                  .stream())
+          .toList();
 
   private static final Type NODES =
       Type.mapOf(

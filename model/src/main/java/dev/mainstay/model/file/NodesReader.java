@@ -31,6 +31,7 @@ final class NodesReader {
   private final SshReader sshReader;
   private final NamedAddresses named;
   private final Map<NodeName, Value> values;
+  private final Map<NodeName, Section> sections = new HashMap<>();
 
   /**
    * Reads nothing yet.
@@ -143,6 +144,11 @@ final class NodesReader {
     return nodes;
   }
 
+  /** The entries of a node that {@link #read} has returned. */
+  Section entriesOf(NodeSpec node) {
+    return Objects.requireNonNull(sections.get(node.name()));
+  }
+
   /** Whether the nodes use IPv6: by their IP addresses, else by the pod network, else by DNS. */
   private boolean usesIpv6(Section entries) {
     Optional<Value> pods = entries.get("network").flatMap(its -> yaml.entry(its, "pods"));
@@ -225,6 +231,7 @@ final class NodesReader {
         isMapping
             ? Section.of(yaml, value, NodeKeys.NODE)
             : Section.shorthand(yaml, "address", value, NodeKeys.NODE);
+    sections.put(name, entries);
     SshSpec ssh =
         entries
             .get("ssh")

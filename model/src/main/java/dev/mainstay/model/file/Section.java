@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * The entries of one mapping in a cluster file, together with the keys that are declared for it.
@@ -85,6 +86,16 @@ final class Section {
   Section section(String name) {
     List<Key<?>> nested = key(name).type().keys();
     return get(name).map(value -> of(yaml, value, nested)).orElseGet(() -> empty(yaml, nested));
+  }
+
+  /** Reads each entry of a mapping whose keys the user chooses; empty if the file omits it. */
+  <V> Map<String, V> named(String name, BiFunction<String, Value, V> reader) {
+    Map<String, V> values = new LinkedHashMap<>();
+    get(name)
+        .map(yaml::entries)
+        .orElse(Map.of())
+        .forEach((key, value) -> values.put(key, reader.apply(key, value)));
+    return values;
   }
 
   /** The string; empty if it is not set, or after reporting that the declared type rejects it. */

@@ -2,7 +2,6 @@ package dev.mainstay.model.file;
 
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ComponentSettings;
-import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.components.ApiServerFlags;
@@ -13,22 +12,18 @@ import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /** Reads the settings that a cluster file passes to Kubernetes components and to containerd. */
 final class SettingsReader {
 
   // with another one kube-proxy does not start, on no node
   private static final List<String> KUBE_PROXY_MODES = List.of("", "iptables", "ipvs", "nftables");
-  private static final Pattern PROXY =
-      Pattern.compile("(https?|socks5h?)://[^\\s\"'\\\\%$/]+(:[0-9]{1,5})?/?");
+
   private final YamlFile yaml;
   private final YamlFile componentYaml;
   private final Function<String, Path> path;
@@ -77,13 +72,6 @@ final class SettingsReader {
             .filter(value -> !NetworkReader.isWord(value))
             .map(value -> kubeProxy(value, version))
             .orElse(Map.of());
-    Map<String, List<String>> mirrors = new HashMap<>();
-    Section containerd = entries.section("containerd");
-    Optional<ComponentSettings.Proxy> proxy =
-        containerd.get("proxy").flatMap(value -> proxy(value, containerd.section("proxy")));
-    for (Value its : containerd.get("registryMirrors").stream().toList()) {
-      yaml.entries(its).forEach((registry, urls) -> mirrors.put(registry, mirrors(registry, urls)));
-    }
     Map<Controller, Map<String, String>> controllers = new EnumMap<>(Controller.class);
     for (Controller controller : Controller.values()) {
       entries
@@ -97,7 +85,7 @@ final class SettingsReader {
         apiServer.flags(),
         apiServer.files(),
         kubeProxy,
-        new ContainerdSettings(mirrors, proxy),
+        new ContainerdReader(yaml, new Fields(yaml, path, isOnDisk)).read(entries),
         etcd,
         controllers);
   }
@@ -117,60 +105,5 @@ final class SettingsReader {
                   ""));
     }
     return settings;
-  }
-
-  private Optional<ComponentSettings.Proxy> proxy(Value value, Section its) {
-    Optional<String> url = its.get("url").flatMap(yaml::text);
-    if (url.isEmpty() || !PROXY.matcher(url.get()).matches()) {
-      yaml.error(
-          url.isEmpty() ? ClusterFileError.MISSING_KEY : ClusterFileError.INVALID_URL,
-          its.get("url").orElse(value),
-          // the URL may contain a password
-          url.isEmpty() ? "url is missing" : "is not the URL of a proxy",
-          "Set url to a value such as http://proxy.example.com:3128.");
-      return Optional.empty();
-    }
-    List<String> except = new ArrayList<>();
-    for (Value list : its.get("except").stream().toList()) {
-      for (Value item : yaml.items(list)) {
-        yaml.text(item)
-            .ifPresent(text -> {
-              if (!text.matches("[A-Za-z0-9.*:/_-]+")) {
-                yaml.error(
-                    ClusterFileError.INVALID_ADDRESS,
-                    item,
-                    "\"" + text + "\" is not a host, a domain or a network",
-                    "Use a value such as registry.example.com, .example.com or 192.0.2.0/24.");
-              }
-              except.add(text);
-            });
-      }
-    }
-    return Optional.of(new ComponentSettings.Proxy(url.get(), except));
-  }
-
-  /** The registry names a folder on the host, and URLs stand in a file there. */
-  private List<String> mirrors(String registry, Value urls) {
-    if (!ComponentKeys.REGISTRY.matcher(registry).matches()) {
-      yaml.error(
-          ClusterFileError.INVALID_ADDRESS,
-          urls,
-          "\"" + registry + "\" is not the host of a registry",
-          "Use a host such as docker.io or registry.example.com:5000, or _default for all other"
-              + " registries.");
-    }
-    List<String> mirrors = new ArrayList<>();
-    for (Value url : yaml.items(urls)) {
-      Optional<String> text = yaml.text(url);
-      text.filter(ComponentKeys.MIRROR.asMatchPredicate().negate())
-          .ifPresent(_ ->
-              yaml.error(
-                  ClusterFileError.INVALID_URL,
-                  url,
-                  "is not the URL of a mirror",
-                  "Use a URL such as https://mirror.example.com."));
-      text.ifPresent(mirrors::add);
-    }
-    return mirrors;
   }
 }

@@ -109,6 +109,13 @@ record Type(String words, Map<String, Object> schema, List<Key<?>> keys, String 
         longForm.pathToKeys);
   }
 
+  /**
+   * This type for a second key, whose nested keys the reference page describes at the first one.
+   */
+  Type describedElsewhere() {
+    return new Type(words, schema, List.of(), "");
+  }
+
   /** This type with one more JSON Schema keyword. */
   Type with(String keyword, Object value) {
     Map<String, Object> extended = new LinkedHashMap<>(schema);

@@ -12,15 +12,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads the kinds of values that several keys of an add-on share: paths, URLs and logins. */
-final class AddonFields {
+/** Reads the kinds of values that several keys share: paths, URLs and logins. */
+final class Fields {
   private final YamlFile yaml;
   private final Function<String, Path> paths;
   private final boolean isOnDisk;
   private final SecretReader secrets;
 
   /** {@code isOnDisk} says whether the files that the cluster file names must exist. */
-  AddonFields(YamlFile yaml, Function<String, Path> paths, boolean isOnDisk) {
+  Fields(YamlFile yaml, Function<String, Path> paths, boolean isOnDisk) {
     this.yaml = yaml;
     this.paths = paths;
     this.isOnDisk = isOnDisk;
@@ -72,7 +72,7 @@ final class AddonFields {
       return Optional.empty();
     }
     Optional<URI> url =
-        text.filter(it -> it.matches("(" + schemes + ")://[^#]+")).flatMap(AddonFields::parse);
+        text.filter(it -> it.matches("(" + schemes + ")://[^#]+")).flatMap(Fields::parse);
     if (text.isPresent() && url.isEmpty()) {
       yaml.error(
           ClusterFileError.INVALID_URL,

@@ -1,0 +1,109 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeMarks;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSettings;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.PoolSpec;
+import dev.mainstay.model.RuntimeSpec;
+import dev.mainstay.model.components.ConfigurationFields;
+import dev.mainstay.model.components.ConfigurationFields.Component;
+import dev.mainstay.model.components.ManagedSettings;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads {@code pools}, and what each node inherits or overrides. */
+final class PoolsReader {
+  /** The API servers verify either all kubelets or none. */
+  private static final List<String> CLUSTER_WIDE =
+      List.of("serverTLSBootstrap", "tlsCertFile", "tlsPrivateKeyFile");
+
+  private final YamlFile yaml;
+  private final YamlFile componentYaml;
+  private final ConfigurationFields kubelet;
+  private final ContainerdReader containerd;
+  private final HostReader host;
+
+  /** {@code componentYaml} gets the problems of kubelet settings. */
+  PoolsReader(
+      YamlFile yaml,
+      YamlFile componentYaml,
+      Fields fields,
+      Optional<KubernetesVersion> version,
+      ManagedSettings managed) {
+    this.yaml = yaml;
+    this.componentYaml = componentYaml;
+    this.kubelet =
+        new ConfigurationFields(Component.KUBELET, componentYaml, version, managed.kubelet());
+    this.containerd = new ContainerdReader(yaml, fields);
+    this.host = new HostReader(yaml, fields, managed.network());
+  }
+
+  Map<String, PoolSpec> pools(Section top) {
+    return top.named(
+        "pools",
+        (name, value) -> {
+          if (!NodeName.isValid(name)) {
+            NodesReader.notALabel(yaml, value, name);
+          }
+          Section entries = Section.of(yaml, value, PoolKeys.POOL);
+          return new PoolSpec(new MarksReader(yaml).read(entries), settings(entries));
+        });
+  }
+
+  /**
+   * {@code node} with its pool, its own settings, and the labels and taints that follow from them.
+   */
+  NodeSpec complete(
+      NodeSpec node, Section entries, Map<String, PoolSpec> pools, ComponentSettings cluster) {
+    Optional<String> name = entries.text("pool");
+    Optional<PoolSpec> pool = name.map(pools::get);
+    if (name.isPresent() && pool.isEmpty()) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          entries.get("pool").orElseThrow(),
+          "there is no pool \"" + name.get() + "\"",
+          pools.isEmpty()
+              ? "Define the pool under `pools`."
+              : "The pools are: " + String.join(", ", pools.keySet()) + ".");
+    }
+    NodeSettings own = settings(entries);
+    Map<String, String> runtimeLabels = new HashMap<>();
+    Stream.of(
+            cluster.containerd(),
+            pool.map(PoolSpec::settings).orElse(own).containerd(),
+            own.containerd())
+        .flatMap(settings -> settings.runtimes().keySet().stream())
+        .forEach(runtime -> runtimeLabels.put(RuntimeSpec.LABEL_PREFIX + runtime, "true"));
+    NodeMarks marks =
+        pool.map(PoolSpec::marks)
+            .orElse(NodeMarks.NONE)
+            .overriddenBy(node.marks())
+            .overriddenBy(new NodeMarks(runtimeLabels, Map.of(), Optional.empty()));
+    return new NodeSpec(node.name(), node.role(), node.address(), node.ssh(), marks, name, own);
+  }
+
+  private NodeSettings settings(Section entries) {
+    Optional<Value> fields = entries.get("kubelet");
+    for (String field : CLUSTER_WIDE) {
+      fields
+          .flatMap(value -> yaml.entry(value, field))
+          .ifPresent(value ->
+              componentYaml.error(
+                  ClusterFileError.MANAGED_SETTING,
+                  value,
+                  "must be the same on all nodes",
+                  "Set it in the top-level `kubelet` instead."));
+    }
+    return new NodeSettings(
+        fields.map(kubelet::read).orElse(Map.of()), containerd.read(entries), host.read(entries));
+  }
+}
