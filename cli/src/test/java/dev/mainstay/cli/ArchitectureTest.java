@@ -128,6 +128,8 @@ final class ArchitectureTest {
           Map.entry("proxy", List.of("hosts", "remote")),
           Map.entry("upkeep", List.of("hosts", "remote")),
           Map.entry("plan", List.of("observe", "hosts", "remote")),
+          Map.entry("containerd", List.of("plan", "observe", "hosts", "remote")),
+          Map.entry("preparation", List.of("nodes", "plan", "observe", "hosts", "remote")),
           Map.entry("objects", List.of()),
           Map.entry("builtin", List.of()),
           Map.entry("charts", List.of("builtin", "objects", "plan", "observe", "hosts", "remote")),
@@ -140,7 +142,15 @@ final class ArchitectureTest {
           Map.entry(
               "provision",
               List.of(
-                  "upkeep", "bucket", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm",
+                  "containerd",
+                  "upkeep",
+                  "bucket",
+                  "etcd",
+                  "plan",
+                  "observe",
+                  "proxy",
+                  "hosts",
+                  "kubeadm",
                   "remote")),
           Map.entry(
               "nodes",
@@ -154,6 +164,8 @@ final class ArchitectureTest {
           Map.entry(
               "changes",
               List.of(
+                  "containerd",
+                  "preparation",
                   "policies",
                   "charts",
                   "secrets",
@@ -172,6 +184,8 @@ final class ArchitectureTest {
           Map.entry(
               "status",
               List.of(
+                  "containerd",
+                  "preparation",
                   "policies",
                   "charts",
                   "upkeep",

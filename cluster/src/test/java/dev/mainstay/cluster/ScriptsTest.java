@@ -54,6 +54,7 @@ final class ScriptsTest {
           "policies/pods",
           "policies/remove", // changes the cluster, not the host
           "provision/routed",
+          "containerd/runtime-classes", // changes the cluster, not the host
           "addons/mark-nodes", // what it changes is the cluster
           "upgrade/removed-apis",
           "upgrade/rebooted",

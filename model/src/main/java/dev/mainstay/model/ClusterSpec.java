@@ -1,5 +1,6 @@
 package dev.mainstay.model;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,8 +159,24 @@ public record ClusterSpec(
    * node.
    */
   public NodeSettings settingsOf(NodeSpec node) {
-    return new NodeSettings(settings.kubelet(), settings.containerd(), host)
-        .overriddenBy(overridesOf(node));
+    return nodeDefaults().overriddenBy(overridesOf(node));
+  }
+
+  /** The same for the node with this name; those of the cluster if the file has no such node. */
+  public NodeSettings settingsOf(NodeName node) {
+    return node(node).map(this::settingsOf).orElseGet(this::nodeDefaults);
+  }
+
+  /** The pool of each node that has one, by node name. */
+  public Map<String, String> poolsByNode() {
+    Map<String, String> byNode = new HashMap<>();
+    nodes.forEach(node -> node.pool().ifPresent(pool -> byNode.put(node.name().value(), pool)));
+    return byNode;
+  }
+
+  /** The settings of a node that overrides nothing. */
+  public NodeSettings nodeDefaults() {
+    return new NodeSettings(settings.kubelet(), settings.containerd(), host);
   }
 
   /** What the pool of {@code node} and the node itself override. */

@@ -78,11 +78,6 @@ public record ComponentSettings(
         flags);
   }
 
-  /** The file with the nameservers for pods, if the settings of the whole cluster name one. */
-  public Optional<String> nameserverFile() {
-    return new NodeSettings(kubelet, containerd, HostSpec.NONE).nameserverFile();
-  }
-
   /** The flags of {@code controller}; empty where it has none. */
   public Map<String, String> of(Controller controller) {
     return controllers.getOrDefault(controller, Map.of());

@@ -46,7 +46,8 @@ public final class PlanCommand implements Callable<Integer> {
           .show(
               proposal.plan().isEmpty()
                   ? proposal.wording().nothingToDo()
-                  : PlanText.of(proposal.plan(), usual, options.verbose));
+                  : PlanText.of(
+                      proposal.plan(), proposal.spec().poolsByNode(), usual, options.verbose));
     }
     options.view(session, cluster).planned(proposal);
     return !proposal.plan().isEmpty()

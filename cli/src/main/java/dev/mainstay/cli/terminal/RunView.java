@@ -65,7 +65,12 @@ public final class RunView implements RunObserver {
     interrupt.ifPresent(OnInterrupt::close);
     interrupt = Optional.empty();
     if (terminal.interactive()) {
-      terminal.tell(PlanText.of(proposal.plan(), cluster.runs().usualDurations(), mode.verbose()));
+      terminal.tell(
+          PlanText.of(
+              proposal.plan(),
+              proposal.spec().poolsByNode(),
+              cluster.runs().usualDurations(),
+              mode.verbose()));
     }
     if (proposal.danger().isPresent()) {
       terminal.confirmByName(cluster.spec().name(), proposal.danger().get());

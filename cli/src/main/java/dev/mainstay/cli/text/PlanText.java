@@ -22,17 +22,26 @@ public final class PlanText {
   /**
    * The text of {@code plan}, without a line break at the end.
    *
+   * @param pools the pool of each node that has one, by node name
    * @param usual the durations of earlier steps by kind, which are shown for disruptive steps
-   * @param everyStep if false, a step that many nodes have in common is shown once
+   * @param everyStep if false, a step that the nodes of a pool or many nodes have in common is
+   *     shown once
    */
-  public static String of(Plan<Action> plan, Map<String, Duration> usual, boolean everyStep) {
+  public static String of(
+      Plan<Action> plan,
+      Map<String, String> pools,
+      Map<String, Duration> usual,
+      boolean everyStep) {
     StringBuilder text = new StringBuilder();
     for (Phase<Action> phase : plan.phases()) {
       text.append(phase.path()).append("  (").append(phase.title()).append(")\n");
       boolean isSummary = !everyStep && phase.steps().size() > MAX_STEPS_LISTED;
       Map<String, List<Step<Action>>> alike = new LinkedHashMap<>();
       for (Step<Action> step : phase.steps()) {
-        String key = isSummary && !step.node().isEmpty() ? line(step, usual) : step.id();
+        String pool = pools.getOrDefault(step.node(), "");
+        boolean isGrouped =
+            (isSummary && !step.node().isEmpty()) || (!everyStep && !pool.isEmpty());
+        String key = isGrouped ? pool + " " + line(step, usual) + step.action().diff() : step.id();
         alike.computeIfAbsent(key, _ -> new ArrayList<>()).add(step);
       }
       for (List<Step<Action>> steps : alike.values()) {
@@ -40,6 +49,10 @@ public final class PlanText {
             steps.size() == 1
                 ? steps.getFirst().node()
                 : ProblemSummary.hosts(steps.stream().map(Step::node).toList());
+        String pool = pools.get(steps.getFirst().node());
+        if (pool != null) {
+          who = "pool " + pool + " (" + who + ")";
+        }
         text.append("  ")
             .append(who.isEmpty() ? "" : who + ": ")
             .append(line(steps.getFirst(), usual));

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The report of {@code status}. */
 public final class StatusText {
@@ -48,18 +49,38 @@ public final class StatusText {
                 spec.endpoint()));
     text.append("etcd: ").append(status.etcd().text()).append('\n');
     text.append("certificate renewal: ").append(renewal(status)).append("\n\n");
+    Map<String, String> pools = spec.poolsByNode();
+    Function<ClusterStatus.NodeStatus, String> poolOf =
+        node -> pools.getOrDefault(node.name(), "-");
     Table table =
-        new Table("NODE", "ROLE", "ADDRESS", "STATE", "KUBELET", "PROXY", "HOSTS", "CERTIFICATES");
+        new Table(
+            cells(
+                pools,
+                "POOL",
+                "NODE",
+                "ROLE",
+                "ADDRESS",
+                "STATE",
+                "KUBELET",
+                "PROXY",
+                "HOSTS",
+                "CERTIFICATES"));
     boolean isSummary = !everyNode && status.nodes().size() > MAX_NODES_LISTED;
     Map<Object, List<ClusterStatus.NodeStatus>> rows = new LinkedHashMap<>();
-    for (ClusterStatus.NodeStatus node : status.nodes()) {
+    Comparator<ClusterStatus.NodeStatus> mastersFirst =
+        Comparator.comparing(node -> !node.role().equals(Role.MASTER.word()));
+    for (ClusterStatus.NodeStatus node :
+        status.nodes().stream().sorted(mastersFirst.thenComparing(poolOf)).toList()) {
       Object row =
           isSummary && !node.role().equals(Role.MASTER.word())
-              ? List.of(state(node), node.kubelet(), proxy(node), node.hostsBlock())
+              ? List.of(
+                  poolOf.apply(node), state(node), node.kubelet(), proxy(node), node.hostsBlock())
               : node.name();
       rows.computeIfAbsent(row, _ -> new ArrayList<>()).add(node);
     }
-    rows.values().forEach(nodes -> addRow(table, nodes, clock));
+    rows.values()
+        .forEach(
+            nodes -> table.row(cells(pools, poolOf.apply(nodes.getFirst()), row(nodes, clock))));
     text.append(table);
     if (rows.size() < status.nodes().size()) {
       text.append(
@@ -86,21 +107,31 @@ public final class StatusText {
             .orElse(mode == CertificateSpec.Renewal.AUTOMATIC ? ", no run reported" : "");
   }
 
+  /** Adds the cell for the pool after the node's name, if any node has a pool. */
+  private static String[] cells(Map<String, String> pools, String pool, String... others) {
+    List<String> cells = new ArrayList<>(List.of(others));
+    if (!pools.isEmpty()) {
+      cells.add(1, pool);
+    }
+    return cells.toArray(String[]::new);
+  }
+
   /** One row for nodes that are in the same state, with the earliest expiry among them. */
-  private static void addRow(Table table, List<ClusterStatus.NodeStatus> nodes, Clock clock) {
+  private static String[] row(List<ClusterStatus.NodeStatus> nodes, Clock clock) {
     ClusterStatus.NodeStatus node = nodes.getFirst();
     boolean isOne = nodes.size() == 1;
-    table.row(
-        isOne ? node.name() : node.name() + "+" + (nodes.size() - 1),
-        node.role(),
-        isOne ? node.address() : "-",
-        state(node),
-        node.kubelet().isEmpty() ? "-" : node.kubelet(),
-        proxy(node),
-        node.hostsBlock(),
-        certificates(
-            nodes.stream().flatMap(one -> one.earliestExpiry().stream()).min(Instant::compareTo),
-            clock));
+    return new String[] {
+      isOne ? node.name() : node.name() + "+" + (nodes.size() - 1),
+      node.role(),
+      isOne ? node.address() : "-",
+      state(node),
+      node.kubelet().isEmpty() ? "-" : node.kubelet(),
+      proxy(node),
+      node.hostsBlock(),
+      certificates(
+          nodes.stream().flatMap(one -> one.earliestExpiry().stream()).min(Instant::compareTo),
+          clock)
+    };
   }
 
   static String state(ClusterStatus.NodeStatus node) {

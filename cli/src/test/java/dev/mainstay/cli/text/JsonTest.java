@@ -111,7 +111,7 @@ public final class JsonTest {
   @Test
   void planned() {
     Map<String, Duration> usual = Map.of("masters/join", Duration.ofMillis(9800));
-    Golden.check("text/plan.txt", PlanText.of(plan(), usual, true) + "\n");
+    Golden.check("text/plan.txt", PlanText.of(plan(), Map.of(), usual, true) + "\n");
     Golden.check("json/plan.json", Json.text(PlanJson.of(proposal(plan()), usual)) + "\n");
     Golden.check(
         "json/plan-empty.json",

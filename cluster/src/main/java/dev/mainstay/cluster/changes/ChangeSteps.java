@@ -5,6 +5,7 @@ import dev.mainstay.cluster.addons.AddonSteps;
 import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.certificates.CertificateSteps;
 import dev.mainstay.cluster.charts.ChartSteps;
+import dev.mainstay.cluster.containerd.RuntimeClasses;
 import dev.mainstay.cluster.lock.Relock;
 import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -14,6 +15,8 @@ import dev.mainstay.cluster.plan.CommonSteps;
 import dev.mainstay.cluster.plan.ControlPlane;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.policies.PolicySteps;
+import dev.mainstay.cluster.preparation.PreparationAction;
+import dev.mainstay.cluster.preparation.PreparationSteps;
 import dev.mainstay.cluster.provision.HostSteps;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.secrets.SecretsSteps;
@@ -31,6 +34,7 @@ import java.time.Duration;
  */
 public final class ChangeSteps implements StepRunner<Action> {
   private final HostSteps hosts;
+  private final PreparationSteps preparation;
   private final NodeSteps nodes;
   private final AddonSteps addons;
   private final ChartSteps charts;
@@ -38,6 +42,8 @@ public final class ChangeSteps implements StepRunner<Action> {
   private final UpgradeSteps upgrades;
   private final SecretsSteps secrets;
   private final PolicySteps policies;
+  private final RemoteScripts remote;
+  private final ControlPlane controlPlane;
   private final CommonSteps common;
   private final VerifyCluster verify;
 
@@ -64,8 +70,10 @@ public final class ChangeSteps implements StepRunner<Action> {
       Observe observe,
       Relock lock,
       Duration patience) {
-    ControlPlane controlPlane = new ControlPlane(spec, facts, remote, patience);
+    this.remote = remote;
+    this.controlPlane = new ControlPlane(spec, facts, remote, patience);
     this.hosts = new HostSteps(spec.delivery(), bundle, remote);
+    this.preparation = new PreparationSteps(spec, facts, remote);
     this.nodes = new NodeSteps(spec, facts, remote, controlPlane, observe);
     this.addons = new AddonSteps(spec, NodeSteps.traits(facts), remote, controlPlane);
     this.charts = new ChartSteps(remote, controlPlane);
@@ -89,6 +97,10 @@ public final class ChangeSteps implements StepRunner<Action> {
   public boolean run(Step<Action> step, Progress progress) throws InterruptedException {
     return switch (step.action()) {
       case Action.OfHosts action -> hosts.run(action, progress);
+      case Action.OfPreparation action ->
+          preparation.run((PreparationAction.Prepare) action, progress);
+      case Action.OfRuntimes action ->
+          RuntimeClasses.run((RuntimeClasses.Change) action, remote, controlPlane.readyMaster());
       case Action.OfNodes action -> nodes.run(action, progress);
       case Action.OfAddons action -> addons.run(action, progress);
       case Action.OfCharts action -> charts.run(action, progress);

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.certificates.RecoveryTokens;
 import dev.mainstay.cluster.charts.PlanCharts;
+import dev.mainstay.cluster.containerd.RuntimeClasses;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeAction;
@@ -23,6 +24,7 @@ import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.policies.PlanPolicies;
+import dev.mainstay.cluster.preparation.PlanPreparation;
 import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.stored.ClusterDescription;
@@ -77,6 +79,7 @@ final class FeaturePlans {
   private final PlanAmendments amendments;
   private final PlanRemovals removals;
   private final PlanJoins joins;
+  private final PlanPreparation preparation;
   private final PlanHosts hosts;
   private final PlanAddons addons;
   private final PlanUpgrade upgrade;
@@ -98,6 +101,7 @@ final class FeaturePlans {
     this.joins = new PlanJoins(spec, facts, draft, this::prepared);
     this.upgrade = new PlanUpgrade(spec, facts, bundle, drainTimeout, draft);
     this.policies = new PlanPolicies(spec, facts, bundle, draft);
+    this.preparation = new PlanPreparation(spec, facts, draft);
     this.amendments = new PlanAmendments(spec, facts, upgrade.nodes());
     this.hosts =
         new PlanHosts(
@@ -130,6 +134,10 @@ final class FeaturePlans {
 
   void drainLeavingNodes(Dependencies unused) {
     draft.addAll(PlanRemovals.DRAIN, removals.drains());
+  }
+
+  void prepareNewHosts(Dependencies unused) {
+    preparation.plan(PlanPreparation.NEW_HOSTS, _ -> Set.of());
   }
 
   void returnNodes(Dependencies unused) {
@@ -201,7 +209,7 @@ final class FeaturePlans {
       after.addAll(departures);
     }
     after.addAll(stepsOf(node, PlanRemovals.RETURN));
-    hosts.prepare(node, phase, after);
+    hosts.prepare(node, phase, stepsOf(node, PlanPreparation.NEW_HOSTS), after);
   }
 
   /**
@@ -267,6 +275,7 @@ final class FeaturePlans {
     Set<String> steps =
         stepsOf(
             node,
+            PlanPreparation.NEW_HOSTS,
             PlanHosts.DELIVER,
             PlanHosts.CONFIGURE,
             PlanHosts.IMAGES,
@@ -324,6 +333,16 @@ final class FeaturePlans {
 
   // change the running nodes
 
+  void prepareRunningNodes(Dependencies after) {
+    preparation.plan(
+        PlanPreparation.NODES,
+        node -> {
+          Set<String> steps = after.all();
+          steps.addAll(prepared(node));
+          return steps;
+        });
+  }
+
   void upgradeNodes(Dependencies after) {
     Set<String> ready = after.all();
     if (upgrade.changesMasters()) {
@@ -333,7 +352,13 @@ final class FeaturePlans {
   }
 
   void configureKubelets(Dependencies after) {
-    upgrade.configureKubelets(after.all(), this::prepared);
+    upgrade.configureKubelets(
+        after.all(),
+        node -> {
+          Set<String> steps = prepared(node);
+          steps.addAll(stepsOf(node, PlanPreparation.NODES));
+          return steps;
+        });
   }
 
   void rebootHosts(Dependencies after) {
@@ -414,6 +439,11 @@ final class FeaturePlans {
                 Milestone.MASTERS_JOINED,
                 Milestone.NODES_REMOVED),
             amendments.quorumIsLost()));
+  }
+
+  void changeRuntimeClasses(Dependencies unused) {
+    RuntimeClasses.step(spec, facts)
+        .ifPresent(step -> draft.add(RuntimeClasses.PHASE, step.alsoAfter(draft.ids())));
   }
 
   void switchPolicies(Dependencies unused) {

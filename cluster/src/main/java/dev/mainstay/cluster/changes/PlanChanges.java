@@ -15,6 +15,7 @@ import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.charts.FindChartChanges;
 import dev.mainstay.cluster.charts.PlanCharts;
+import dev.mainstay.cluster.containerd.RegistryCredentials;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.Peers;
 import dev.mainstay.cluster.etcd.Quorum;
@@ -30,6 +31,7 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.policies.PolicyHealth;
+import dev.mainstay.cluster.preparation.PlanPreparation;
 import dev.mainstay.cluster.provision.CheckAddressPool;
 import dev.mainstay.cluster.provision.CheckDirectRoutes;
 import dev.mainstay.cluster.provision.CheckMtu;
@@ -296,6 +298,7 @@ public final class PlanChanges {
     if (!errors.isEmpty()) {
       throw preflightFailed(errors);
     }
+    RegistryCredentials.requireAll(spec, System.getenv());
     AddonSupply addons = source.addons();
     Bundle kubernetes = source.forAll(spec.kubernetes(), facts.hosts().values());
     Bundle bundle;
@@ -397,7 +400,10 @@ public final class PlanChanges {
             .rebooting(file.equals(wanted) ? reboots.nodes() : Set.of())
             .plan();
     warnings.addAll(new ReviewPlan(hosts, spec, facts, plan).warnings());
-    List<String> contents = Stream.concat(manifests.stream(), charts.contents().stream()).toList();
+    List<String> contents =
+        Stream.of(manifests.stream(), charts.contents().stream(), PlanPreparation.contents(plan))
+            .flatMap(digests -> digests)
+            .toList();
     return new Changes(spec, facts, bundle, contents, plan, warnings);
   }
 

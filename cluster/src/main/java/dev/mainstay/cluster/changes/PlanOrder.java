@@ -23,6 +23,7 @@ import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.certificates.RecoveryTokens;
 import dev.mainstay.cluster.charts.PlanCharts;
+import dev.mainstay.cluster.containerd.RuntimeClasses;
 import dev.mainstay.cluster.nodes.PlanAmendments;
 import dev.mainstay.cluster.nodes.PlanJoins;
 import dev.mainstay.cluster.nodes.PlanPermissions;
@@ -30,6 +31,7 @@ import dev.mainstay.cluster.nodes.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.policies.PlanPolicies;
+import dev.mainstay.cluster.preparation.PlanPreparation;
 import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
@@ -53,6 +55,7 @@ final class PlanOrder {
           // remove nodes
           task(FeaturePlans::drainLeavingNodes)
               .phase(PlanRemovals.DRAIN, "drain the nodes to be removed"),
+          task(FeaturePlans::prepareNewHosts).phase(PlanPreparation.NEW_HOSTS, "prepare new hosts"),
           task(FeaturePlans::returnNodes)
               .phase(PlanRemovals.RETURN, "return nodes to service", NODES_RETURNED),
           task(FeaturePlans::forgetLeavingMasters)
@@ -102,6 +105,12 @@ final class PlanOrder {
               .reaches(MASTERS_JOINED, FeaturePlans::lastJoin),
 
           // change the running nodes, one at a time
+          task(FeaturePlans::prepareRunningNodes)
+              .after(MASTERS_STABLE, CERTIFICATES_RENEWED, NODES_RETURNED)
+              .phase(
+                  PlanPreparation.NODES,
+                  "change the preparation of running nodes, in turn",
+                  HOSTS_PREPARED),
           task(FeaturePlans::upgradeNodes)
               .after(HOSTS_PREPARED, MASTERS_STABLE, CERTIFICATES_RENEWED, NODES_RETURNED)
               .phase(
@@ -152,6 +161,8 @@ final class PlanOrder {
               .when(FeaturePlans::canInspectAddons)
               .after(API_AVAILABLE, SETTINGS_STORED, NODES_UPDATED, MASTERS_JOINED, NODES_REMOVED)
               .phase(PlanAddons.ADDONS, "apply add-ons and store the configuration"),
+          task(FeaturePlans::changeRuntimeClasses)
+              .phase(RuntimeClasses.PHASE, "change RuntimeClasses"),
           task(FeaturePlans::switchPolicies).phase(PlanPolicies.PHASE, PlanPolicies.TITLE),
           task(FeaturePlans::approveServingCertificates)
               .phase(FindServingRequests.PHASE, "approve kubelet serving certificates"),

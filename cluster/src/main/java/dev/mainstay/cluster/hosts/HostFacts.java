@@ -276,7 +276,7 @@ public record HostFacts(
 
   /** Whether the cluster file names another file for them than the one that was looked at. */
   public boolean hasOwnResolvConf(ClusterSpec spec) {
-    return spec.settings()
+    return spec.settingsOf(node)
         .nameserverFile()
         .filter(file -> !file.equals(HostSettings.USUAL.resolvConf()))
         .filter(file -> !file.equals(settings.resolvConf()))

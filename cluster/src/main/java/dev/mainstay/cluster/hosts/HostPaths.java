@@ -8,6 +8,15 @@ public final class HostPaths {
   /** The folder of containerd's mirrors, one folder a registry. */
   public static final String REGISTRIES = "/etc/containerd/certs.d";
 
+  /** The directory with the certificates and logins for registries. */
+  public static final String REGISTRY_CREDENTIALS = "/etc/mainstay/registries";
+
+  /** The directory from which containerd imports the owner's configuration. */
+  public static final String CONTAINERD_DROP_INS = "/etc/containerd/conf.d";
+
+  /** The programs that come with Mainstay, in the directory that prelude.sh calls $tools. */
+  public static final String TOOLS = "/usr/local/lib/mainstay/tools/bin";
+
   /** The folder where artifacts wait to be installed, each named by its sha256. */
   public static final String ARTIFACTS = "/var/lib/mainstay/artifacts";
 

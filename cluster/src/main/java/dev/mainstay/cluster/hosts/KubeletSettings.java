@@ -2,17 +2,15 @@ package dev.mainstay.cluster.hosts;
 
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.yaml.KubernetesYaml;
-import java.util.TreeMap;
 
 /** The file on a node that records the kubelet settings that were applied last. */
 public final class KubeletSettings {
   private KubeletSettings() {}
 
-  public static HostFile file(ClusterSpec spec) {
+  public static HostFile file(ClusterSpec spec, NodeName node) {
     return new HostFile(
-        HostPaths.KUBELET_SETTINGS,
-        "644",
-        KubernetesYaml.of(new TreeMap<>(spec.settings().kubelet())));
+        HostPaths.KUBELET_SETTINGS, "644", KubernetesYaml.of(spec.settingsOf(node).kubelet()));
   }
 }

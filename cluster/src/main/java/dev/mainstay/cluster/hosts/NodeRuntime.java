@@ -27,7 +27,8 @@ public record NodeRuntime(
     boolean hasNewDropIns,
     EncryptionState encryption,
     Map<String, Permissions> permissions,
-    boolean hasPolicyRules) {
+    boolean hasPolicyRules,
+    Preparation preparation) {
   public static final NodeRuntime NONE = parse(Map.of(), Map.of());
 
   public NodeRuntime {
@@ -52,7 +53,8 @@ public record NodeRuntime(
         lines.containsKey("new-drop-ins"),
         EncryptionState.parse(lines, manifests.getOrDefault("kube-apiserver", "")),
         Permissions.parse(values(lines, "permissions")),
-        lines.containsKey("policy-rules"));
+        lines.containsKey("policy-rules"),
+        Preparation.parse(lines));
   }
 
   private static List<String> values(Map<String, List<String>> lines, String key) {

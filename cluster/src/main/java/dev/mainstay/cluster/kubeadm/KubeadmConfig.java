@@ -170,18 +170,20 @@ public final class KubeadmConfig {
   public static final String KUBELET_PATCH = PATCHES + "/kubeletconfiguration0+strategic.yaml";
 
   /**
-   * What a host's kubelet needs beside the cluster's settings, where the file says nothing else:
-   * the nameservers that pods get (kubeadm would let all nodes use the file that the first master
-   * has, and where a host lacks that no pod starts), and leave to run on cgroup v1, which clusters
-   * made before 1.35 do not give.
+   * The kubelet settings of one node: those that its pool or its entry overrides, and two defaults.
+   * The first is the host's own nameserver file, because kubeadm would use the first master's path
+   * on all nodes. The second allows cgroup v1, which the settings of a cluster that was created
+   * before 1.35 do not.
    */
-  public static HostFile kubeletPatch(ClusterSpec spec, String resolvConf, boolean cgroupV1) {
+  public static HostFile kubeletPatch(
+      ClusterSpec spec, NodeSpec node, String resolvConf, boolean cgroupV1) {
     Map<String, Object> patch = new LinkedHashMap<>();
     patch.put("resolvConf", resolvConf);
     if (cgroupV1) {
       patch.put("failCgroupV1", false);
     }
     patch.keySet().removeAll(spec.settings().kubelet().keySet());
+    patch.putAll(spec.overridesOf(node).kubelet());
     return patch.isEmpty()
         ? HostFile.absent(KUBELET_PATCH)
         : new HostFile(KUBELET_PATCH, "644", KubernetesYaml.of(patch));

@@ -103,7 +103,7 @@ final class JoinNode {
           node.name() + ": the master did not return a join token",
           "Run the same command again.");
     }
-    lines.append(KubeletSettings.file(spec).line());
+    lines.append(KubeletSettings.file(spec, node.name()).line());
     lines.append(
         new HostFile(KubeadmConfig.DISCOVERY, "600", KubeadmConfig.discovery(spec, ca, token))
             .line());

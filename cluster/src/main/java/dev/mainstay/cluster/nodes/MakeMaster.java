@@ -48,7 +48,8 @@ final class MakeMaster {
                     "600",
                     KubeadmConfig.init(spec, node, rebuild.map(Rebuild::traits).orElse(traits)))
                 .line());
-    List<String> arguments = new ArrayList<>(List.of(KubeletSettings.file(spec).content()));
+    List<String> arguments =
+        new ArrayList<>(List.of(KubeletSettings.file(spec, node.name()).content()));
     if (rebuild.isPresent()) {
       ClusterBackup backup = rebuild.get().backup();
       String id = ClusterBackup.REBUILD + UUID.randomUUID();

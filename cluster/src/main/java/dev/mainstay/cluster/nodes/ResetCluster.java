@@ -128,6 +128,7 @@ public final class ResetCluster {
 
   private static boolean isUntouched(HostFacts host) {
     return host.identity().isEmpty()
+        && host.runtime().preparation().isEmpty()
         && host.stage() == Stage.EMPTY
         && host.installed().artifacts().isEmpty()
         && host.network().hostsFile().generation() == 0;

@@ -103,6 +103,19 @@ final class ClusterAnswers {
             status.toString().contains("NOSPACE"),
             Map.of(),
             !part(parts, "policies").path("items").isEmpty(),
+            part(parts, "runtimes")
+                .path("items")
+                .valueStream()
+                .map(item -> item.path("metadata"))
+                .collect(
+                    Collectors.toUnmodifiableMap(
+                        metadata -> metadata.path("name").asString(""),
+                        metadata ->
+                            metadata
+                                .path("labels")
+                                .path("app.kubernetes.io/managed-by")
+                                .asString("")
+                                .equals("mainstay"))),
             ClusterApi.recordedIn(description)));
   }
 

@@ -31,6 +31,7 @@ import tools.jackson.databind.ObjectMapper;
  * @param full whether the etcd database has reached its quota and rejects writes
  * @param deleted the labels, annotations and taints of recently deleted Nodes, by full name
  * @param hasNetworkPolicies whether any namespace has a NetworkPolicy
+ * @param runtimeClasses whether Mainstay created it, for each RuntimeClass by name
  * @param recorded the cluster file as the cluster last stored it; empty where it has none
  */
 public record ClusterApi(
@@ -47,6 +48,7 @@ public record ClusterApi(
     boolean full,
     Map<String, NodeMarks> deleted,
     boolean hasNetworkPolicies,
+    Map<String, Boolean> runtimeClasses,
     Optional<ClusterSpec> recorded) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -92,6 +94,7 @@ public record ClusterApi(
         full,
         deleted,
         false,
+        Map.of(),
         recordedIn(description));
   }
 
@@ -317,6 +320,7 @@ public record ClusterApi(
         full,
         Map.copyOf(deleted),
         hasNetworkPolicies,
+        runtimeClasses,
         recorded);
   }
 

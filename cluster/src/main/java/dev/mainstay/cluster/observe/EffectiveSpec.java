@@ -48,7 +48,6 @@ public final class EffectiveSpec {
 
   /** Once an API server verifies kubelets, one node without a certificate does not undo that. */
   private static boolean canVerifyKubelets(ClusterSpec spec, ClusterFacts facts) {
-    String settings = KubeletSettings.file(spec).sha256();
     List<HostFacts> nodes =
         facts.hosts().values().stream().filter(HostFacts::isProvisioned).toList();
     return nodes.stream()
@@ -59,7 +58,9 @@ public final class EffectiveSpec {
                     .contains("--" + ProfileSettings.KUBELET_CA + "="))
         || nodes.stream()
             .allMatch(host ->
-                settings.equals(host.installed().files().get(HostPaths.KUBELET_SETTINGS))
+                KubeletSettings.file(spec, host.node())
+                        .sha256()
+                        .equals(host.installed().files().get(HostPaths.KUBELET_SETTINGS))
                     && host.bindings().fingerprints().containsKey(SIGNED_CERTIFICATE));
   }
 

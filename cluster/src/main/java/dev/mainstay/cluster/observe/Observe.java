@@ -13,6 +13,7 @@ import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.components.ApiServerFlags;
 import dev.mainstay.model.components.ProfileSettings;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Inspects all hosts in parallel, then queries one ready master about the cluster. Changes nothing.
@@ -226,17 +228,23 @@ public final class Observe {
         "pods=" + (pods.isDualStack() ? "ipv4,ipv6" : pods.of(true).isPresent() ? "ipv6" : "ipv4"));
     arguments.add("blocks=" + blocks.digests());
     arguments.addAll(HostPaths.ALL);
-    spec.settings()
-        .containerd()
-        .registryMirrors()
-        .keySet()
+    NodeSettings settings = spec.settingsOf(node);
+    Stream.concat(
+            settings.containerd().registryMirrors().keySet().stream(),
+            settings.containerd().registries().keySet().stream())
+        .distinct()
         .forEach(registry -> arguments.add(HostPaths.registryMirrors(registry)));
+    settings
+        .containerd()
+        .runtimes()
+        .values()
+        .forEach(runtime -> runtime.binary().ifPresent(arguments::add));
     ProfileSettings.addedTo(spec, true)
         .settings()
         .apiServerFiles()
         .keySet()
         .forEach(flag -> arguments.add(ApiServerFlags.path(flag)));
-    spec.settings().nameserverFile().filter(file -> file.startsWith("/")).ifPresent(arguments::add);
+    settings.nameserverFile().filter(file -> file.startsWith("/")).ifPresent(arguments::add);
     if (node.isMaster()) {
       arguments.addAll(ApiServerFlags.onHosts(spec.settings().apiServer()).values());
     }

@@ -47,6 +47,12 @@ public sealed interface Action {
   /** Actions that prepare hosts. */
   non-sealed interface OfHosts extends Action {}
 
+  /** Actions that apply the {@code host} key of the cluster file. */
+  non-sealed interface OfPreparation extends Action {}
+
+  /** Actions that change RuntimeClasses. */
+  non-sealed interface OfRuntimes extends Action {}
+
   /** Actions that join, reconfigure, move and remove nodes. */
   non-sealed interface OfNodes extends Action {}
 

@@ -36,6 +36,11 @@ public final class WorkerTurns {
     return facts.kubeNode(spec, worker).map(ClusterApi.KubeNode::ready).orElse(true);
   }
 
+  /** How many workers may change at the same time. */
+  public int window() {
+    return window;
+  }
+
   /** The step of another worker that the next one waits for; empty for the first. */
   public Set<String> before() {
     return steps.isEmpty()

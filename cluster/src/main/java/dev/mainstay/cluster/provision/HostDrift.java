@@ -2,6 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
@@ -38,7 +39,8 @@ import java.util.stream.Stream;
  *     API server with, so that it could not restart
  * @param kernel the kernel parameters that were changed, with their values
  * @param unsettled whether an earlier run wrote files whose changes have not taken effect
- * @param hasNewDropIns whether containerd must restart to read changes in {@link #DROP_INS}
+ * @param hasNewDropIns whether containerd must restart to read changes in {@link
+ *     HostPaths#CONTAINERD_DROP_INS}
  */
 public record HostDrift(
     List<HostFile> files,
@@ -51,8 +53,6 @@ public record HostDrift(
     List<String> kernel,
     boolean unsettled,
     boolean hasNewDropIns) {
-  /** The directory from which containerd imports the owner's configuration. */
-  public static final String DROP_INS = "/etc/containerd/conf.d";
 
   private static final String AUTHORITY = "/etc/kubernetes/pki/ca.crt";
   private static final String KUBELET = "kubelet";
@@ -251,7 +251,8 @@ public record HostDrift(
         .ifPresent(where -> phrases.add("the local proxy (it still forwards to " + where + ")"));
     kernel.forEach(parameter -> phrases.add("the kernel parameter " + parameter));
     if (hasNewDropIns) {
-      phrases.add("containerd (restart it to load the changes in " + DROP_INS + ")");
+      phrases.add(
+          "containerd (restart it to load the changes in " + HostPaths.CONTAINERD_DROP_INS + ")");
     }
     if (unsettled) {
       phrases.add("the configuration that an interrupted run wrote but did not activate");

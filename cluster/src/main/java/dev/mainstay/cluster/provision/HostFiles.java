@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.provision;
 
 import dev.mainstay.cluster.bucket.BucketAccess;
+import dev.mainstay.cluster.containerd.ContainerdFiles;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
@@ -16,8 +17,9 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.upkeep.UpkeepFiles;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.HostSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The desired files that Mainstay manages on a host. None of them depends on an address. /etc/hosts
@@ -38,27 +42,14 @@ public final class HostFiles {
 
   // the last file counts, and hardening guides name theirs 99-something
   private static final String SYSCTLS = "/etc/sysctl.d/99-zz-mainstay.conf";
-  private static final String CONTAINERD = "/etc/mainstay/containerd.toml";
-  private static final String CONTAINERD_UNIT = "/etc/systemd/system/containerd.service";
-  private static final String CONTAINERD_PROXY = CONTAINERD_UNIT + ".d/mainstay-proxy.conf";
-  private static final String CONTAINERD_ENVIRONMENT = "/etc/mainstay/containerd-proxy.env";
-
-  /** The programs that come with Mainstay, in the folder that prelude.sh calls $tools. */
-  private static final String TOOLS = "/usr/local/lib/mainstay/tools/bin";
-
   private static final String POD_NETWORK = "00-mainstay-flannel.conflist";
   private static final String KUBELET_UNIT = "/etc/systemd/system/kubelet.service";
   private static final String KUBELET_DROP_IN = KUBELET_UNIT + ".d/10-kubeadm.conf";
 
   /** Those that containerd and kubelet are restarted for. */
   static final Set<String> PODS_DEPEND_ON =
-      Set.of(
-          CONTAINERD,
-          CONTAINERD_UNIT,
-          CONTAINERD_PROXY,
-          CONTAINERD_ENVIRONMENT,
-          KUBELET_UNIT,
-          KUBELET_DROP_IN);
+      Stream.concat(ContainerdFiles.NEED_RESTART.stream(), Stream.of(KUBELET_UNIT, KUBELET_DROP_IN))
+          .collect(Collectors.toUnmodifiableSet());
 
   private HostFiles() {}
 
@@ -85,7 +76,8 @@ public final class HostFiles {
             .file());
     files.add(ProxyConfig.render(spec, node, mode, ProxyTimeouts.of(facts.network().roundTrips())));
     files.add(
-        KubeadmConfig.kubeletPatch(spec, facts.settings().resolvConf(), facts.os().cgroup() == 1));
+        KubeadmConfig.kubeletPatch(
+            spec, node, facts.settings().resolvConf(), facts.os().cgroup() == 1));
     if (node.isMaster()) {
       files.addAll(KubeadmConfig.patches(spec, node));
       files.add(CoreDnsPatch.file(spec.network().dns()));
@@ -105,8 +97,7 @@ public final class HostFiles {
         files.addAll(watch.files());
       }
     }
-    pauseImage.ifPresent(image -> files.add(containerd(facts, image)));
-    files.addAll(RegistryMirrors.of(spec, facts.installed().files().keySet()));
+    files.addAll(ContainerdFiles.of(spec, node, facts, pauseImage));
     files.add(
         new HostFile(
             "/etc/crictl.yaml",
@@ -119,10 +110,9 @@ public final class HostFiles {
     files.add(
         new HostFile(
             "/etc/modules-load.d/mainstay.conf", "644", "overlay\nbr_netfilter\nnf_conntrack\n"));
-    files.add(sysctls(spec));
+    files.add(sysctls(spec.settingsOf(node)));
     files.add(HostFile.absent("/etc/sysctl.d/90-mainstay.conf"));
-    files.add(containerdUnit());
-    files.addAll(containerdProxy(spec, facts));
+
     files.add(keepingPrivateMode(kubeletUnit(), facts));
     files.add(keepingPrivateMode(kubeletDropIn(spec.network()), facts));
     if (spec.network().pods().of(true).isPresent()) {
@@ -151,93 +141,15 @@ public final class HostFiles {
     return List.copyOf(files);
   }
 
-  private static HostFile containerd(HostFacts facts, String pauseImage) {
-    return new HostFile(
-        CONTAINERD,
-        "644",
-        """
-        # Written by Mainstay; changes are undone by the next apply.
-        version = 3
-        root = "/var/lib/containerd"
-        state = "/run/containerd"
-        imports = ["DROP_INS/*.toml"]
-
-        [plugins.'io.containerd.cri.v1.images']
-          snapshotter = "overlayfs"
-          [plugins.'io.containerd.cri.v1.images'.pinned_images]
-            sandbox = "PAUSE"
-          [plugins.'io.containerd.cri.v1.images'.registry]
-            config_path = "MIRRORS"
-
-        [plugins.'io.containerd.cri.v1.runtime']
-          # without CAP_SYS_RESOURCE an oom_score_adj cannot be lowered, and every sandbox would die
-          restrict_oom_score_adj = RESTRICT
-          # kubelet asks every 10 s; the default is to measure each container every second
-          stats_collect_period = "10s"
-          [plugins.'io.containerd.cri.v1.runtime'.cni]
-            bin_dirs = ["/opt/cni/bin"]
-            conf_dir = "/etc/cni/net.d"
-          [plugins.'io.containerd.cri.v1.runtime'.containerd]
-            default_runtime_name = "runc"
-            [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
-              runtime_type = "io.containerd.runc.v2"
-              [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
-                SystemdCgroup = true
-        """
-            .replace("DROP_INS", HostDrift.DROP_INS)
-            .replace("PAUSE", pauseImage)
-            .replace("MIRRORS", HostPaths.REGISTRIES)
-            .replace("RESTRICT", String.valueOf(!facts.os().capSysResource())));
-  }
-
-  private static HostFile sysctls(ClusterSpec spec) {
-    Map<String, String> values = new TreeMap<>();
-    values.put("net.ipv4.ip_forward", "1");
-    values.put("net.bridge.bridge-nf-call-iptables", "1");
-    values.put("net.bridge.bridge-nf-call-ip6tables", "1");
-    if (Boolean.TRUE.equals(spec.settings().kubelet().get("protectKernelDefaults"))) {
+  private static HostFile sysctls(NodeSettings settings) {
+    Map<String, String> values = new TreeMap<>(HostSpec.NETWORK_SYSCTLS);
+    if (Boolean.TRUE.equals(settings.kubelet().get("protectKernelDefaults"))) {
       // kubelet sets them itself otherwise
-      values.put("vm.overcommit_memory", "1");
-      values.put("vm.panic_on_oom", "0");
-      values.put("kernel.panic", "10");
-      values.put("kernel.panic_on_oops", "1");
-      values.put("kernel.keys.root_maxkeys", "1000000");
-      values.put("kernel.keys.root_maxbytes", "25000000");
+      values.putAll(HostSpec.KUBELET_SYSCTLS);
     }
     StringBuilder text = new StringBuilder();
     values.forEach((key, value) -> text.append(key).append(" = ").append(value).append('\n'));
     return new HostFile(SYSCTLS, "644", text.toString());
-  }
-
-  private static HostFile containerdUnit() {
-    // in /etc, so that it goes before a distribution's unit of the same name
-    return new HostFile(
-        CONTAINERD_UNIT,
-        "644",
-        """
-        [Unit]
-        Description=containerd of Mainstay
-        After=network.target local-fs.target dbus.service
-
-        [Service]
-        # its own runc before any other, and for CNI's plugins iptables where the host has none
-        Environment=PATH=/usr/local/bin:/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin:TOOLS
-        Type=notify
-        ExecStartPre=-/sbin/modprobe overlay
-        ExecStart=/usr/local/bin/containerd --config /etc/mainstay/containerd.toml
-        Delegate=yes
-        KillMode=process
-        Restart=always
-        RestartSec=2
-        LimitNPROC=infinity
-        LimitCORE=infinity
-        TasksMax=infinity
-        OOMScoreAdjust=-999
-
-        [Install]
-        WantedBy=multi-user.target
-        """
-            .replace("TOOLS", TOOLS));
   }
 
   /**
@@ -263,59 +175,6 @@ public final class HostFiles {
         }
         """
             .formatted(mtu));
-  }
-
-  /**
-   * The cluster itself is never reached through the proxy. Its URL may have a password, and systemd
-   * tells everybody on the host what a unit itself says.
-   */
-  private static List<HostFile> containerdProxy(ClusterSpec spec, HostFacts facts) {
-    Optional<ComponentSettings.Proxy> proxy = spec.settings().containerd().proxy();
-    if (proxy.isEmpty()) {
-      return List.of(HostFile.absent(CONTAINERD_PROXY), HostFile.absent(CONTAINERD_ENVIRONMENT));
-    }
-    List<String> except = new ArrayList<>(List.of("localhost", "127.0.0.0/8"));
-    except.add("." + spec.domain());
-    except.add("." + spec.network().dnsDomain());
-    except.add(".svc");
-    except.add(spec.network().pods().toString());
-    except.add(spec.network().services().toString());
-    except.addAll(proxy.get().except());
-    String url = proxy.get().url();
-    String none = String.join(",", except);
-    HostFile earlier =
-        new HostFile(
-            CONTAINERD_PROXY,
-            "600",
-            """
-            # Written by Mainstay: how containerd reaches registries.
-            [Service]
-            Environment="HTTP_PROXY=%s" "HTTPS_PROXY=%s" "NO_PROXY=%s"
-            """
-                .formatted(url, url, none));
-    if (earlier.sha256().equals(facts.installed().files().get(CONTAINERD_PROXY))) {
-      // it says the same, and another form would restart containerd
-      return List.of(earlier, HostFile.absent(CONTAINERD_ENVIRONMENT));
-    }
-    return List.of(
-        new HostFile(
-            CONTAINERD_PROXY,
-            "644",
-            """
-            # Written by Mainstay: how containerd reaches registries.
-            [Service]
-            EnvironmentFile=-%s
-            """
-                .formatted(CONTAINERD_ENVIRONMENT)),
-        new HostFile(
-            CONTAINERD_ENVIRONMENT,
-            "600",
-            """
-            HTTP_PROXY="%s"
-            HTTPS_PROXY="%s"
-            NO_PROXY="%s"
-            """
-                .formatted(url, url, none)));
   }
 
   /** The CIS benchmark requires mode 600 for the kubelet's unit files, so that mode is no drift. */
@@ -353,7 +212,7 @@ public final class HostFiles {
         WantedBy=multi-user.target
         """
             .replace("NETWORK", POD_NETWORK)
-            .replace("TOOLS", TOOLS));
+            .replace("TOOLS", HostPaths.TOOLS));
   }
 
   private static HostFile kubeletDropIn(NetworkSpec network) {
@@ -460,6 +319,6 @@ public final class HostFiles {
         [Install]
         WantedBy=multi-user.target
         """
-            .replace("TOOLS", TOOLS));
+            .replace("TOOLS", HostPaths.TOOLS));
   }
 }

@@ -117,16 +117,18 @@ public final class PlanHosts {
    * Plans what {@code node}'s host lacks; nothing where it was not observed.
    *
    * @param phase the one in which its files are written
+   * @param start the steps that all its steps wait for
    * @param after the steps that its files wait for
    */
-  public void prepare(NodeSpec node, String phase, Set<String> after) {
-    facts.host(node.name()).ifPresent(host -> prepare(node, host, phase, after));
+  public void prepare(NodeSpec node, String phase, Set<String> start, Set<String> after) {
+    facts.host(node.name()).ifPresent(host -> prepare(node, host, phase, start, after));
   }
 
-  private void prepare(NodeSpec node, HostFacts host, String phase, Set<String> after) {
+  private void prepare(
+      NodeSpec node, HostFacts host, String phase, Set<String> start, Set<String> after) {
     boolean fresh = host.stage() == Stage.EMPTY && host.installed().artifacts().isEmpty();
     List<Artifact> lacking = lacking(node, host);
-    Set<String> before = new HashSet<>();
+    Set<String> before = new HashSet<>(start);
     // etcd waits for its disk: never on all masters at once
     boolean writes =
         !notArrived(host, lacking).isEmpty()
@@ -138,7 +140,9 @@ public final class PlanHosts {
             && lacking.stream().mapToLong(Artifact::size).sum() <= PARALLEL_BYTES;
     boolean inTurn = node.isMaster() && host.isNode() && writes && !isSmall;
     if (!lacking.isEmpty()) {
-      before.add(deliver(node, host, lacking, fresh, inTurn ? busy : turn(node, host, lacking)));
+      Set<String> waits = new HashSet<>(inTurn ? busy : turn(node, host, lacking));
+      waits.addAll(start);
+      before = Set.of(deliver(node, host, lacking, fresh, waits));
     }
     List<Artifact> images =
         lacking.stream().filter(artifact -> artifact.kind() == Kind.IMAGE).toList();

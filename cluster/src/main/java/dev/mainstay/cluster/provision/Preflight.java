@@ -2,6 +2,7 @@ package dev.mainstay.cluster.provision;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.containerd.RuntimeBinaries;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.NodeIdentity;
@@ -11,6 +12,7 @@ import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.components.ApiServerFlags;
@@ -102,7 +104,7 @@ public final class Preflight {
       seen.settings()
           .nameserversGone()
           .filter(seen.settings().resolvConf()::equals)
-          .filter(_ -> !spec.settings().kubelet().containsKey("resolvConf"))
+          .filter(_ -> !spec.settingsOf(node).kubelet().containsKey("resolvConf"))
           .ifPresent(gone ->
               ofMachine.add(
                   Problem.error(
@@ -121,6 +123,7 @@ public final class Preflight {
       }
       // a node that is there must not keep the others from being repaired
       ofMachine.forEach(problem -> problems.add(seen.isNode() ? problem.asWarning() : problem));
+      RuntimeBinaries.missing(spec, node, seen).forEach(problems::add);
       checkWay(node, seen, where, problems);
       if (seen.stage() == Stage.EMPTY || node.ssh().name().isPresent()) {
         HostAddresses.checkAddress(node, seen, where, problems);
@@ -263,7 +266,7 @@ public final class Preflight {
 
   private static void checkSwap(
       ClusterSpec spec, HostFacts seen, String where, List<Problem> problems) {
-    if (Boolean.FALSE.equals(spec.settings().kubelet().get("failSwapOn"))) {
+    if (Boolean.FALSE.equals(spec.settingsOf(seen.node()).kubelet().get("failSwapOn"))) {
       return;
     }
     if (!seen.os().swaps().isEmpty()) {
@@ -314,8 +317,9 @@ public final class Preflight {
   /** Kubelet starts no pod without that file, and kube-apiserver does not start without its own. */
   private static void checkOwnResolvConf(
       ClusterSpec spec, HostFacts seen, String where, List<Problem> problems) {
-    String file = spec.settings().nameserverFile().orElse("");
-    if (!seen.installed().files().containsKey(file)) {
+    NodeSettings settings = spec.settingsOf(seen.node());
+    String file = settings.nameserverFile().orElse("");
+    if (!seen.installed().files().containsKey(file) && !settings.host().files().containsKey(file)) {
       problems.add(
           Problem.error(
               ProvisionError.RESOLV_CONF_MISSING,

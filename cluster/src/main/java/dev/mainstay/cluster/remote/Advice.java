@@ -23,6 +23,14 @@ final class Advice {
               node);
       case HOST_OUT_OF_SPACE ->
           Message.of("Free disk space on the host (see `df -h`), then run the same command again.");
+      case HOST_PREPARATION_FAILED ->
+          Message.of(
+              "Correct the `host` settings or the script, then run the same command again. The full"
+                  + " output of a script is in /var/lib/mainstay/log/prepare.log on %s.",
+              node);
+      case HOST_PREPARATION_STOPPED_NODE ->
+          Message.of(
+              "Repair %s and correct the `host` settings, then run the same command again.", node);
       case HOST_BUSY ->
           Message.of("Wait for the earlier run to finish, then run the same command again.");
       case HOST_CHANGED_DURING_RUN ->

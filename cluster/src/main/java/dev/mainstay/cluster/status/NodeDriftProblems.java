@@ -2,13 +2,16 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.containerd.RuntimeBinaries;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.nodes.NodeDrift;
 import dev.mainstay.cluster.nodes.PlanPermissions;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.preparation.FindPreparation;
 import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
@@ -100,8 +103,16 @@ final class NodeDriftProblems {
           Problem.error(StatusError.STATIC_POD_OUTDATED, where, stale.difference(), REPAIR));
     }
     if (drift.hasNewDropIns()) {
-      differs.add("containerd has not loaded the latest changes in " + HostDrift.DROP_INS);
+      differs.add(
+          "containerd has not loaded the latest changes in " + HostPaths.CONTAINERD_DROP_INS);
     }
+    List<String> preparation = new FindPreparation(spec).of(node, host).phrases();
+    if (!preparation.isEmpty()) {
+      differs.add(
+          "the host differs from its `host` settings; an apply will "
+              + String.join("; ", preparation));
+    }
+    problems.addAll(RuntimeBinaries.missing(spec, node, host));
     differs.forEach(what ->
         problems.add(Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, REPAIR)));
     return problems;

@@ -60,8 +60,8 @@ public final class PlanUpgrade {
   private final PlanDraft draft;
   private final Set<NodeName> upgraded;
 
-  /** Kubelet's settings when the file was last carried out; empty where nothing says so. */
-  private final Optional<Map<String, Object>> before;
+  /** The cluster file that was applied last; empty if the cluster has not stored one. */
+  private final Optional<ClusterSpec> before;
 
   /**
    * Plans nothing yet.
@@ -75,8 +75,7 @@ public final class PlanUpgrade {
     this.bundle = bundle;
     this.drains = new Drains(spec, facts, patience);
     this.draft = draft;
-    this.before =
-        facts.api().flatMap(ClusterApi::recorded).map(recorded -> recorded.settings().kubelet());
+    this.before = facts.api().flatMap(ClusterApi::recorded);
     this.upgraded =
         spec.nodes().stream()
             .map(NodeSpec::name)
@@ -327,16 +326,16 @@ public final class PlanUpgrade {
         KUBELETS,
         node,
         StepReason.SETTINGS_DIFFER,
-        "restart the kubelet with %s; pods keep running".formatted(newSettings()),
+        "restart the kubelet with %s; pods keep running".formatted(newSettings(node)),
         Disruption.NODE,
         after,
         new UpgradeAction.ConfigureKubelet(node));
   }
 
   /** What the file says otherwise than it did when it was last carried out. */
-  private String newSettings() {
-    Map<String, Object> now = spec.settings().kubelet();
-    Map<String, Object> old = before.orElse(now);
+  private String newSettings(NodeSpec node) {
+    Map<String, Object> now = spec.settingsOf(node).kubelet();
+    Map<String, Object> old = recordedSettings(node).orElse(now);
     Set<String> keys = new TreeSet<>(now.keySet());
     keys.addAll(old.keySet());
     return keys.stream()
@@ -361,22 +360,23 @@ public final class PlanUpgrade {
       return true; // a change of them did not end
     }
     HostSettings settings = host.get().settings();
-    if (settings.nameserversGone().filter(gone -> hasOthers(gone, settings)).isPresent()) {
+    if (settings.nameserversGone().filter(gone -> hasOthers(node, gone, settings)).isPresent()) {
       return true;
     }
     String told = host.get().installed().files().get(HostPaths.KUBELET_SETTINGS);
     return told == null
-        ? !spec.settings().kubelet().isEmpty() || isRecordedOtherwise()
-        : !told.equals(KubeletSettings.file(spec).sha256());
+        ? !spec.settingsOf(node).kubelet().isEmpty()
+            || recordedSettings(node).filter(old -> !old.isEmpty()).isPresent()
+        : !told.equals(KubeletSettings.file(spec, node.name()).sha256());
   }
 
   /** Whether kubelet would get another file with nameservers than {@code gone}. */
-  private boolean hasOthers(String gone, HostSettings settings) {
-    return !gone.equals(spec.settings().nameserverFile().orElse(settings.resolvConf()));
+  private boolean hasOthers(NodeSpec node, String gone, HostSettings settings) {
+    return !gone.equals(spec.settingsOf(node).nameserverFile().orElse(settings.resolvConf()));
   }
 
-  private boolean isRecordedOtherwise() {
-    return before.filter(old -> !old.equals(spec.settings().kubelet())).isPresent();
+  private Optional<Map<String, Object>> recordedSettings(NodeSpec node) {
+    return before.map(recorded -> recorded.settingsOf(node.name()).kubelet());
   }
 
   /** Adds the step for a node, with the steps that it depends on. */

@@ -159,7 +159,8 @@ public final class UpgradeSteps {
   private String kubeletSettings(NodeSpec node, String folder) {
     return new HostFile(folder + "kubeadm.yaml", "600", KubeadmConfig.ofKubelet(spec, node, traits))
             .line()
-        + new HostFile(folder + "settings.yaml", "600", KubeletSettings.file(spec).content())
+        + new HostFile(
+                folder + "settings.yaml", "600", KubeletSettings.file(spec, node.name()).content())
             .line();
   }
 

@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership policies/rules private-files step-lock units wipe
+# Needs: digest files hosts-file input leftovers node ownership policies/rules preparation/release private-files step-lock units wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -111,6 +111,7 @@ find $kept -type f ! -name '*.mainstay-new' 2> /dev/null | while read -r file; d
   replace_file "$path"
 done
 forget_package_policy
+forget_preparation
 for folder in /etc/kubernetes /var/lib/mainstay /var/lib/cni /run/flannel; do delete_folder $folder; done
 rmdir /etc/cni/net.d /etc/cni /opt/cni/bin /opt/cni /opt/containerd/bin /opt/containerd/lib /opt/containerd 2>/dev/null || true
 systemctl daemon-reload

@@ -12,6 +12,7 @@ ask deployments /apis/apps/v1/namespaces/kube-system/deployments
 ask network /apis/apps/v1/namespaces/kube-flannel/daemonsets
 ask endpoints '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name%3Dkubernetes'
 ask policies '/apis/networking.k8s.io/v1/networkpolicies?limit=1'
+ask runtimes /apis/node.k8s.io/v1/runtimeclasses
 ask description $system/configmaps/mainstay
 ask corefile $system/configmaps/coredns
 ask dns "$system/pods?labelSelector=k8s-app%3Dkube-dns&fieldSelector=status.phase%21%3DFailed%2Cstatus.phase%21%3DSucceeded"

@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: faults fingerprints health kubelet-files node observe/network observe/runtime ownership private-files provision/drop-ins secrets/keys
+# Needs: faults fingerprints health kubelet-files node observe/network observe/runtime ownership preparation/state private-files provision/drop-ins secrets/keys
 set +e
 patience=$1
 shift
@@ -54,7 +54,7 @@ paths=() masters=() pods=ipv4,ipv6 blocks=''
 for argument in "$@"; do
   case $argument in pods=*) pods=${argument#*=} ;; blocks=*) blocks=${argument#*=} ;; /*) paths+=("$argument") ;; *) masters+=("$argument") ;; esac
 done
-mapfile -t -O ${#paths[@]} paths < <(registry_mirrors)
+mapfile -t -O ${#paths[@]} paths < <(registry_mirrors; prepared_files; compgen -G '/etc/mainstay/registries/*')
 # A member that kubelet starts without its data begins a new log, and ends when the leader counts on what it had
 etcd_lost_its_data() {
   [ -f /etc/kubernetes/manifests/etcd.yaml ] || return 1
@@ -198,6 +198,7 @@ stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
 systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair}.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 
+report_preparation
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
 # Debian and Ubuntu say so by the first file, SUSE by the second. Red Hat and its kin do not: dnf needs-restarting, which takes seconds,
 # looks whether one of these was installed since the boot

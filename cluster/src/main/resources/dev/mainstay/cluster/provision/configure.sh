@@ -75,12 +75,11 @@ while read -r mode path data; do
     # what it said of its last run would raise alarms for ever; one that runs would say it once more
     case $path in */mainstay-etcd-backup.timer) forget_metrics mainstay-etcd-backup ;; esac
     echo "$path" >> $unsettled
-    if [ -e "$kept$path" ]; then replace_file "$path" "$kept$path"; else rm -f "$path"; fi
-    # an empty folder of a registry stands before _default
-    case $path in /etc/containerd/certs.d/*) rmdir "${path%/*}" 2> /dev/null || true ;; esac
+    if [ -e "$kept$path" ]; then replace_file "$path" "$kept$path"; else rm -f "$path"; fi    # an empty folder of a registry stands before _default
+    case $path in /etc/containerd/certs.d/* | /etc/mainstay/registries/*) rmdir "${path%/*}" 2> /dev/null || true ;; esac
     continue
   fi
-  printf '%s' "$data" | base64 -d > "$path.mainstay-new"
+  (umask 077 && printf '%s' "$data" | base64 -d > "$path.mainstay-new")
   chmod "$mode" "$path.mainstay-new"
   if cmp -s "$path" "$path.mainstay-new"; then
     rm -f "$path.mainstay-new"
@@ -157,7 +156,8 @@ keep_running mainstay-mtu.service /etc/mainstay/mtu.sh
 keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh
 if has_changed /etc/mainstay/containerd.toml || has_changed /etc/systemd/system/containerd.service ||
-  has_changed /etc/systemd/system/containerd.service.d/mainstay-proxy.conf || has_changed /etc/mainstay/containerd-proxy.env || has_new_drop_ins; then
+  has_changed /etc/systemd/system/containerd.service.d/mainstay-proxy.conf || has_changed /etc/mainstay/containerd-proxy.env ||
+  has_changed /etc/mainstay/registries/logins.toml || has_new_drop_ins; then
   check_drop_ins < /etc/mainstay/containerd.toml
   systemctl restart containerd.service
 elif ! systemctl is-active -q containerd.service; then

@@ -19,6 +19,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Profile;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.components.ProfileSettings;
@@ -45,7 +46,9 @@ final class ProfileTest extends PlannerCase {
   }
 
   private static void signKubelet(FakeHost host) {
-    host.files.put(HostPaths.KUBELET_SETTINGS, KubeletSettings.file(effective(CIS)).sha256());
+    host.files.put(
+        HostPaths.KUBELET_SETTINGS,
+        KubeletSettings.file(effective(CIS), new NodeName("m1")).sha256());
     host.fingerprints.put("/var/lib/kubelet/pki/kubelet-server-current.pem", "digest");
   }
 

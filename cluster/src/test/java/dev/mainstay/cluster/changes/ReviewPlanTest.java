@@ -60,7 +60,8 @@ final class ReviewPlanTest extends PlannerCase {
         false,
         NodeRuntime.NONE.encryption(),
         Map.of(),
-        false);
+        false,
+        NodeRuntime.NONE.preparation());
   }
 
   @Test

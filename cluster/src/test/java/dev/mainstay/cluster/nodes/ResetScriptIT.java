@@ -2,11 +2,9 @@ package dev.mainstay.cluster.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.containerd.RegistryHosts;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.cluster.provision.RegistryMirrors;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import java.io.IOException;
 import java.util.List;
@@ -116,15 +114,7 @@ final class ResetScriptIT extends ScriptSandbox {
   @Test
   void removesOnlyRegistryMirrorsThatMainstayWrote() throws Exception {
     String ours =
-        RegistryMirrors.of(
-                Fixture.spec(
-                    1,
-                    0,
-                    new ComponentSettings(
-                        Map.of(),
-                        Map.of(),
-                        new ContainerdSettings(Map.of("a", List.of("https://m"))))),
-                Set.of())
+        RegistryHosts.of(new ContainerdSettings(Map.of("a", List.of("https://m"))), Set.of())
             .getFirst()
             .content();
     Result result =

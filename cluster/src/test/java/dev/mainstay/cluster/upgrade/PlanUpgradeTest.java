@@ -557,7 +557,9 @@ final class PlanUpgradeTest {
   void aNodeThatWasNeverToldItsSettingsGetsThem() {
     List<FakeHost> hosts = hosts(List.of());
     hosts.forEach(host ->
-        host.files.put(HostPaths.KUBELET_SETTINGS, KubeletSettings.file(MORE_PODS).sha256()));
+        host.files.put(
+            HostPaths.KUBELET_SETTINGS,
+            KubeletSettings.file(MORE_PODS, new NodeName("m1")).sha256()));
     hosts.getLast().files.remove(HostPaths.KUBELET_SETTINGS);
     ClusterFacts facts =
         Fixture.facts(
@@ -574,7 +576,10 @@ final class PlanUpgradeTest {
     assertThat(ids(plan(SPEC, hosts)))
         .contains("nodes/kubelet/m1")
         .doesNotContain("nodes/kubelet/m2");
-    hosts.getFirst().files.put(HostPaths.KUBELET_SETTINGS, KubeletSettings.file(SPEC).sha256());
+    hosts
+        .getFirst()
+        .files
+        .put(HostPaths.KUBELET_SETTINGS, KubeletSettings.file(SPEC, new NodeName("m1")).sha256());
     assertThat(plan(SPEC, hosts).isEmpty()).isTrue();
   }
 

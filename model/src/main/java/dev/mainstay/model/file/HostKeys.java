@@ -51,7 +51,7 @@ final class HostKeys {
                   Type.mapOf(
                       "mapping of paths on the host to local files",
                       Type.either(Type.PATH, Type.mapping(FILE))),
-                  "Files to copy to the host, of at most 16 MiB each. `PATH: SOURCE` is short for"
+                  "Files to copy to the host, of at most 4 MiB each. `PATH: SOURCE` is short for"
                       + " `PATH: {source: SOURCE}`.")
               .example("host:\n  files: {/etc/multipath.conf: multipath.conf}")
               .onChange(

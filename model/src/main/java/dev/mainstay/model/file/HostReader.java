@@ -24,7 +24,7 @@ final class HostReader {
       Pattern.compile(
           "/(proc|sys|dev|run|var/run|etc/mainstay|var/lib/(mainstay|etcd|containerd)|usr/local/lib/mainstay)(/.*)?"
               + "|/etc/(hosts|crictl\\.yaml)|/(etc|var/lib)/kube(rnetes|let)(/pki|/manifests)?"
-              + "|/etc/kubernetes/([\\w-]+\\.conf|manifests/(etcd|kube-(apiserver|controller-manager|scheduler))\\.yaml|pki/(etcd/.*|(ca|sa|apiserver[\\w-]*|front-proxy-\\w+)\\.\\w+|kubelet-recovery\\.token))"
+              + "|/etc/kubernetes/([\\w-]+\\.conf|manifests/.*|pki/(etcd/.*|(ca|sa|apiserver[\\w-]*|front-proxy-\\w+)\\.\\w+|kubelet-recovery\\.token))"
               + "|/var/lib/kubelet/(config\\.yaml|kubeadm-flags\\.env|pki/.*)|/etc/containerd/certs\\.d/.*/hosts\\.toml"
               + "|/etc/systemd/system/((containerd|kubelet)\\.service|kubelet\\.service\\.d/10-kubeadm\\.conf)"
               + "|/usr/local/bin/(kube(adm|ctl|let)|containerd.*|ctr|crictl|runc)|/etc/.*/([0-9]+-(zz-)?)?mainstay[^/]*");

@@ -7,7 +7,9 @@ import dev.mainstay.model.components.CisRules;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.yaml.YamlFile;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads the security settings, and reports component settings that conflict with them. */
 final class SecurityReader {
@@ -37,6 +39,11 @@ final class SecurityReader {
         entries.text("profile").map(word -> Profile.valueOf(word.toUpperCase(Locale.ROOT)));
     if (profile.equals(Optional.of(Profile.CIS))) {
       CisRules.check(yaml, entries.all());
+      Stream.concat(
+              NodesReader.members(entries),
+              entries.get("pools").stream().flatMap(pools -> YamlFile.values(pools).stream()))
+          .flatMap(owner -> yaml.entry(owner, "kubelet").stream())
+          .forEach(kubelet -> CisRules.check(yaml, Map.of("kubelet", kubelet)));
     }
     return new SecuritySpec(encrypt, profile);
   }

@@ -1,7 +1,6 @@
 package dev.mainstay.model.file;
 
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.RegistrySpec;
@@ -38,7 +37,7 @@ final class StoredFiles {
   static List<String> of(ClusterSpec spec) {
     Set<String> names = new TreeSet<>();
     Stream.of(
-            Stream.of(new NodeSettings(Map.of(), spec.settings().containerd(), spec.host())),
+            Stream.of(spec.nodeDefaults()),
             spec.pools().values().stream().map(PoolSpec::settings),
             spec.nodes().stream().map(NodeSpec::settings))
         .flatMap(settings -> settings)

@@ -32,6 +32,7 @@ public record StatusJson(
   public record NodeJson(
       String name,
       String role,
+      @Nullable String pool,
       String address,
       boolean reachable,
       boolean ready,
@@ -71,6 +72,7 @@ public record StatusJson(
       Instant now) {
     ClusterSpec spec = status.spec();
     ClusterStatus.Etcd etcd = status.etcd();
+    Map<String, String> pools = spec.poolsByNode();
     return new StatusJson(
         at,
         endpointMs,
@@ -80,14 +82,15 @@ public record StatusJson(
         "https://" + spec.endpoint(),
         status.state().word(),
         new Etcd(etcd.members(), etcd.healthy(), etcd.leader(), etcd.canLose()),
-        status.nodes().stream().map(node -> node(node, now)).toList(),
+        status.nodes().stream().map(node -> node(node, pools.get(node.name()), now)).toList(),
         ProblemJson.of(status.problems()));
   }
 
-  private static NodeJson node(ClusterStatus.NodeStatus node, Instant now) {
+  private static NodeJson node(ClusterStatus.NodeStatus node, @Nullable String pool, Instant now) {
     return new NodeJson(
         node.name(),
         node.role(),
+        pool,
         node.address(),
         node.reachable(),
         node.ready(),

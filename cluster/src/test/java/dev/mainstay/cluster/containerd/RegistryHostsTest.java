@@ -1,10 +1,8 @@
-package dev.mainstay.cluster.provision;
+package dev.mainstay.cluster.containerd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import java.util.List;
 import java.util.Map;
@@ -13,16 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RegistryMirrorsTest {
+final class RegistryHostsTest {
   private static String file(String... mirrors) {
     return hostFile(mirrors).content();
   }
 
   private static HostFile hostFile(String... mirrors) {
     ContainerdSettings containerd = new ContainerdSettings(Map.of("docker.io", List.of(mirrors)));
-    return RegistryMirrors.of(
-            Fixture.spec(1, 0, new ComponentSettings(Map.of(), Map.of(), containerd)), Set.of())
-        .getFirst();
+    return RegistryHosts.of(containerd, Set.of()).getFirst();
   }
 
   @Test

@@ -1,0 +1,29 @@
+package dev.mainstay.cluster.preparation;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.NodeSpec;
+import java.util.List;
+import java.util.Optional;
+
+/** The actions that apply the {@code host} key. */
+public sealed interface PreparationAction extends Action.OfPreparation {
+  /**
+   * Writes files, runs the script, and configures the kernel.
+   *
+   * @param files those to write, and as absent files those to give back to the host
+   * @param script the script to run; an absent file if the host must forget the last one
+   * @param isRunning whether the host is a running node, which has to wait for its turn
+   */
+  record Prepare(NodeSpec node, List<HostFile> files, Optional<HostFile> script, boolean isRunning)
+      implements PreparationAction {
+    public Prepare {
+      files = List.copyOf(files);
+    }
+
+    @Override
+    public String toString() {
+      return "prepare " + node.name();
+    }
+  }
+}
