@@ -68,6 +68,8 @@ while read -r mode path data; do
     case $path in *.timer)
       systemctl disable -q --now "${path##*/}"
       systemctl stop "$(basename "$path" .timer).service" 2> /dev/null || true # gone already
+      # A timer fails if systemd notices first that its service is gone. It would stay listed as a failed unit.
+      systemctl reset-failed "${path##*/}" "$(basename "$path" .timer).service" 2> /dev/null || true
       ;;
     esac
     # The unit needs its script to stop.
