@@ -99,7 +99,7 @@ find_second_runtime() {
   echo "mainstay: downloading a second container runtime" >&2
   mkdir -p "$cache/files"
   if command -v micromamba > /dev/null && micromamba create -q -y -p "$cache/conda" -c conda-forge crun=1.27 > /dev/null; then
-    cp -L "$cache/conda/lib/libyajl.so.2" "$cache/files" && cp -L "$cache/conda/bin/crun" "$cache/files/runtime"
+    cp -L "$cache"/conda/lib/{libcrun.so.0,libyajl.so.2} "$cache/files" && cp -L "$cache/conda/bin/crun" "$cache/files/runtime"
   else
     apt-get update -qq
     (cd "$cache" && apt-get download -qq runc 2> /dev/null && dpkg -x ./*.deb . && rm ./*.deb && cp usr/sbin/runc files/runtime)

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.containerd;
 
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.mainstay.model.RegistrySpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.remote.HostFile;
@@ -19,6 +22,19 @@ final class RegistryHostsTest {
   private static HostFile hostFile(String... mirrors) {
     ContainerdSettings containerd = new ContainerdSettings(Map.of("docker.io", List.of(mirrors)));
     return RegistryHosts.of(containerd, Set.of()).getFirst();
+  }
+
+  @Test
+  void aRegistryWithItsOwnFileKeepsTheDefaultMirrorsAndTheirCertificates() {
+    RegistrySpec withCa = new RegistrySpec(Optional.of(Path.of("ca.pem")), Optional.empty(), Optional.empty(), false);
+    RegistrySpec plain = new RegistrySpec(Optional.empty(), Optional.empty(), Optional.empty(), true);
+    ContainerdSettings settings = new ContainerdSettings(Map.of("_default", List.of("https://m.test:5000/hub")), Optional.empty(), Map.of("m.test:5000", withCa, "r.test", plain), Map.of());
+    assertThat(RegistryHosts.of(settings, Set.of()).getLast().content()).endsWith("""
+        server = "http://r.test"
+        [host."https://m.test:5000/hub"]
+          capabilities = ["pull", "resolve"]
+          ca = "/etc/mainstay/registries/m.test:5000-ca.crt"
+        """);
   }
 
   @Test
