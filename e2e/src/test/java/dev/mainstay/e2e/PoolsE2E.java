@@ -1,30 +1,36 @@
 package dev.mainstay.e2e;
 
-import java.util.stream.Collectors;
-import java.time.Duration;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.nio.file.Files;
-import java.io.IOException;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import dev.mainstay.e2e.Program.Result;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Moves the worker of a running cluster into a pool that has every kind of setting, and out again. */
+import dev.mainstay.e2e.Program.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Moves the worker of a running cluster into a pool that has every kind of setting, and out again.
+ */
 @Order(SharedCluster.ORDER + 2)
 @ExtendWith(SharedCluster.class)
 final class PoolsE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
-  private static final Cluster WITH_PASSWORD = new Cluster(SharedCluster.NAME, Program.here(Map.of("REGISTRY_PASSWORD", TestRegistry.PASSWORD)));
+  private static final Cluster WITH_PASSWORD =
+      new Cluster(
+          SharedCluster.NAME, Program.here(Map.of("REGISTRY_PASSWORD", TestRegistry.PASSWORD)));
   private static final String NODE = "w1." + SharedCluster.DOMAIN;
-  private static final String POOL = """
+  private static final String POOL =
+      """
       pools:
         special:
           labels: {special: "true"}
@@ -42,38 +48,71 @@ final class PoolsE2E {
               SECURE: {ca: DIR/ca.pem, clientCert: DIR/client.pem, clientKey: {file: DIR/client.key}, username: ci, password: {env: REGISTRY_PASSWORD}}
               PLAIN: {plainHTTP: true}
       """;
-  private static final String HOST_STATE = "cat /etc/issue /proc/sys/net/core/somaxconn /proc/sys/net/ipv4/ip_local_reserved_ports /etc/mainstay/containerd.toml; find /opt /etc/sysctl.d /etc/modules-load.d /etc/mainstay /etc/containerd -type f -o -name site 2> /dev/null | sort";
+  private static final String HOST_STATE =
+      "cat /etc/issue /proc/sys/net/core/somaxconn /proc/sys/net/ipv4/ip_local_reserved_ports"
+          + " /etc/mainstay/containerd.toml; find /opt /etc/sysctl.d /etc/modules-load.d"
+          + " /etc/mainstay /etc/containerd -type f -o -name site 2> /dev/null | sort";
 
   private static List<String> kubelets() {
-    return SharedCluster.NODES.stream().map(node -> CLUSTER.on(node, "systemctl show -p InvocationID kubelet")).toList();
+    return SharedCluster.NODES.stream()
+        .map(node -> CLUSTER.on(node, "systemctl show -p InvocationID kubelet"))
+        .toList();
   }
 
   private static String maxPods() {
-    return CLUSTER.kubectl("get --raw /api/v1/nodes/" + NODE + "/proxy/configz | grep -o '\"maxPods\":[0-9]*'").strip();
+    return CLUSTER
+        .kubectl(
+            "get --raw /api/v1/nodes/" + NODE + "/proxy/configz | grep -o '\"maxPods\":[0-9]*'")
+        .strip();
   }
 
   @Test
-  void aNodeGetsTheSettingsOfItsPoolAndLosesThemWhenItLeaves(@TempDir Path directory) throws IOException {
+  void aNodeGetsTheSettingsOfItsPoolAndLosesThemWhenItLeaves(@TempDir Path directory)
+      throws IOException {
     Path file = CLUSTER.playground.clusterFile();
     String original = Files.readString(file);
     String hostBefore = CLUSTER.on("w1", HOST_STATE);
     List<String> kubeletsBefore = kubelets();
     Files.writeString(directory.resolve("text"), "it's $HOME\n");
-    Files.writeString(directory.resolve("prepare.sh"), "echo \"$MAINSTAY_NODE $MAINSTAY_POOL\" >> /run/prepared\n");
+    Files.writeString(
+        directory.resolve("prepare.sh"),
+        "echo \"$MAINSTAY_NODE $MAINSTAY_POOL\" >> /run/prepared\n");
     try (TestRegistry registry = new TestRegistry(CLUSTER, directory);
         Stream<Path> runtime = Files.list(TestRegistry.cached("second-runtime/files"))) {
-      String runtimeFiles = runtime.map(one -> "%s/%s: {source: %s, mode: \"755\"}".formatted(one.endsWith("runtime") ? "/opt/second" : "/usr/lib", one.getFileName(), one)).collect(Collectors.joining(", "));
-      Files.writeString(file, original.replaceFirst("(?m)^  w1: (.*)", "  w1: {address: $1, pool: special}")
-          + POOL.replace("RUNTIME", runtimeFiles).replace("SECURE", registry.secure()).replace("PLAIN", registry.plain()).replace("DIR", directory.toString()));
+      String runtimeFiles =
+          runtime
+              .map(one ->
+                  "%s/%s: {source: %s, mode: \"755\"}"
+                      .formatted(
+                          one.endsWith("runtime") ? "/opt/second" : "/usr/lib",
+                          one.getFileName(),
+                          one))
+              .collect(Collectors.joining(", "));
+      Files.writeString(
+          file,
+          original.replaceFirst("(?m)^  w1: (.*)", "  w1: {address: $1, pool: special}")
+              + POOL.replace("RUNTIME", runtimeFiles)
+                  .replace("SECURE", registry.secure())
+                  .replace("PLAIN", registry.plain())
+                  .replace("DIR", directory.toString()));
       assertThat(CLUSTER.look("plan").err()).contains("REGISTRY_PASSWORD is not set");
       Result applied = WITH_PASSWORD.succeeds("apply", "--yes");
-      assertThat(applied.err() + applied.out()).contains("pool special (w1): restart the kubelet with maxPods: 40");
+      assertThat(applied.err() + applied.out())
+          .contains("pool special (w1): restart the kubelet with maxPods: 40");
       WITH_PASSWORD.applyChangesNothing();
 
-      assertThat(kubelets()).startsWith(kubeletsBefore.subList(0, 3).toArray(String[]::new)).doesNotContain(kubeletsBefore.getLast());
+      assertThat(kubelets())
+          .startsWith(kubeletsBefore.subList(0, 3).toArray(String[]::new))
+          .doesNotContain(kubeletsBefore.getLast());
       assertThat(maxPods()).endsWith(":40");
-      assertThat(CLUSTER.kubectl("get nodes -l special=true -o jsonpath='{..taints[*].key}'")).isEqualTo("special");
-      assertThat(CLUSTER.on("w1", "cat /etc/issue /run/prepared /proc/sys/net/core/somaxconn; stat -c %a /opt/site/deep/text")).isEqualTo("it's $HOME\nw1 special\n1234\n600\n");
+      assertThat(CLUSTER.kubectl("get nodes -l special=true -o jsonpath='{..taints[*].key}'"))
+          .isEqualTo("special");
+      assertThat(
+              CLUSTER.on(
+                  "w1",
+                  "cat /etc/issue /run/prepared /proc/sys/net/core/somaxconn; stat -c %a"
+                      + " /opt/site/deep/text"))
+          .isEqualTo("it's $HOME\nw1 special\n1234\n600\n");
       podsPullAndRun(registry);
       hasNoSecrets(applied, directory);
       driftIsShownAndRepaired();
@@ -85,35 +124,67 @@ final class PoolsE2E {
     CLUSTER.applyTwice();
     assertThat(CLUSTER.on("w1", HOST_STATE)).isEqualTo(hostBefore);
     assertThat(maxPods()).endsWith(":110");
-    assertThat(CLUSTER.kubectl("get runtimeclasses,nodes -o yaml")).doesNotContain("special", "runtime.mainstay.dev");
+    assertThat(CLUSTER.kubectl("get runtimeclasses,nodes -o yaml"))
+        .doesNotContain("special", "runtime.mainstay.dev");
   }
 
   private static void podsPullAndRun(TestRegistry registry) {
     List<String> hosts = List.of(registry.secure(), registry.plain(), "images.example.test");
     for (int i = 0; i < hosts.size(); i++) {
-      CLUSTER.kubectl("run pulls-%d -l pulls=true --image %s/team/pause:1 --image-pull-policy Always --overrides '{\"spec\": {\"runtimeClassName\": \"second\"}}'".formatted(i, hosts.get(i)));
+      CLUSTER.kubectl(
+          "run pulls-%d -l pulls=true --image %s/team/pause:1 --image-pull-policy Always --overrides '{\"spec\": {\"runtimeClassName\": \"second\"}}'"
+              .formatted(i, hosts.get(i)));
     }
-    await().atMost(Duration.ofSeconds(45)).untilAsserted(() ->
-        assertThat(CLUSTER.kubectl("get pods -l pulls -o jsonpath='{..phase}'")).as(() -> CLUSTER.kubectl("get events --field-selector type=Warning")).isEqualTo("Running Running Running"));
-    assertThat(CLUSTER.on("w1", "cat /run/containerd/io.containerd.runtime.v2.task/k8s.io/$(crictl ps -q --name pulls-0)/runtime")).isEqualTo("/opt/second/runtime");
-    assertThat(CLUSTER.tryOn("m2", "crictl pull " + registry.secure() + "/team/pause:1").exit()).as("a node outside the pool").isNotZero();
+    await()
+        .atMost(Duration.ofSeconds(45))
+        .untilAsserted(() ->
+            assertThat(CLUSTER.kubectl("get pods -l pulls -o jsonpath='{..phase}'"))
+                .as(() -> CLUSTER.kubectl("get events --field-selector type=Warning"))
+                .isEqualTo("Running Running Running"));
+    assertThat(
+            CLUSTER.on(
+                "w1",
+                "cat /run/containerd/io.containerd.runtime.v2.task/k8s.io/$(crictl ps -q --name"
+                    + " pulls-0)/runtime"))
+        .isEqualTo("/opt/second/runtime");
+    assertThat(CLUSTER.tryOn("m2", "crictl pull " + registry.secure() + "/team/pause:1").exit())
+        .as("a node outside the pool")
+        .isNotZero();
   }
 
   private static void hasNoSecrets(Result applied, Path directory) throws IOException {
     String[] secrets = {"sesame", Files.readAllLines(directory.resolve("client.key")).get(1)};
     assertThat(applied.out() + applied.err() + CLUSTER.journalOfLastRun()).doesNotContain(secrets);
-    assertThat(CLUSTER.kubectl("get configmaps,events -A -o yaml")).contains("REGISTRY_PASSWORD").doesNotContain(secrets);
-    assertThat(CLUSTER.on("w1", "journalctl --no-pager -o cat; cat /proc/[0-9]*/cmdline /var/lib/mainstay/log/*; true")).contains("containerd").doesNotContain(secrets);
-    assertThat(CLUSTER.on("w1", "grep -rlsF -e %s -e %s /etc /run/mainstay /var/lib/mainstay /var/log | sort | xargs stat -c '%%a %%n'".formatted(secrets[0], secrets[1])).lines())
-        .hasSize(2).allMatch(line -> line.startsWith("600 /etc/mainstay/registries/"));
+    assertThat(CLUSTER.kubectl("get configmaps,events -A -o yaml"))
+        .contains("REGISTRY_PASSWORD")
+        .doesNotContain(secrets);
+    assertThat(
+            CLUSTER.on(
+                "w1",
+                "journalctl --no-pager -o cat; cat /proc/[0-9]*/cmdline /var/lib/mainstay/log/*;"
+                    + " true"))
+        .contains("containerd")
+        .doesNotContain(secrets);
+    assertThat(
+            CLUSTER
+                .on(
+                    "w1",
+                    "grep -rlsF -e %s -e %s /etc /run/mainstay /var/lib/mainstay /var/log | sort | xargs stat -c '%%a %%n'"
+                        .formatted(secrets[0], secrets[1]))
+                .lines())
+        .hasSize(2)
+        .allMatch(line -> line.startsWith("600 /etc/mainstay/registries/"));
   }
 
   private static void driftIsShownAndRepaired() {
     CLUSTER.on("w1", "echo 99 > /proc/sys/net/core/somaxconn; echo edited > /etc/issue");
     JsonNode status = CLUSTER.status();
-    assertThat(status.path("problems").toString()).contains("write /etc/issue", "net.core.somaxconn = 99").doesNotContain("registries");
+    assertThat(status.path("problems").toString())
+        .contains("write /etc/issue", "net.core.somaxconn = 99")
+        .doesNotContain("registries");
     assertThat(status.path("nodes").get(3).path("pool").asString("")).isEqualTo("special");
     WITH_PASSWORD.succeeds("apply", "--yes");
-    assertThat(CLUSTER.on("w1", "cat /etc/issue /run/prepared /proc/sys/net/core/somaxconn")).isEqualTo("it's $HOME\nw1 special\n1234\n");
+    assertThat(CLUSTER.on("w1", "cat /etc/issue /run/prepared /proc/sys/net/core/somaxconn"))
+        .isEqualTo("it's $HOME\nw1 special\n1234\n");
   }
 }

@@ -1,14 +1,14 @@
 package dev.mainstay.cluster.containerd;
 
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.mainstay.model.RegistrySpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
+import dev.mainstay.model.RegistrySpec;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,15 +26,24 @@ final class RegistryHostsTest {
 
   @Test
   void aRegistryWithItsOwnFileKeepsTheDefaultMirrorsAndTheirCertificates() {
-    RegistrySpec withCa = new RegistrySpec(Optional.of(Path.of("ca.pem")), Optional.empty(), Optional.empty(), false);
-    RegistrySpec plain = new RegistrySpec(Optional.empty(), Optional.empty(), Optional.empty(), true);
-    ContainerdSettings settings = new ContainerdSettings(Map.of("_default", List.of("https://m.test:5000/hub")), Optional.empty(), Map.of("m.test:5000", withCa, "r.test", plain), Map.of());
-    assertThat(RegistryHosts.of(settings, Set.of()).getLast().content()).endsWith("""
-        server = "http://r.test"
-        [host."https://m.test:5000/hub"]
-          capabilities = ["pull", "resolve"]
-          ca = "/etc/mainstay/registries/m.test:5000-ca.crt"
-        """);
+    RegistrySpec withCa =
+        new RegistrySpec(Optional.of(Path.of("ca.pem")), Optional.empty(), Optional.empty(), false);
+    RegistrySpec plain =
+        new RegistrySpec(Optional.empty(), Optional.empty(), Optional.empty(), true);
+    ContainerdSettings settings =
+        new ContainerdSettings(
+            Map.of("_default", List.of("https://m.test:5000/hub")),
+            Optional.empty(),
+            Map.of("m.test:5000", withCa, "r.test", plain),
+            Map.of());
+    assertThat(RegistryHosts.of(settings, Set.of()).getLast().content())
+        .endsWith(
+            """
+            server = "http://r.test"
+            [host."https://m.test:5000/hub"]
+              capabilities = ["pull", "resolve"]
+              ca = "/etc/mainstay/registries/m.test:5000-ca.crt"
+            """);
   }
 
   @Test
