@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.containerd;
 
+import java.util.Objects;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.LocalFile;
@@ -43,7 +44,8 @@ public final class RegistryCredentials {
     spec.nodes().stream()
         .map(node -> spec.settingsOf(node).containerd())
         .distinct()
-        .forEach(settings -> sources(settings, environment).values().forEach(Supplier::get));
+        .flatMap(settings -> sources(settings, environment).values().stream())
+        .forEach(source -> Objects.requireNonNull(source.get()));
   }
 
   /**

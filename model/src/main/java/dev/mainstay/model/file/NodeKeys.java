@@ -160,10 +160,12 @@ final class NodeKeys {
                   "The name of the node's entry in [`pools`](#pools). The node's own keys override"
                       + " those of the pool.")
               .example(
-                  "masters:\n"
-                      + "  m1: {address: 192.0.2.11, pool: large}\n"
-                      + "pools:\n"
-                      + "  large: {kubelet: {maxPods: 200}}")
+                  """
+                  masters:
+                    m1: {address: 192.0.2.11, pool: large}
+                  pools:
+                    large: {kubelet: {maxPods: 200}}
+                  """)
               .onChange("The node gets the settings of its new pool. It is not drained.")
               .storedAs(member -> member.node().pool()));
 
