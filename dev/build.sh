@@ -83,25 +83,12 @@ build_if_stale() {
   ) 9> "$here/.build.lock" || return 1
 }
 
-# Unpacks Debian's docker-registry, without installing its service.
-find_test_registry() {
-  local cache=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/docker-registry
-  [ ! -x "$cache/usr/bin/docker-registry" ] || return 0
-  echo "mainstay: downloading docker-registry to test private registries" >&2
+# Unpacks a registry and a second OCI runtime for the tests, without installing their packages. The runtime is Debian's runc, because
+# Debian 12's crun is too old for containerd 2.
+find_test_programs() {
+  local cache=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/test-programs
+  [ ! -x "$cache/usr/bin/docker-registry" ] || [ ! -x "$cache/usr/sbin/runc" ] || return 0
+  echo "mainstay: downloading docker-registry and runc for the tests" >&2
   apt-get update -qq
-  mkdir -p "$cache" && (cd "$cache" && apt-get download -qq docker-registry 2> /dev/null && dpkg -x ./*.deb . && rm ./*.deb)
-}
-
-# Provides the files of a second OCI runtime. Debian 12's crun is too old for containerd 2, so without micromamba this is Debian's runc.
-find_second_runtime() {
-  local cache=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/second-runtime
-  [ ! -x "$cache/files/runtime" ] || return 0
-  echo "mainstay: downloading a second container runtime" >&2
-  mkdir -p "$cache/files"
-  if command -v micromamba > /dev/null && micromamba create -q -y -p "$cache/conda" -c conda-forge crun=1.27 > /dev/null; then
-    cp -L "$cache"/conda/lib/{libcrun.so.0,libyajl.so.2} "$cache/files" && cp -L "$cache/conda/bin/crun" "$cache/files/runtime"
-  else
-    apt-get update -qq
-    (cd "$cache" && apt-get download -qq runc 2> /dev/null && dpkg -x ./*.deb . && rm ./*.deb && cp usr/sbin/runc files/runtime)
-  fi
+  mkdir -p "$cache" && (cd "$cache" && apt-get download -qq docker-registry runc 2> /dev/null && for deb in ./*.deb; do dpkg -x "$deb" . && rm "$deb"; done)
 }

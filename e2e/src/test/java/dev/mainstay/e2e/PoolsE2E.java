@@ -3,7 +3,10 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.SimpleFileServer;
 import dev.mainstay.e2e.Program.Result;
+import java.net.InetSocketAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +30,7 @@ final class PoolsE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
   private static final Cluster WITH_PASSWORD =
       new Cluster(
-          SharedCluster.NAME, Program.here(Map.of("REGISTRY_PASSWORD", TestRegistry.PASSWORD)));
+          SharedCluster.NAME, Map.of("REGISTRY_PASSWORD", TestRegistry.PASSWORD));
   private static final String NODE = "w1." + SharedCluster.DOMAIN;
   private static final String POOL =
       """
@@ -39,10 +42,10 @@ final class PoolsE2E {
           host:
             sysctls: {net.core.somaxconn: 1234, net.ipv4.ip_local_reserved_ports: "20001,20002"}
             modules: [overlay]
-            files: {/etc/issue: DIR/text, /opt/site/deep/text: {source: DIR/text, mode: "600"}, RUNTIME}
+            files: {/etc/issue: DIR/text, /opt/site/deep/script: {source: DIR/text, mode: "600"}}
             prepare: DIR/prepare.sh
           containerd:
-            runtimes: {second: {binary: /opt/second/runtime}}
+            runtimes: {second: {binary: /var/tmp/second-runtime}}
             registryMirrors: {images.example.test: ["https://SECURE"]}
             registries:
               SECURE: {ca: DIR/ca.pem, clientCert: DIR/client.pem, clientKey: {file: DIR/client.key}, username: ci, password: {env: REGISTRY_PASSWORD}}
@@ -74,24 +77,19 @@ final class PoolsE2E {
     String hostBefore = CLUSTER.on("w1", HOST_STATE);
     List<String> kubeletsBefore = kubelets();
     Files.writeString(directory.resolve("text"), "it's $HOME\n");
-    Files.writeString(
-        directory.resolve("prepare.sh"),
-        "echo \"$MAINSTAY_NODE $MAINSTAY_POOL\" >> /run/prepared\n");
-    try (TestRegistry registry = new TestRegistry(CLUSTER, directory);
-        Stream<Path> runtime = Files.list(TestRegistry.cached("second-runtime/files"))) {
-      String runtimeFiles =
-          runtime
-              .map(one ->
-                  "%s/%s: {source: %s, mode: \"755\"}"
-                      .formatted(
-                          one.endsWith("runtime") ? "/opt/second" : "/usr/lib",
-                          one.getFileName(),
-                          one))
-              .collect(Collectors.joining(", "));
-      Files.writeString(
-          file,
-          original.replaceFirst("(?m)^  w1: (.*)", "  w1: {address: $1, pool: special}")
-              + POOL.replace("RUNTIME", runtimeFiles)
+    HttpServer downloads = HttpServer.create();
+    try (TestRegistry registry = new TestRegistry(CLUSTER, directory)) {
+      downloads.bind(new InetSocketAddress(registry.address, 0), 0);
+      downloads.createContext("/", SimpleFileServer.createFileHandler(TestRegistry.cached("usr/sbin")));
+      downloads.start();
+      Files.writeString(directory.resolve("prepare.sh"), """
+          echo "$MAINSTAY_NODE $MAINSTAY_POOL" >> /run/prepared
+          url=http://%s:%d/runc
+          curl -fsS $url > /var/tmp/second-runtime || wget -qO /var/tmp/second-runtime $url
+          chmod 755 /var/tmp/second-runtime
+          """.formatted(registry.address, downloads.getAddress().getPort()));
+      Files.writeString(file, original.replaceFirst("(?m)^  w1: (.*)", "  w1: {address: $1, pool: special}")
+              + POOL
                   .replace("SECURE", registry.secure())
                   .replace("PLAIN", registry.plain())
                   .replace("DIR", directory.toString()));
@@ -99,7 +97,7 @@ final class PoolsE2E {
       Result applied = WITH_PASSWORD.succeeds("apply", "--yes");
       assertThat(applied.err() + applied.out())
           .contains("pool special (w1): restart the kubelet with maxPods: 40");
-      WITH_PASSWORD.applyChangesNothing();
+      Cluster.changedNothing(WITH_PASSWORD.mainstay("apply", "--yes", "-o", "json"));
 
       assertThat(kubelets())
           .startsWith(kubeletsBefore.subList(0, 3).toArray(String[]::new))
@@ -111,12 +109,13 @@ final class PoolsE2E {
               CLUSTER.on(
                   "w1",
                   "cat /etc/issue /run/prepared /proc/sys/net/core/somaxconn; stat -c %a"
-                      + " /opt/site/deep/text"))
+                      + " /opt/site/deep/script"))
           .isEqualTo("it's $HOME\nw1 special\n1234\n600\n");
       podsPullAndRun(registry);
       hasNoSecrets(applied, directory);
       driftIsShownAndRepaired();
     } finally {
+ downloads.stop(0);
       CLUSTER.kubectl("delete pods -l pulls --grace-period 1");
       Files.writeString(file, original);
     }
@@ -146,7 +145,7 @@ final class PoolsE2E {
                 "w1",
                 "cat /run/containerd/io.containerd.runtime.v2.task/k8s.io/$(crictl ps -q --name"
                     + " pulls-0)/runtime"))
-        .isEqualTo("/opt/second/runtime");
+        .isEqualTo("/var/tmp/second-runtime");
     assertThat(CLUSTER.tryOn("m2", "crictl pull " + registry.secure() + "/team/pause:1").exit())
         .as("a node outside the pool")
         .isNotZero();

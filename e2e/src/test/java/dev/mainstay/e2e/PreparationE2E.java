@@ -80,7 +80,7 @@ final class PreparationE2E {
     script("[ $MAINSTAY_ROLE = master ] || systemctl stop kubelet\n");
     assertThat(fails())
         .contains("no longer running")
-        .containsPattern("w. was not prepared, because w. went down");
+        .containsPattern("w. was not prepared, because the preparation of w. stopped");
 
     CLUSTER.succeeds("reset", "--yes");
     assertThat(CLUSTER.on("w1", state + "; ls /etc/sysctl.d | grep mainstay || true"))

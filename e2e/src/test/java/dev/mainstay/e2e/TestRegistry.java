@@ -23,10 +23,9 @@ final class TestRegistry implements AutoCloseable {
   private static final Path CACHE =
       Path.of(
           System.getenv()
-              .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
-          "mainstay");
+              .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"), "mainstay", "test-programs");
 
-  private final String address;
+  final String address;
   private final List<Process> servers = new ArrayList<>();
 
   /** Puts ca.pem, client.pem and client.key into {@code directory}, and starts the registry. */
@@ -52,7 +51,7 @@ final class TestRegistry implements AutoCloseable {
     for (String name : List.of("plain", "secure")) {
       servers.add(
           new ProcessBuilder(
-                  cached("docker-registry/usr/bin/docker-registry").toString(),
+                  cached("usr/bin/docker-registry").toString(),
                   "serve",
                   name + ".yml")
               .directory(directory.toFile())

@@ -1,5 +1,7 @@
 package dev.mainstay.model;
 
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -125,6 +127,17 @@ public record ComponentSettings(
 
     public ContainerdSettings(Map<String, List<String>> registryMirrors) {
       this(registryMirrors, Optional.empty());
+    }
+
+    /** The registries that need a hosts.toml: those with mirrors, with certificates, or without TLS. */
+    public Set<String> registriesWithHostsFile() {
+      Set<String> hosts = new TreeSet<>(registryMirrors.keySet());
+      registries.forEach((host, registry) -> {
+        if (registry.isPlainHttp() || registry.ca().isPresent() || registry.client().isPresent()) {
+          hosts.add(host);
+        }
+      });
+      return hosts;
     }
 
     ContainerdSettings overriddenBy(ContainerdSettings later) {

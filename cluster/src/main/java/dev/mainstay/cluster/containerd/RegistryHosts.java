@@ -36,19 +36,11 @@ public final class RegistryHosts {
    * @param seen the paths on the host, which include all such files that Mainstay wrote
    */
   public static List<HostFile> of(ContainerdSettings settings, Set<String> seen) {
-    Set<String> registries = new TreeSet<>(settings.registryMirrors().keySet());
-    settings
-        .registries()
-        .forEach((host, registry) -> {
-          if (registry.isPlainHttp() || !tls(settings, host, "").isEmpty()) {
-            registries.add(host);
-          }
-        });
     Map<String, HostFile> files = new TreeMap<>();
     seen.stream()
         .filter(path -> path.startsWith(HostPaths.REGISTRIES + "/") && path.endsWith("/hosts.toml"))
         .forEach(path -> files.put(path, HostFile.absent(path)));
-    registries.stream()
+    settings.registriesWithHostsFile().stream()
         .map(registry -> file(settings, registry))
         .forEach(file -> files.put(file.path(), file));
     return List.copyOf(files.values());

@@ -229,10 +229,7 @@ public final class Observe {
     arguments.add("blocks=" + blocks.digests());
     arguments.addAll(HostPaths.ALL);
     NodeSettings settings = spec.settingsOf(node);
-    Stream.concat(
-            settings.containerd().registryMirrors().keySet().stream(),
-            settings.containerd().registries().keySet().stream())
-        .distinct()
+    settings.containerd().registriesWithHostsFile()
         .forEach(registry -> arguments.add(HostPaths.registryMirrors(registry)));
     settings
         .containerd()

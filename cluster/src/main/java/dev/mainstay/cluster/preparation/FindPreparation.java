@@ -21,7 +21,8 @@ import java.util.TreeMap;
 public final class FindPreparation {
   private static final String SYSCTLS = "/etc/sysctl.d/99-zz-mainstay-host.conf";
   private static final String MODULES = "/etc/modules-load.d/mainstay-host.conf";
-  private static final String SCRIPT = "script";
+  private static final String RESTART = "restart containerd";
+ private static final String SCRIPT = "script";
   private static final String HEADER =
       "# Written by Mainstay from the `host` key of the cluster file.\n";
 
@@ -33,7 +34,12 @@ public final class FindPreparation {
    *
    * @param phrases one for each change; empty if the host needs nothing
    */
-  public record Difference(List<HostFile> files, Optional<HostFile> script, List<String> phrases) {}
+  public record Difference(List<HostFile> files, Optional<HostFile> script, List<String> phrases) {
+ /** Whether it may interrupt the pods of a running node. */
+ boolean isDisruptive() {
+ return script.filter(file -> !file.isAbsent()).isPresent() || phrases.contains(RESTART);
+ }
+ }
 
   public FindPreparation(ClusterSpec spec) {
     this.spec = spec;
@@ -74,7 +80,7 @@ public final class FindPreparation {
         .forEach(parameter -> phrases.add("correct the kernel parameter " + parameter));
     if (files.stream().anyMatch(file -> file.path().startsWith(HostPaths.CONTAINERD_DROP_INS + "/"))
         && host.isProvisioned()) {
-      phrases.add("restart containerd");
+      phrases.add(RESTART);
     }
     if (phrases.isEmpty() && has.isUnfinished()) {
       phrases.add("finish the preparation that an earlier run started");
@@ -131,7 +137,7 @@ public final class FindPreparation {
           file.isAbsent()
               ? "stop loading kernel modules"
               : "load " + String.join(", ", host.modules());
-      default -> (file.isAbsent() ? "remove " : "write ") + file.path();
+      default -> (file.isAbsent() ? "restore or remove " : "write ") + file.path();
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.preparation;
 
+import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
@@ -45,7 +46,7 @@ public final class PlanPreparation {
     for (NodeSpec node : spec.nodes()) {
       facts
           .host(node.name())
-          .filter(host -> host.isNode() == isRunning)
+          .filter(host -> (host.isNode() || isRebuilt(node)) == isRunning)
           .map(host -> differences.of(node, host))
           .filter(difference -> !difference.phrases().isEmpty())
           .ifPresent(difference ->
@@ -57,16 +58,18 @@ public final class PlanPreparation {
                       isRunning ? StepReason.HOST_DIFFERS : StepReason.HOST_NOT_PREPARED,
                       String.join("; ", difference.phrases()),
                       isRunning
-                              && difference
-                                  .script()
-                                  .filter(script -> !script.isAbsent())
-                                  .isPresent()
+                              && difference.isDisruptive()
                           ? Disruption.NODE
                           : Disruption.NONE,
                       after.apply(node),
                       new PreparationAction.Prepare(
                           node, difference.files(), difference.script(), isRunning))));
     }
+  }
+
+  /** Such a host counts as new, but runs pods or etcd until the plan has removed its node. */
+  private boolean isRebuilt(NodeSpec node) {
+    return facts.removals().stream().anyMatch(removal -> removal.cause() == NodeRemoval.Cause.REBUILT && removal.node().name().equals(node.name()));
   }
 
   /** The digests of the files and scripts in {@code plan}, which its text does not show. */

@@ -38,7 +38,7 @@ public final class PreparationSteps {
   private final OtherMasters otherMasters;
   private final int window;
   private final Semaphore turns;
-  private final AtomicBoolean isFirst = new AtomicBoolean(true);
+  private boolean isFirst = true;
   private final Set<NodeName> down = new ConcurrentSkipListSet<>();
 
   public PreparationSteps(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote) {
@@ -57,9 +57,8 @@ public final class PreparationSteps {
       return true;
     }
     NodeSpec node = prepare.node();
-    int permits = isFirst.getAndSet(false) || node.isMaster() ? window : 1;
     progress.at("waiting for other nodes");
-    turns.acquire(permits);
+ int permits = awaitTurn(node);
     try {
       checkTurn(node);
       progress.at("preparing the host");
@@ -78,6 +77,14 @@ public final class PreparationSteps {
     return true;
   }
 
+  /** Returns how many permits the node holds. */
+  private synchronized int awaitTurn(NodeSpec node) throws InterruptedException {
+    int permits = isFirst || node.isMaster() ? window : 1;
+    turns.acquire(permits);
+    isFirst = false;
+    return permits;
+  }
+
   private void checkTurn(NodeSpec node) throws InterruptedException {
     if (remote.endsWaits()) {
       throw new Failure.Failed(
@@ -88,7 +95,7 @@ public final class PreparationSteps {
     if (!down.isEmpty()) {
       throw new Failure.Failed(
           ScriptError.HOST_PREPARATION_STOPPED_NODE,
-          "%s was not prepared, because %s went down during its preparation"
+          "%s was not prepared, because the preparation of %s stopped its kubelet, containerd or SSH server"
               .formatted(node.name(), down.iterator().next()),
           "Repair that node and correct the `host` settings, then run the same command again.");
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.model.Failure;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.containerd.RuntimeBinaries;
@@ -106,15 +107,19 @@ final class NodeDriftProblems {
       differs.add(
           "containerd has not loaded the latest changes in " + HostPaths.CONTAINERD_DROP_INS);
     }
-    List<String> preparation = new FindPreparation(spec).of(node, host).phrases();
-    if (!preparation.isEmpty()) {
-      differs.add(
-          "the host differs from its `host` settings; an apply will "
-              + String.join("; ", preparation));
-    }
-    problems.addAll(RuntimeBinaries.missing(spec, node, host));
+    preparation(spec, node, host).ifPresent(differs::add);
+ problems.addAll(RuntimeBinaries.missing(spec, node, host));
     differs.forEach(what ->
         problems.add(Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, REPAIR)));
     return problems;
+  }
+
+  private static Optional<String> preparation(ClusterSpec spec, NodeSpec node, HostFacts host) {
+    try {
+      return Optional.of(new FindPreparation(spec).of(node, host).phrases()).filter(phrases -> !phrases.isEmpty())
+          .map(phrases -> "the host differs from its `host` settings; an apply will " + String.join("; ", phrases));
+    } catch (Failure.InvalidFile unusable) {
+      return Optional.of("cannot check the `host` settings: " + unusable.getMessage());
+    }
   }
 }

@@ -43,12 +43,19 @@ write_file() {
   restorecon "$path" 2> /dev/null || true
 }
 while read -r mode path data; do
-  case $mode/$path in
-    absent/script) rm -f $preparation/script ;;
-    */script) base64 -d <<< "$data" > $script ;;
-    absent/*) release_file "$path" ;;
-    *) write_file "$mode" "$path" <<< "$data" ;;
-  esac
+  if [ "$path" = script ]; then
+    rm -f $preparation/script
+    [ "$mode" = absent ] || base64 -d <<< "$data" > $script
+  elif [ "$mode" = absent ]; then
+    release_file "$path"
+  else
+    write_file "$mode" "$path" <<< "$data"
+    # A drop-in that stayed would stop containerd at the next boot, and would fail every later check.
+    if [[ $path = /etc/containerd/conf.d/* ]] && [ -f /etc/mainstay/containerd.toml ] && ! (check_drop_ins < /etc/mainstay/containerd.toml); then
+      release_file "$path"
+      exit 1
+    fi
+  fi
 done < "$input"
 if cut -d' ' -f2 "$input" | grep -q '^/etc/systemd/system/'; then systemctl daemon-reload; fi
 
@@ -79,6 +86,8 @@ if [ -f $script ]; then
 fi
 
 wanted=()
+# Every node needs these, so they must not be recorded as loaded for the `host` key. Some kernel parameters need them too.
+for module in overlay nf_conntrack br_netfilter; do modprobe -q $module 2> /dev/null || true; done
 while read -r module; do
   name=${module//-/_}
   wanted+=("$name")

@@ -77,7 +77,8 @@ while read -r mode path data; do
     # what it said of its last run would raise alarms for ever; one that runs would say it once more
     case $path in */mainstay-etcd-backup.timer) forget_metrics mainstay-etcd-backup ;; esac
     echo "$path" >> $unsettled
-    if [ -e "$kept$path" ]; then replace_file "$path" "$kept$path"; else rm -f "$path"; fi    # an empty folder of a registry stands before _default
+    if [ -e "$kept$path" ]; then replace_file "$path" "$kept$path"; else rm -f "$path"; fi
+    # an empty directory of a registry would hide _default
     case $path in /etc/containerd/certs.d/* | /etc/mainstay/registries/*) rmdir "${path%/*}" 2> /dev/null || true ;; esac
     continue
   fi
