@@ -273,6 +273,7 @@ final class ConfigureHostIT extends ScriptSandbox {
             demo.db
             systemctl disable -q --now mainstay-etcd-backup.timer
             systemctl stop mainstay-etcd-backup.service
+            systemctl reset-failed mainstay-etcd-backup.timer mainstay-etcd-backup.service
             """);
   }
 }
