@@ -6,15 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import dev.mainstay.e2e.Program.Result;
-import java.net.InetSocketAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,8 +27,7 @@ import tools.jackson.databind.JsonNode;
 final class PoolsE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
   private static final Cluster WITH_PASSWORD =
-      new Cluster(
-          SharedCluster.NAME, Map.of("REGISTRY_PASSWORD", TestRegistry.PASSWORD));
+      new Cluster(SharedCluster.NAME, Map.of("REGISTRY_PASSWORD", TestRegistry.PASSWORD));
   private static final String NODE = "w1." + SharedCluster.DOMAIN;
   private static final String POOL =
       """
@@ -80,17 +77,24 @@ final class PoolsE2E {
     HttpServer downloads = HttpServer.create();
     try (TestRegistry registry = new TestRegistry(CLUSTER, directory)) {
       downloads.bind(new InetSocketAddress(registry.address, 0), 0);
-      downloads.createContext("/", SimpleFileServer.createFileHandler(TestRegistry.cached("usr/sbin")));
+      downloads.createContext(
+          "/", SimpleFileServer.createFileHandler(TestRegistry.cached("usr/sbin")));
       downloads.start();
-      Files.writeString(directory.resolve("prepare.sh"), """
+      Files.writeString(
+          directory.resolve("prepare.sh"),
+          """
           echo "$MAINSTAY_NODE $MAINSTAY_POOL" >> /run/prepared
-          url=http://%s:%d/runc
-          curl -fsS $url > /var/tmp/second-runtime || wget -qO /var/tmp/second-runtime $url
+          exec 3<> /dev/tcp/%s/%d
+          printf 'GET /runc HTTP/1.0\\r\\n\\r\\n' >&3
+          while read -r header <&3 && [ ${#header} -gt 1 ]; do :; done
+          cat <&3 > /var/tmp/second-runtime
           chmod 755 /var/tmp/second-runtime
-          """.formatted(registry.address, downloads.getAddress().getPort()));
-      Files.writeString(file, original.replaceFirst("(?m)^  w1: (.*)", "  w1: {address: $1, pool: special}")
-              + POOL
-                  .replace("SECURE", registry.secure())
+          """
+              .formatted(registry.address, downloads.getAddress().getPort()));
+      Files.writeString(
+          file,
+          original.replaceFirst("(?m)^  w1: (.*)", "  w1: {address: $1, pool: special}")
+              + POOL.replace("SECURE", registry.secure())
                   .replace("PLAIN", registry.plain())
                   .replace("DIR", directory.toString()));
       assertThat(CLUSTER.look("plan").err()).contains("REGISTRY_PASSWORD is not set");
@@ -115,7 +119,7 @@ final class PoolsE2E {
       hasNoSecrets(applied, directory);
       driftIsShownAndRepaired();
     } finally {
- downloads.stop(0);
+      downloads.stop(0);
       CLUSTER.kubectl("delete pods -l pulls --grace-period 1");
       Files.writeString(file, original);
     }

@@ -23,7 +23,9 @@ final class TestRegistry implements AutoCloseable {
   private static final Path CACHE =
       Path.of(
           System.getenv()
-              .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"), "mainstay", "test-programs");
+              .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
+          "mainstay",
+          "test-programs");
 
   final String address;
   private final List<Process> servers = new ArrayList<>();
@@ -50,10 +52,7 @@ final class TestRegistry implements AutoCloseable {
         address);
     for (String name : List.of("plain", "secure")) {
       servers.add(
-          new ProcessBuilder(
-                  cached("usr/bin/docker-registry").toString(),
-                  "serve",
-                  name + ".yml")
+          new ProcessBuilder(cached("usr/bin/docker-registry").toString(), "serve", name + ".yml")
               .directory(directory.toFile())
               .redirectErrorStream(true)
               .redirectOutput(directory.resolve(name + ".log").toFile())

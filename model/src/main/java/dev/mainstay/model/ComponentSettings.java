@@ -1,12 +1,12 @@
 package dev.mainstay.model;
 
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -129,7 +129,9 @@ public record ComponentSettings(
       this(registryMirrors, Optional.empty());
     }
 
-    /** The registries that need a hosts.toml: those with mirrors, with certificates, or without TLS. */
+    /**
+     * The registries that need a hosts.toml: those with mirrors, with certificates, or without TLS.
+     */
     public Set<String> registriesWithHostsFile() {
       Set<String> hosts = new TreeSet<>(registryMirrors.keySet());
       registries.forEach((host, registry) -> {

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.containerd;
 
-import java.util.Objects;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.LocalFile;
@@ -11,6 +10,7 @@ import dev.mainstay.model.Failure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;

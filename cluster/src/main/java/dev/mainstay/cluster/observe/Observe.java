@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Inspects all hosts in parallel, then queries one ready master about the cluster. Changes nothing.
@@ -229,7 +228,9 @@ public final class Observe {
     arguments.add("blocks=" + blocks.digests());
     arguments.addAll(HostPaths.ALL);
     NodeSettings settings = spec.settingsOf(node);
-    settings.containerd().registriesWithHostsFile()
+    settings
+        .containerd()
+        .registriesWithHostsFile()
         .forEach(registry -> arguments.add(HostPaths.registryMirrors(registry)));
     settings
         .containerd()

@@ -22,7 +22,7 @@ public final class FindPreparation {
   private static final String SYSCTLS = "/etc/sysctl.d/99-zz-mainstay-host.conf";
   private static final String MODULES = "/etc/modules-load.d/mainstay-host.conf";
   private static final String RESTART = "restart containerd";
- private static final String SCRIPT = "script";
+  private static final String SCRIPT = "script";
   private static final String HEADER =
       "# Written by Mainstay from the `host` key of the cluster file.\n";
 
@@ -35,11 +35,11 @@ public final class FindPreparation {
    * @param phrases one for each change; empty if the host needs nothing
    */
   public record Difference(List<HostFile> files, Optional<HostFile> script, List<String> phrases) {
- /** Whether it may interrupt the pods of a running node. */
- boolean isDisruptive() {
- return script.filter(file -> !file.isAbsent()).isPresent() || phrases.contains(RESTART);
- }
- }
+    /** Whether it may interrupt the pods of a running node. */
+    boolean isDisruptive() {
+      return script.filter(file -> !file.isAbsent()).isPresent() || phrases.contains(RESTART);
+    }
+  }
 
   public FindPreparation(ClusterSpec spec) {
     this.spec = spec;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.preparation;
 
-import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
@@ -57,10 +57,7 @@ public final class PlanPreparation {
                       node.name().value(),
                       isRunning ? StepReason.HOST_DIFFERS : StepReason.HOST_NOT_PREPARED,
                       String.join("; ", difference.phrases()),
-                      isRunning
-                              && difference.isDisruptive()
-                          ? Disruption.NODE
-                          : Disruption.NONE,
+                      isRunning && difference.isDisruptive() ? Disruption.NODE : Disruption.NONE,
                       after.apply(node),
                       new PreparationAction.Prepare(
                           node, difference.files(), difference.script(), isRunning))));
@@ -69,7 +66,10 @@ public final class PlanPreparation {
 
   /** Such a host counts as new, but runs pods or etcd until the plan has removed its node. */
   private boolean isRebuilt(NodeSpec node) {
-    return facts.removals().stream().anyMatch(removal -> removal.cause() == NodeRemoval.Cause.REBUILT && removal.node().name().equals(node.name()));
+    return facts.removals().stream()
+        .anyMatch(removal ->
+            removal.cause() == NodeRemoval.Cause.REBUILT
+                && removal.node().name().equals(node.name()));
   }
 
   /** The digests of the files and scripts in {@code plan}, which its text does not show. */

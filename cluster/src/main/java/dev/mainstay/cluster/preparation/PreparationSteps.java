@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,7 +57,7 @@ public final class PreparationSteps {
     }
     NodeSpec node = prepare.node();
     progress.at("waiting for other nodes");
- int permits = awaitTurn(node);
+    int permits = awaitTurn(node);
     try {
       checkTurn(node);
       progress.at("preparing the host");

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.status;
 
-import dev.mainstay.model.Failure;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.containerd.RuntimeBinaries;
@@ -18,6 +17,7 @@ import dev.mainstay.cluster.provision.HostFiles;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -108,7 +108,7 @@ final class NodeDriftProblems {
           "containerd has not loaded the latest changes in " + HostPaths.CONTAINERD_DROP_INS);
     }
     preparation(spec, node, host).ifPresent(differs::add);
- problems.addAll(RuntimeBinaries.missing(spec, node, host));
+    problems.addAll(RuntimeBinaries.missing(spec, node, host));
     differs.forEach(what ->
         problems.add(Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, REPAIR)));
     return problems;
@@ -116,8 +116,11 @@ final class NodeDriftProblems {
 
   private static Optional<String> preparation(ClusterSpec spec, NodeSpec node, HostFacts host) {
     try {
-      return Optional.of(new FindPreparation(spec).of(node, host).phrases()).filter(phrases -> !phrases.isEmpty())
-          .map(phrases -> "the host differs from its `host` settings; an apply will " + String.join("; ", phrases));
+      return Optional.of(new FindPreparation(spec).of(node, host).phrases())
+          .filter(phrases -> !phrases.isEmpty())
+          .map(phrases ->
+              "the host differs from its `host` settings; an apply will "
+                  + String.join("; ", phrases));
     } catch (Failure.InvalidFile unusable) {
       return Optional.of("cannot check the `host` settings: " + unusable.getMessage());
     }

@@ -19,15 +19,21 @@ final class HostReader {
   private static final Pattern MODULE = Pattern.compile("[A-Za-z0-9][\\w-]*");
   private static final Pattern PATH = Pattern.compile("(/(?!\\.\\.?(/|$))[\\w.+@:=,~-]+){2,}");
 
-  /** The paths that Mainstay or Kubernetes writes or empties, and those that do not survive a reboot. */
-  private static final Pattern RESERVED = Pattern.compile(String.join("|",
-      "/(proc|sys|dev|run|var/run|etc/mainstay|usr/local/lib/mainstay)(/.*)?",
-      "/var/lib/(mainstay|etcd|containerd|kubelet)(/.*)?",
-      "/etc/kubernetes(/(pki|manifests)(/.*)?|/[\\w-]+\\.conf)?",
-      "/etc/(hosts|crictl\\.yaml|containerd/certs\\.d/.*/hosts\\.toml)",
-      "/etc/systemd/system/(containerd|kubelet)\\.service(\\.d/10-kubeadm\\.conf)?",
-      "/usr/local/bin/(kube(adm|ctl|let)|containerd|containerd-shim-runc-v2|ctr|crictl|runc)",
-      "/etc/.*/([0-9]+-(zz-)?)?mainstay[^/]*"));
+  /**
+   * The paths that Mainstay or Kubernetes writes or empties, and those that do not survive a
+   * reboot.
+   */
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          String.join(
+              "|",
+              "/(proc|sys|dev|run|var/run|etc/mainstay|usr/local/lib/mainstay)(/.*)?",
+              "/var/lib/(mainstay|etcd|containerd|kubelet)(/.*)?",
+              "/etc/kubernetes(/(pki|manifests)(/.*)?|/[\\w-]+\\.conf)?",
+              "/etc/(hosts|crictl\\.yaml|containerd/certs\\.d/.*/hosts\\.toml)",
+              "/etc/systemd/system/(containerd|kubelet)\\.service(\\.d/10-kubeadm\\.conf)?",
+              "/usr/local/bin/(kube(adm|ctl|let)|containerd|containerd-shim-runc-v2|ctr|crictl|runc)",
+              "/etc/.*/([0-9]+-(zz-)?)?mainstay[^/]*"));
 
   private final YamlFile yaml;
   private final Fields fields;
