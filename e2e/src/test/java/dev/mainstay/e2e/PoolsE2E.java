@@ -38,7 +38,6 @@ final class PoolsE2E {
           kubelet: {maxPods: 40}
           host:
             sysctls: {net.core.somaxconn: 1234, net.ipv4.ip_local_reserved_ports: "20001,20002"}
-            modules: [overlay]
             files: {/etc/issue: DIR/text, /opt/site/deep/script: {source: DIR/text, mode: "600"}}
             prepare: DIR/prepare.sh
           containerd:
