@@ -97,9 +97,10 @@ final class PoolsE2E {
                   .replace("PLAIN", registry.plain())
                   .replace("DIR", directory.toString()));
       assertThat(CLUSTER.look("plan").err()).contains("REGISTRY_PASSWORD is not set");
+      assertThat(WITH_PASSWORD.mainstay("plan").out())
+          .contains("pool special (w1): restart the kubelet with maxPods: 40")
+          .doesNotContain("sesame");
       Result applied = WITH_PASSWORD.succeeds("apply", "--yes");
-      assertThat(applied.err() + applied.out())
-          .contains("pool special (w1): restart the kubelet with maxPods: 40");
       Cluster.changedNothing(WITH_PASSWORD.mainstay("apply", "--yes", "-o", "json"));
 
       assertThat(kubelets())
