@@ -1,7 +1,14 @@
 package dev.mainstay.model;
 
+import java.util.Locale;
+
 /** Whether a cloud controller manager initializes the nodes. */
 public enum CloudProvider {
   NONE,
-  EXTERNAL
+  EXTERNAL;
+
+  /** As the cluster file spells it. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
 }

@@ -17,6 +17,9 @@ public record NodeSpec(
     NodeMarks marks,
     Optional<String> pool,
     NodeSettings settings) {
+  /** The key of a node, and the field of its KubeletConfiguration, for {@link #providerId}. */
+  public static final String PROVIDER_ID = "providerID";
+
   private static final Address UNKNOWN = new Address("0.0.0.0");
 
   /** A node without a pool and without settings of its own. */
@@ -51,6 +54,13 @@ public record NodeSpec(
 
   private static String quoted(String host) {
     return host.contains(":") ? "\"" + host + "\"" : host;
+  }
+
+  /** The ID of its machine at the cloud provider, if its own entry specifies one. */
+  public Optional<String> providerId() {
+    return Optional.ofNullable(settings.kubelet().get(PROVIDER_ID))
+        .map(String::valueOf)
+        .filter(id -> !id.isEmpty());
   }
 
   public boolean isMaster() {

@@ -169,6 +169,7 @@ final class ClusterKeys {
           SecurityKeys.SECRETS,
           SecurityKeys.PROFILE,
           AddonKeys.ADDONS,
+          NodeKeys.CLOUD_PROVIDER,
           PoolKeys.POOLS,
           HostKeys.HOST);
 

@@ -207,9 +207,15 @@ public final class ClusterReader {
     PoolsReader poolsReader = new PoolsReader(yaml, componentYaml, fields, version, managed);
     Map<String, PoolSpec> pools = poolsReader.pools(entries);
     List<NodeSpec> nodes =
-        listed.stream()
-            .map(node -> poolsReader.complete(node, nodesReader.entriesOf(node), pools, settings))
-            .toList();
+        nodesReader.withProviderIds(
+            listed.stream()
+                .map(node ->
+                    poolsReader.complete(node, nodesReader.entriesOf(node), pools, settings))
+                .toList());
+    CloudProvider cloud =
+        entries.text("cloudProvider").filter("external"::equals).isPresent()
+            ? CloudProvider.EXTERNAL
+            : CloudProvider.NONE;
     HostSpec host = new HostReader(yaml, fields, network).read(entries);
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
@@ -240,7 +246,7 @@ public final class ClusterReader {
             host,
             pools,
             EndpointSpec.NONE,
-            CloudProvider.NONE));
+            cloud));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

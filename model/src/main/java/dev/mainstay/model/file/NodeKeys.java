@@ -4,6 +4,7 @@ import static dev.mainstay.model.file.Key.key;
 
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeMarks;
+import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.RuntimeSpec;
@@ -45,6 +46,13 @@ final class NodeKeys {
               .equals(all.taints());
       return new NodeMarks(
           labels, without(all.annotations(), inherited.annotations()), isEnough ? added : taints);
+    }
+
+    /** Its own settings, without the field that is stored as the key {@code providerID}. */
+    NodeSettings ownSettings() {
+      Map<String, Object> kubelet = new HashMap<>(node.settings().kubelet());
+      node.providerId().ifPresent(_ -> kubelet.remove(NodeSpec.PROVIDER_ID));
+      return new NodeSettings(kubelet, node.settings().containerd(), node.settings().host());
     }
 
     private static Map<String, String> without(
@@ -165,15 +173,50 @@ final class NodeKeys {
                       + "pools:\n"
                       + "  large: {kubelet: {maxPods: 200}}")
               .onChange("The node gets the settings of its new pool. It is not drained.")
-              .storedAs(member -> member.node().pool()));
+              .storedAs(member -> member.node().pool()),
+          key(
+                  NodeSpec.PROVIDER_ID,
+                  Type.matching("text without spaces", "^\\S+$"),
+                  "The ID of the node's machine at the [cloud"
+                      + " provider](../tasks/cloud-provider.md), in the format that the provider's"
+                      + " controller expects. The kubelet registers the Node with this ID.")
+              .defaultRule("The cloud controller manager sets the ID, if there is one.")
+              .example("masters:\n  m1: {address: 192.0.2.11, providerID: \"example://42\"}")
+              .onChange(
+                  "Mainstay adds the ID to a Node that has none. Kubernetes does not allow an ID to"
+                      + " change, so `mainstay apply` refuses a different one unless you replace"
+                      + " the node.")
+              .storedAs(member -> member.node().providerId()));
 
   static final List<Key<Member>> NODE =
       Stream.concat(
               BASIC.stream(),
               OverrideKeys.<Member>of(
-                  "masters:\n  m1: {address: 192.0.2.11, %s}", member -> member.node().settings())
+                  "masters:\n  m1: {address: 192.0.2.11, %s}", Member::ownSettings)
                   .stream())
           .toList();
+
+  /** The stored configuration contains the nodes themselves, so these keys are only read. */
+  static final List<Key<String>> FILE =
+      List.of(
+          key(
+                  "from",
+                  Type.PATH,
+                  "A JSON or YAML file with the nodes, such as the output of `terraform output"
+                      + " -json`.")
+              .required()
+              .notStored(),
+          key(
+                  "output",
+                  Type.STRING,
+                  "The Terraform output or top-level key of the file that has the nodes.")
+              .notStored());
+
+  private static final String FROM_FILE =
+      "\n\n"
+          + "To [read the nodes from a file](../tasks/terraform.md), such as the output of"
+          + " `terraform output -json`, write `{from: FILE}` or `{from: FILE, output: NAME}`"
+          + " instead.";
 
   private static final Type NODES =
       Type.mapOf(
@@ -184,9 +227,10 @@ final class NodeKeys {
   static final Key<ClusterSpec> MASTERS =
       key(
               "masters",
-              NODES.with("minProperties", 1),
+              orFile(NODES.with("minProperties", 1)),
               "The control plane nodes, usually one, three or five. `NAME: ADDRESS` is short for"
-                  + " `NAME: {address: ADDRESS}`.")
+                  + " `NAME: {address: ADDRESS}`."
+                  + FROM_FILE)
           .required()
           .elsewhereCalled(
               "controlplane",
@@ -202,13 +246,35 @@ final class NodeKeys {
           .storedAs(spec -> write(spec.masters(), spec));
 
   static final Key<ClusterSpec> WORKERS =
-      key("workers", NODES, "The worker nodes.")
+      key("workers", orFile(NODES), "The worker nodes." + FROM_FILE)
           .elsewhereCalled("agents", "staticworkers", "workernodes", "kubenode")
           .example("workers:\n  w1: 192.0.2.21\n  w2: {address: 192.0.2.22, labels: {zone: a}}")
           .onChange(JOIN_OR_LEAVE)
           .storedAs(spec -> write(spec.workers(), spec));
 
+  static final Key<ClusterSpec> CLOUD_PROVIDER =
+      key(
+              "cloudProvider",
+              Type.choice(List.of("none", "external")),
+              "With `external`, a [cloud controller manager](../tasks/cloud-provider.md)"
+                  + " initializes each node before the node accepts pods. List that controller"
+                  + " under `addons`.")
+          .byDefault("none")
+          .elsewhereCalled("cloud", "externalcloudprovider", "cloudcontrollermanager")
+          .example("cloudProvider: external")
+          .onChange(
+              "Mainstay restarts the kubelets in turn, and pods keep running. After a change to"
+                  + " `external`, the controller initializes the existing nodes, which stay"
+                  + " schedulable.")
+          .storedAs(spec -> spec.cloudProvider().word());
+
   private NodeKeys() {}
+
+  private static Type orFile(Type nodes) {
+    Type either = Type.either(Type.mapping(FILE), nodes);
+    return new Type(
+        nodes.words() + "; or `{from: FILE}`", either.schema(), either.keys(), either.pathToKeys());
+  }
 
   private static Map<String, Object> write(List<NodeSpec> nodes, ClusterSpec cluster) {
     Map<String, Object> entries = new LinkedHashMap<>();

@@ -3,8 +3,10 @@ package dev.mainstay.model.file;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.Domain;
+import dev.mainstay.model.HostSpec;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SshSpec;
@@ -29,6 +31,7 @@ final class NodesReader {
 
   private final YamlFile yaml;
   private final SshReader sshReader;
+  private final NodeFiles nodeFiles;
   private final NamedAddresses named;
   private final Map<NodeName, Value> values;
   private final Map<NodeName, Section> sections = new HashMap<>();
@@ -46,12 +49,14 @@ final class NodesReader {
       Map<NodeName, Value> values) {
     this.yaml = yaml;
     this.sshReader = new SshReader(yaml, path);
+    this.nodeFiles = new NodeFiles(yaml, path);
     this.named = named;
     this.values = values;
   }
 
-  /** The nodes of the file whose top level has {@code entries}. */
-  List<NodeSpec> read(Section entries) {
+  /** The nodes of the file whose top level is {@code top}, including those in node files. */
+  List<NodeSpec> read(Section top) {
+    Section entries = nodeFiles.expand(top);
     SshSpec ssh = sshReader.ofCluster(entries);
     boolean ipv6 = usesIpv6(entries);
     List<NodeSpec> nodes = new ArrayList<>();
@@ -147,6 +152,47 @@ final class NodesReader {
   /** The entries of a node that {@link #read} has returned. */
   Section entriesOf(NodeSpec node) {
     return Objects.requireNonNull(sections.get(node.name()));
+  }
+
+  /** {@code nodes} with the key {@code providerID} among their kubelet settings. */
+  List<NodeSpec> withProviderIds(List<NodeSpec> nodes) {
+    Map<String, NodeName> owners = new HashMap<>();
+    return nodes.stream().map(node -> withProviderId(node, owners)).toList();
+  }
+
+  private NodeSpec withProviderId(NodeSpec node, Map<String, NodeName> owners) {
+    Section entries = entriesOf(node);
+    Optional<String> id = entries.text(NodeSpec.PROVIDER_ID);
+    if (id.isEmpty()) {
+      return node;
+    }
+    Value at = entries.get(NodeSpec.PROVIDER_ID).orElseThrow();
+    if (node.providerId().isPresent() && !node.providerId().equals(id)) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          at,
+          "differs from kubelet.providerID of the same node",
+          "Remove one of the two keys.");
+    }
+    NodeName other = owners.putIfAbsent(id.get(), node.name());
+    if (other != null) {
+      yaml.error(
+          ClusterFileError.DUPLICATE_NODE,
+          at,
+          id.get() + " is already the provider ID of " + other,
+          "Use a separate machine for every node.");
+    }
+    NodeSettings added =
+        new NodeSettings(
+            Map.of(NodeSpec.PROVIDER_ID, id.get()), NodeSettings.NONE.containerd(), HostSpec.NONE);
+    return new NodeSpec(
+        node.name(),
+        node.role(),
+        node.address(),
+        node.ssh(),
+        node.marks(),
+        node.pool(),
+        node.settings().overriddenBy(added));
   }
 
   /** Whether the nodes use IPv6: by their IP addresses, else by the pod network, else by DNS. */

@@ -62,6 +62,13 @@ final class Section {
         name + " is not one of the declared keys " + Key.names(keys));
   }
 
+  /** This section with another value for the key {@code name}. */
+  Section with(String name, Value value) {
+    Map<String, Value> changed = new LinkedHashMap<>(entries);
+    changed.put(key(name).name(), value);
+    return new Section(yaml, keys, changed);
+  }
+
   boolean isEmpty() {
     return entries.isEmpty();
   }

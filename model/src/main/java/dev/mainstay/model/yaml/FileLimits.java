@@ -30,7 +30,7 @@ public final class FileLimits implements Parser {
 
   public static final String TOO_LARGE =
       "the file exceeds the size limit of 4 MiB for a cluster file";
-  static final String TOO_MANY_NODES =
+  public static final String TOO_MANY_NODES =
       "the file exceeds the limit of " + MAX_NODES + " nodes for a cluster";
 
   /** A limit was exceeded at {@code mark}. */

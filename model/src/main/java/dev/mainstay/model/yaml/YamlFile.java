@@ -122,6 +122,11 @@ public final class YamlFile {
     }
   }
 
+  /** Adds a problem of another file that this one refers to. */
+  public void add(Problem problem) {
+    problems.add(problem);
+  }
+
   public void error(ErrorCode code, Value at, String what, CharSequence advice) {
     problems.add(Problem.error(code, where(at.node()), said(at.path(), what), advice));
   }
@@ -145,13 +150,21 @@ public final class YamlFile {
   }
 
   private String where(Optional<Mark> at) {
-    return at.map(mark -> name + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1))
+    return at.map(
+            mark -> mark.getName() + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1))
         .orElse(name);
   }
 
-  /** {@code problems} sorted by line and column. */
+  /** {@code problems} sorted by file, line and column. */
   public static List<Problem> inLineOrder(List<Problem> problems) {
-    return problems.stream().sorted(Comparator.comparingLong(YamlFile::position)).toList();
+    return problems.stream()
+        .sorted(Comparator.comparing(YamlFile::file).thenComparingLong(YamlFile::position))
+        .toList();
+  }
+
+  private static String file(Problem problem) {
+    Matcher at = POSITION.matcher(problem.where());
+    return at.find() ? problem.where().substring(0, at.start()) : "";
   }
 
   private static long position(Problem problem) {
