@@ -88,6 +88,8 @@ final class ScriptsTest {
           "provision/sync-time", // writes into a file of its own, and takes it away
           "access/sign-user",
           "addons/edits",
+"addons/initialized-nodes",
+"certificates/cloud-names",
           "certificates/approve-requests", // changes the cluster, not the host
           "certificates/recovery-tokens",
           "certificates/serving-requests",

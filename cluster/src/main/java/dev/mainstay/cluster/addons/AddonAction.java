@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons;
 
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.cluster.plan.Action;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,13 @@ public sealed interface AddonAction extends Action.OfAddons {
    * @param timeout how long to wait for a second schedulable node
    */
   record SpreadDns(Duration timeout) implements AddonAction {}
+
+  /** Waits until the cloud controller manager has initialized {@code nodes}. */
+  record AwaitCloudController(List<NodeSpec> nodes) implements AddonAction {
+    public AwaitCloudController {
+      nodes = List.copyOf(nodes);
+    }
+  }
 
   /** Changes labels, annotations and taints of nodes, in the format of {@code mark-nodes.sh}. */
   record MarkNodes(List<String> changes) implements AddonAction {}

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
@@ -70,7 +71,7 @@ final class MarkNodes {
         former.isPresent() || isReplaced(facts, node)
             ? ofNewMachine(node)
             : known.map(KubeNode::marks).orElse(NodeMarks.NONE);
-    NodeMarks wanted = former.map(marks -> withCarried(node, marks)).orElse(node.marks());
+    NodeMarks wanted = former.map(marks -> withCarried(spec, node, marks)).orElse(node.marks());
     NodeMarks old =
         before.flatMap(file -> file.node(node.name())).map(NodeSpec::marks).orElse(NodeMarks.NONE);
     List<String> changes = new ArrayList<>();
@@ -81,7 +82,20 @@ final class MarkNodes {
         name,
         pairs(wanted.annotations(), has.annotations(), old.annotations()));
     add(changes, "taint", name, taints(node, wanted, has, old));
+    known.filter(_ -> !isReplaced(facts, node)).ifPresent(seen -> addCloudChanges(changes, spec, facts, node, seen));
     return changes;
+  }
+
+  /** A kubelet sets the provider ID and the taint only when it registers its Node. */
+  private static void addCloudChanges(List<String> changes, ClusterSpec spec, ClusterFacts facts, NodeSpec node, KubeNode seen) {
+    KubernetesName name = spec.kubernetesName(node);
+    if (seen.providerId().isEmpty()) {
+      add(changes, "provider-id", name, node.providerId().stream().toList());
+    }
+    if (CloudNodes.isSwitched(spec, facts) && CloudNodes.areUsed(spec) != CloudNodes.isUninitialized(seen)) {
+      // the controller ignores the effect, and this one keeps the node schedulable
+      add(changes, "taint", name, List.of(CloudNodes.TAINT + (CloudNodes.areUsed(spec) ? "=true:PreferNoSchedule" : "-")));
+    }
   }
 
   /** It joins with the taints of the file, or with those of its role. */
@@ -145,20 +159,22 @@ final class MarkNodes {
   }
 
   /** What the file says of {@code node}, with what others than Mainstay put on its machine. */
-  private static NodeMarks withCarried(NodeSpec node, NodeMarks replaced) {
+  private static NodeMarks withCarried(ClusterSpec spec, NodeSpec node, NodeMarks replaced) {
     NodeMarks wanted = node.marks();
     Map<String, String> labels = new HashMap<>();
     replaced
         .labels()
         .forEach((key, value) -> {
-          if (!NOT_CARRIED.contains(key) && !key.startsWith("beta.kubernetes.io/")) {
+          // the cloud controller sets the location of the new machine
+ boolean isLocation = CloudNodes.areUsed(spec) && key.matches("(topology|failure-domain)[.].*");
+ if (!NOT_CARRIED.contains(key) && !key.startsWith("beta.kubernetes.io/") && !isLocation) {
             labels.put(key, value);
           }
         });
     labels.putAll(wanted.labels());
     List<String> taints =
         replaced.taints().orElse(List.of()).stream()
-            .filter(taint -> !taint.startsWith("node.kubernetes.io/"))
+            .filter(taint -> !taint.matches("node[.](cloudprovider[.])?kubernetes[.]io/.*"))
             .toList();
     return new NodeMarks(
         labels,

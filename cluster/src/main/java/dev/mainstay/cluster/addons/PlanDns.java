@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.addons.PlanAddons.Surroundings;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  * Plans the changes to CoreDNS: its forwarding, the {@code dns} key and the placement of its pods.
  */
 public final class PlanDns {
-  /** The phase that follows the installation of a pod network by an add-on. */
+  /** The phase that follows the installation of a pod network or a cloud controller. */
   public static final String AFTER_NETWORK = "cluster/dns";
 
   private static final String SPREAD =
@@ -97,8 +98,7 @@ public final class PlanDns {
     Set<String> after = new HashSet<>(around.founded());
     forwarding.ifPresent(after::add);
     network.ifPresent(after::add);
-    boolean staysUnready =
-        MissingNetwork.isAbsent(spec, facts)
+    boolean staysUnready = awaitsAddons()
             || facts
                 .api()
                 .map(api -> MissingNetwork.awaitsServiceProxy(spec, api))
@@ -119,7 +119,7 @@ public final class PlanDns {
    */
   Optional<String> spread(
       Surroundings around, Optional<String> network, Optional<String> settings) {
-    if (MissingNetwork.isAbsent(spec, facts) || hasOnePod()) {
+    if (awaitsAddons() || hasOnePod()) {
       return Optional.empty();
     }
     return spreadsDnsAfter(around, network, settings.isPresent())
@@ -132,10 +132,9 @@ public final class PlanDns {
                 new AddonAction.SpreadDns(VerifyCluster.LIMIT)));
   }
 
-  /** Spreads the pods after all earlier steps, if one of those may install the pod network. */
+  /** Spreads the pods after all earlier steps, if those may install what the pods wait for. */
   public void spreadAfterNetwork() {
-    if (MissingNetwork.isAbsent(spec, facts)
-        && MissingNetwork.mayComeWithAddons(spec)
+    if (awaitsAddons() && MissingNetwork.mayComeWithAddons(spec) && CloudNodes.problem(spec, facts).isEmpty()
         && spec.nodes().size() > 1
         && !hasOnePod()
         && !draft.ids().isEmpty()) {
@@ -150,6 +149,11 @@ public final class PlanDns {
               draft.ids(),
               new AddonAction.SpreadDns(NETWORK_START)));
     }
+  }
+
+  /** Whether no node can run CoreDNS before the add-ons are installed. */
+  private boolean awaitsAddons() {
+    return MissingNetwork.isAbsent(spec, facts) || CloudNodes.haveNoController(spec, facts);
   }
 
   private boolean hasOnePod() {

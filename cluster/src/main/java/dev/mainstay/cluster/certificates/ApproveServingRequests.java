@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.certificates;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
@@ -49,13 +50,14 @@ final class ApproveServingRequests {
     Map<NodeName, String> objections = new HashMap<>();
     boolean approvedAny = false;
     while (true) {
-      Optional<Integer> approved = approveOnce(action.requests(), objections);
+      ServingRequests requests = CloudNodes.areUsed(spec) ? action.requests().with(cloudNames()) : action.requests();
+ Optional<Integer> approved = approveOnce(requests, objections);
       approvedAny |= approved.orElse(0) > 0;
       waiting =
           FanOut.map(
                   waiting,
                   WINDOW,
-                  node -> Optional.of(node).filter(_ -> !isServed(action.requests(), node)))
+                  node -> Optional.of(node).filter(_ -> !isServed(requests, node)))
               .stream()
               .flatMap(Optional::stream)
               .toList();
@@ -79,6 +81,21 @@ final class ApproveServingRequests {
       progress.at(state);
       Thread.sleep(PAUSE);
     }
+  }
+
+  /** From the first master that responds. They can change while the step runs. */
+  private CloudNames cloudNames() throws InterruptedException {
+    for (NodeSpec master : spec.masters()) {
+      try {
+        Output output = remote.look(master, CloudNames.SCRIPT, List.of(), DEADLINE);
+        if (output.isSuccess()) {
+          return CloudNames.parse(output.stdout());
+        }
+      } catch (Failure.Unreachable unreachable) {
+        // any other master can do it
+      }
+    }
+    return CloudNames.NONE;
   }
 
   /** How many requests the first master that responds has approved; empty if none responds. */

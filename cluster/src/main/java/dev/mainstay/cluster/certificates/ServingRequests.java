@@ -36,13 +36,25 @@ public final class ServingRequests {
   private final Map<String, NodeSpec> nodesByUser = new HashMap<>();
   private final Set<Address> nodeAddresses = new HashSet<>();
 
+  private final CloudNames cloud;
+
   public ServingRequests(ClusterSpec spec, ClusterFacts facts) {
+    this(spec, facts, CloudNames.NONE);
+  }
+
+  private ServingRequests(ClusterSpec spec, ClusterFacts facts, CloudNames cloud) {
+    this.cloud = cloud;
     this.spec = spec;
     this.facts = facts;
     for (NodeSpec node : spec.nodes()) {
       nodesByUser.put("system:node:" + spec.kubernetesName(node), node);
       nodeAddresses.add(node.address());
     }
+  }
+
+  /** The same rules, which also accept the names that a cloud controller manager has added. */
+  ServingRequests with(CloudNames names) {
+    return new ServingRequests(spec, facts, names);
   }
 
   /** Whether the cluster file lets kubelets request their serving certificates. */
@@ -105,15 +117,14 @@ public final class ServingRequests {
   }
 
   private boolean belongsTo(NodeSpec node, String name) {
-    return name.equals("DNS:" + spec.dnsName(node))
-        || address(name).filter(address -> owns(node, address)).isPresent();
+    boolean isFromCloud = cloud.belongsTo(spec.kubernetesName(node), name);
+  return address(name).map(address -> owns(node, address, isFromCloud)).orElse(isFromCloud || name.equals("DNS:" + spec.dnsName(node)));
   }
 
   /** Besides its address in the file a node may have one of another IP family, or behind NAT. */
-  private boolean owns(NodeSpec node, Address address) {
+  private boolean owns(NodeSpec node, Address address, boolean isFromCloud) {
     return address.equals(node.address())
-        || (isLocal(node, address)
-            && !nodeAddresses.contains(address)
+        || ((isFromCloud || isLocal(node, address)) && !nodeAddresses.contains(address)
             && !address.value().matches("127[.].*|::1")
             // kube-proxy in IPVS mode puts the addresses of Services on every host
             && !spec.network().services().contains(address)
@@ -127,17 +138,24 @@ public final class ServingRequests {
         .isPresent();
   }
 
-  /** Whether {@code node}'s kubelet has a valid certificate from the cluster for its address. */
+  /** Whether {@code node}'s kubelet has a valid certificate from the cluster for its addresses. */
   boolean isServed(NodeSpec node, HostCertificates certificates, Instant now) {
     return certificates
         .signedKubeletServer()
-        .filter(certificate -> !certificate.hasEnded(now))
+        .filter(certificate -> !certificate.hasEnded(now) && hasCloudNames(node, certificate))
         .filter(certificate ->
             // behind NAT the kubelet does not know the address in the file
             !isLocal(node, node.address())
                 || certificate.names().stream()
                     .anyMatch(name -> address(name).equals(Optional.of(node.address()))))
         .isPresent();
+  }
+
+  /** Also true if one of them is not acceptable, because no such certificate will be issued then. */
+  private boolean hasCloudNames(NodeSpec node, Certificate certificate) {
+    List<String> listed = cloud.of(spec.kubernetesName(node));
+    return !listed.stream().allMatch(name -> belongsTo(node, name))
+        || certificate.names().stream().map(CloudNames::normalized).toList().containsAll(listed);
   }
 
   private static Optional<Address> address(String name) {

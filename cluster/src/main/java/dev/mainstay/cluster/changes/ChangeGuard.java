@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.changes;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateError;
@@ -89,7 +90,8 @@ final class ChangeGuard {
     LastingSettings.refuseSuddenEncryption(spec, facts);
     facts.api().ifPresent(this::refuseOtherMachines);
     refuseDoubled();
-    refuseLostMasters();
+ CloudNodes.refuseOtherProviderIds(spec, facts);
+ refuseLostMasters();
   }
 
   /** kubeadm would write a controller manager manifest that cannot work with two CAs. */

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.changes;
 
+import dev.mainstay.cluster.addons.PlanCloud;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.PlanAddons;
 import dev.mainstay.cluster.addons.PlanDns;
@@ -441,6 +442,16 @@ final class FeaturePlans {
 
   void changeCharts(Dependencies unused) {
     extras.charts().addTo(draft, draft.ids());
+  }
+
+  /** The controller may add addresses to a Node, whose kubelet then requests another certificate. */
+  void awaitCloudController(Dependencies unused) {
+    List<NodeSpec> nodes = PlanCloud.awaitedNodes(spec, facts);
+    if (!nodes.isEmpty()) {
+      String initialized = draft.add(PlanCloud.PHASE, PlanCloud.step(nodes, draft.ids()));
+      FindServingRequests.forCloudAddresses(PlanCloud.PHASE, spec, facts, nodes)
+          .ifPresent(step -> draft.add(PlanCloud.PHASE, step.alsoAfter(Set.of(initialized))));
+    }
   }
 
   void spreadDnsAfterNetwork(Dependencies unused) {

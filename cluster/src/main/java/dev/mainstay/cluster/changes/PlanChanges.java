@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.changes;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
@@ -342,7 +343,8 @@ public final class PlanChanges {
     warnings.addAll(found.notes());
     StoredFormat.problem(facts).ifPresent(warnings::add);
     MissingNetwork.problem(spec, facts).map(Problem::asWarning).ifPresent(warnings::add);
-    warnings.addAll(BundleUpdates.warnings(bundle, spec.delivery().upstream()));
+    CloudNodes.problem(spec, facts).map(Problem::asWarning).ifPresent(warnings::add);
+ warnings.addAll(BundleUpdates.warnings(bundle, spec.delivery().upstream()));
     for (NodeSpec node : spec.nodes()) {
       facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand(spec)));
     }

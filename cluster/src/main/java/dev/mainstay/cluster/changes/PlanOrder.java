@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.changes;
 
+import dev.mainstay.cluster.addons.PlanCloud;
 import static dev.mainstay.cluster.changes.Milestone.API_AVAILABLE;
 import static dev.mainstay.cluster.changes.Milestone.CERTIFICATES_RENEWED;
 import static dev.mainstay.cluster.changes.Milestone.HOSTS_PREPARED;
@@ -160,7 +161,8 @@ final class PlanOrder {
           task(FeaturePlans::changeCharts)
               .phase(PlanCharts.REMOVE, "remove add-ons")
               .phase(PlanCharts.INSTALL, "install and upgrade add-ons, one at a time"),
-          task(FeaturePlans::spreadDnsAfterNetwork)
+          task(FeaturePlans::awaitCloudController).phase(PlanCloud.PHASE, PlanCloud.TITLE),
+ task(FeaturePlans::spreadDnsAfterNetwork)
               .phase(PlanDns.AFTER_NETWORK, "spread the CoreDNS pods"),
           task(FeaturePlans::verifyCluster).phase(VerifyCluster.ID, VerifyCluster.TITLE));
 

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.charts;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.LiveObjects;
@@ -107,12 +108,12 @@ public final class FindChartChanges {
         }
       }
     }
-    return new PlanCharts(
-        removals,
-        installs,
+    List<Step<Action>> possible =
+   !CloudNodes.haveNoController(spec, facts) ? installs
+   : CloudNodes.expectsController(spec) ? ControllerFirst.reorder(installs) : ControllerFirst.withoutBuiltIns(installs);
+ return new PlanCharts(removals, possible,
         wanted.stream().map(WantedRelease::contentDigest).toList(),
-        warnings,
-        true);
+        warnings, possible.size() == installs.size());
   }
 
   private List<WantedRelease> load() throws InterruptedException {

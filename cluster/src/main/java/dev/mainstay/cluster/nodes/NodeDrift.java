@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.StaticPodState;
@@ -201,9 +202,8 @@ public record NodeDrift(
       // behind address translation kubelet reports an address that nobody logs in to
       api.flatMap(seen -> seen.node(spec.kubernetesName(node)))
           .ifPresent(seen -> {
-            known.add(seen.internalIp());
-            // the pods' network says its own once, when its pod begins; another machine may have
-            known.add(seen.flannelIp());
+            // flannel reports its address only when its pod starts
+  Stream.of(seen.internalIp(), seen.flannelIp()).filter(address -> !CloudNodes.mayReport(spec, host, address)).forEach(known::add);
           });
     }
     if (bindings.settled().isEmpty()) {

@@ -195,7 +195,7 @@ final class ClusterAnswers {
                   .valueStream()
                   .anyMatch(its ->
                       its.path("status").asString("").equals("False")
-                          && its.path("message").asString("").contains("NetworkPluginNotReady"))));
+                          && its.path("message").asString("").contains("NetworkPluginNotReady")), node.at("/spec/providerID").asString("")));
     }
     return List.copyOf(nodes);
   }

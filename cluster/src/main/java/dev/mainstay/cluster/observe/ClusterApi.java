@@ -107,9 +107,9 @@ public record ClusterApi(
    * @param marks its labels, annotations and taints
    * @param podNetworks its pod CIDRs, one for each IP family
    * @param awaitsNetwork whether its kubelet runs and reports that no pod network is installed
+   * @param providerId the ID of its machine at the cloud provider; empty if it has none
    */
-  public record KubeNode(
-      String name,
+  public record KubeNode(String name,
       boolean ready,
       String kubelet,
       String internalIp,
@@ -118,8 +118,8 @@ public record ClusterApi(
       boolean drained,
       NodeMarks marks,
       List<String> podNetworks,
-      boolean awaitsNetwork) {
-    /** A node whose kubelet does not report a missing pod network. */
+      boolean awaitsNetwork, String providerId) {
+ /** A node without a provider ID, whose kubelet does not report a missing pod network. */
     public KubeNode(
         String name,
         boolean ready,
@@ -139,8 +139,7 @@ public record ClusterApi(
           flannelIp,
           drained,
           marks,
-          podNetworks,
-          false);
+          podNetworks, false, "");
     }
 
     /** A node without pods. */

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.provision;
 
+import dev.mainstay.cluster.observe.CloudNodes;
+import dev.mainstay.model.Networks;
 import dev.mainstay.cluster.bucket.BucketAccess;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.hosts.HostFacts;
@@ -33,6 +35,7 @@ import java.util.TreeMap;
 public final class HostFiles {
   private static final String HEAL_HOSTS = "/etc/mainstay/heal-hosts.sh";
   private static final String IPV6 = "/etc/mainstay/ipv6.sh";
+ private static final String NODE_IP = "/etc/mainstay/node-ip.sh";
   // the last name of its folder wins
   private static final String CLOUD_INIT = "/etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg";
 
@@ -124,7 +127,12 @@ public final class HostFiles {
     files.add(containerdUnit());
     files.addAll(containerdProxy(spec, facts));
     files.add(keepingPrivateMode(kubeletUnit(), facts));
-    files.add(keepingPrivateMode(kubeletDropIn(spec.network()), facts));
+    files.add(keepingPrivateMode(kubeletDropIn(spec), facts));
+    if (CloudNodes.areUsed(spec)) {
+      files.add(new HostFile(NODE_IP, "755", Scripts.onHost("provision/node-ip")));
+    } else if (facts.installed().files().containsKey(NODE_IP)) {
+      files.add(HostFile.absent(NODE_IP));
+    }
     if (spec.network().pods().of(true).isPresent()) {
       files.add(new HostFile(IPV6, "755", Scripts.onHost("provision/ipv6")));
     }
@@ -356,14 +364,12 @@ public final class HostFiles {
             .replace("TOOLS", TOOLS));
   }
 
-  private static HostFile kubeletDropIn(NetworkSpec network) {
-    String ipv6 =
-        """
-        ExecStartPre=-/bin/bash %s%s
-        EnvironmentFile=-/run/mainstay/node-ip.env
-        """
-            .formatted(IPV6, network.pods().isDualStack() ? " dual-stack" : "");
-    boolean hasIpv6 = network.pods().of(true).isPresent();
+  private static HostFile kubeletDropIn(ClusterSpec spec) {
+    Networks pods = spec.network().pods();
+    boolean isCloud = CloudNodes.areUsed(spec);
+    String scripts =
+        (pods.of(true).isPresent() ? "ExecStartPre=-/bin/bash " + IPV6 + (pods.isDualStack() ? " dual-stack\n" : "\n") : "")
+            + (isCloud ? "ExecStartPre=-/bin/bash " + NODE_IP + "\n" : "");
     // as kubeadm's own packages have it
     return new HostFile(
         KUBELET_DROP_IN,
@@ -377,8 +383,7 @@ public final class HostFiles {
         IPV6ExecStart=
         ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGSNODE_IP $KUBELET_EXTRA_ARGS
         """
-            .replace("IPV6", hasIpv6 ? ipv6 : "")
-            .replace("NODE_IP", hasIpv6 ? " $KUBELET_NODE_IP" : ""));
+            .replace("IPV6", scripts.isEmpty() ? "" : scripts + "EnvironmentFile=-/run/mainstay/node-ip.env\n").replace("NODE_IP", (scripts.isEmpty() ? "" : " $KUBELET_NODE_IP") + (isCloud ? " --cloud-provider=external" : "")));
   }
 
   private static HostFile hostsUnit(NetworkSpec network) {

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateError;
@@ -118,7 +119,8 @@ public final class AssessStatus {
                 .filter(lack -> !doubled.contains(lack.where()))
                 .forEach(problems::add));
     facts.api().flatMap(_ -> MissingNetwork.problem(spec, facts)).ifPresent(problems::add);
-    StoredFormat.problem(facts).map(Problem::asWarning).ifPresent(problems::add);
+    facts.api().flatMap(_ -> CloudNodes.problem(spec, facts)).ifPresent(problems::add);
+ StoredFormat.problem(facts).map(Problem::asWarning).ifPresent(problems::add);
     if (facts.api().map(ClusterApi::full).orElse(false)) {
       problems.add(EtcdMembers.FULL);
     }
@@ -182,7 +184,10 @@ public final class AssessStatus {
   }
 
   private static Problem problem(ClusterHealth.Lack lack, ClusterApi.Dns dns) {
-    if (lack.where().equals("coredns") && !dns.trouble().isBlank()) {
+    if (lack.what().equals(ClusterHealth.UNINITIALIZED)) {
+ return Problem.error(ObservationError.NODE_UNINITIALIZED, lack.where(), lack.what(), CloudNodes.ADVICE);
+ }
+ if (lack.where().equals("coredns") && !dns.trouble().isBlank()) {
       return Problem.error(
           StatusError.COREDNS_CRASHING,
           lack.where(),

@@ -1,4 +1,5 @@
-# Changes labels, annotations and taints of nodes. Each change is "label|annotate|taint NODE KEY=VALUE|KEY- ... --".
+# Changes labels, annotations and taints of nodes. Each change is "label|annotate|taint NODE KEY=VALUE|KEY- ... --", or
+# "provider-id NODE ID --".
 # Needs: clients
 change=()
 for argument in "$@"; do
@@ -6,6 +7,11 @@ for argument in "$@"; do
     change+=("$argument")
     continue
   fi
-  kubectl_here --request-timeout 20s "${change[0]}" node "${change[1]}" --overwrite "${change[@]:2}" > /dev/null
+  if [ "${change[0]}" = provider-id ]; then
+    quoted=$(sed 's/["\\]/\\&/g' <<< "${change[2]}")
+    kubectl_here --request-timeout 20s patch node "${change[1]}" --type merge -p "{\"spec\": {\"providerID\": \"$quoted\"}}" > /dev/null
+  else
+    kubectl_here --request-timeout 20s "${change[0]}" node "${change[1]}" --overwrite "${change[@]:2}" > /dev/null
+  fi
   change=()
 done

@@ -136,7 +136,7 @@ until_true() {
 lease_is_gone() { forget_lease; [ -z "$lease" ]; }
 # /readyz may be ok before the apiserver knows who may do what
 knows_roles() { kubectl --kubeconfig /etc/kubernetes/scheduler.conf --server https://127.0.0.1:6443 --request-timeout 3s get --raw '/api/v1/nodes?limit=1' > /dev/null 2>&1; }
-has_address() { ! is_local "$address" || has_node_address "$name" "$address" kubectl_here; }
+has_address() { ! is_local "$address" || has_moved_to "$name" "$address" kubectl_here; }
 # A controller-manager opens most of what its flags name only when it leads. So one must be seen to keep the lease: where none with the
 # new flags does, the last master keeps its old ones, and the cluster a controller-manager.
 lease_before=

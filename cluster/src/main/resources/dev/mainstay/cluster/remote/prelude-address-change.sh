@@ -36,3 +36,13 @@ use_node_ip() {
     if cmp -s $flags $flags.mainstay-new; then rm -f $flags.mainstay-new; else replace_file $flags; fi
   done
 }
+
+# Whether the Node $1 has its new address $2 by now. $3: the kubectl to use. With a cloud provider, the kubelet sets the addresses of its
+# Node only if there are none, and the controller updates them only every five minutes. Outdated ones are therefore removed.
+has_moved_to() {
+  ! has_node_address "$@" || return 0
+  [ ! -e /etc/mainstay/node-ip.sh ] ||
+    [ -z "$("$3" --request-timeout 3s get node "$1" -o 'jsonpath={.status.addresses}' 2> /dev/null | grep -vF "\"$2\"")" ] ||
+    "$3" --request-timeout 3s patch node "$1" --subresource status --type merge -p '{"status": {"addresses": null}}' > /dev/null 2>&1 || true
+  return 1
+}

@@ -7,6 +7,6 @@ local_addresses() { ip -o address show | awk '{print $4}' | cut -d/ -f1; }
 # Whether the API lists $2 as an address of node $1. $3: the kubectl to use.
 has_node_address() {
   local all
-  all=$("$3" --request-timeout 3s get node "$1" -o 'jsonpath={.status.addresses[?(@.type=="InternalIP")].address}' 2> /dev/null) || return 1
+  all=$("$3" --request-timeout 3s get node "$1" -o 'jsonpath={.status.addresses[*].address}' 2> /dev/null) || return 1
   case " $all " in *" $2 "*) ;; *) return 1 ;; esac
 }

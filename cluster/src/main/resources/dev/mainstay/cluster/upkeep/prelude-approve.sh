@@ -1,5 +1,5 @@
 # The part of automatic renewal that masters do for all kubelets. Every master does it, because the steps are idempotent.
-# Needs: certificates/recovery-token clients node-names upkeep/requests
+# Needs: certificates/recovery-token certificates/reported clients node-names upkeep/requests
 recovery_group=system:bootstrappers:mainstay:recovery
 call_api() { kubectl_here --request-timeout 20s "$@"; }
 # Prints "NAME MACHINE-ID" for each Node whose kubelet has not renewed its lease for a minute.
@@ -46,7 +46,7 @@ approve_requests() {
     base64 -d <<< "$request" > $file
     if [ "$signer" = kubernetes.io/kubelet-serving ] && [[ $user =~ ^\"system:node:([a-z0-9.-]+)\"$ ]]; then
       node=${BASH_REMATCH[1]}
-      [ -n "$reported" ] || reported=$(call_api get nodes -o go-template='{{range .items}}{{$node := .metadata.name}}{{range .status.addresses}}{{printf "%s %q\n" $node .address}}{{end}}{{end}}' | tr -d '"')
+      [ -n "$reported" ] || reported=$(reported_addresses)
       objection=$(serving_objection $file "$node" "$reported" "$@")
     elif [ "$signer" = kubernetes.io/kube-apiserver-client-kubelet ] && [[ $user =~ ^\"system:bootstrap:([a-z0-9]{6})\"$ ]]; then
       node=${node_of_token[${BASH_REMATCH[1]}]:-}

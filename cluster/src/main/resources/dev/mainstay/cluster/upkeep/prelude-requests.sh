@@ -65,6 +65,21 @@ is_second_address() {
   )
   [ -n "$own" ]
 }
+# Whether the DNS name with the hexadecimal digits $1 may be one that a cloud controller manager gave to node $2. $3: as above. The class
+# CloudNames applies the same rules.
+is_cloud_name() {
+  local name pattern
+  # Only clusters with a cloud provider have this file.
+  [ -e /etc/mainstay/node-ip.sh ] && [[ $1 =~ ^(2[DE]|3[0-9]|6[1-9A-F]|7[0-9A])+$ ]] || return 1
+  name=$(printf %b "$(sed 's/../\\x&/g' <<< "$1")")
+  [[ ! $name =~ [.]$|(^|[.])(svc|pod)([.]|$) ]] || return 1
+  [ "$(awk -v name="$name" 'NF == 2 && $2 == name {print $1}' <<< "$3" | sort -u)" = "$2" ] || return 1
+  while read -r pattern; do
+    # shellcheck disable=SC2053  # the name may be a wildcard
+    [[ $name != $pattern ]] || return 1
+  done < <(openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -ext subjectAltName | grep -o 'DNS:[^,]*' | cut -c5-)
+}
+
 # serving_objection FILE NODE REPORTED NETWORK...
 # Prints why the request in FILE for a serving certificate must not be approved, or nothing. NODE made the request.
 serving_objection() {
@@ -76,7 +91,7 @@ serving_objection() {
   names=$(requested_names "$file") || { echo "it is malformed"; return 0; }
   while read -r tag value; do
     case $tag in
-      82) [ "${value,,}" != "$(printf %s "$node" | od -An -v -tx1 | tr -d ' \n')" ] || continue ;;
+      82) if [ "${value,,}" = "$(printf %s "$node" | od -An -v -tx1 | tr -d ' \n')" ] || is_cloud_name "$value" "$node" "$1"; then continue; fi ;;
       87) if [ "$value" = "$(address_hex "$address")" ] || is_second_address "$value" "$node" "$@"; then continue; fi ;;
     esac
     echo "it requests a name or address that does not belong to the node"
