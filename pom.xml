@@ -49,6 +49,7 @@
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <jagged.version>1.0.0</jagged.version>
     <jackson.version>3.2.4</jackson.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -172,6 +173,11 @@
         <groupId>com.exceptionfactory.jagged</groupId>
         <artifactId>jagged-x25519</artifactId>
         <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.sshd</groupId>

@@ -160,10 +160,13 @@ final class ArchitectureTest {
           Map.entry("rotation", List.of("certificates", "plan", "observe", "kubeadm", "remote")),
           Map.entry("secrets", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
           Map.entry("policies", List.of("plan", "observe", "hosts", "remote")),
+          Map.entry(
+              "diff", List.of("upgrade", "nodes", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
               List.of(
+                  "diff",
                   "containerd",
                   "preparation",
                   "policies",

@@ -65,10 +65,11 @@ final class AssembledScriptsTest {
           "pods",
           "private-files",
           "reported",
-"restore-paths",
+          "restore-paths",
           "running",
           "runtime",
           "scan",
+          "state",
           "webhooks");
 
   private static final Pattern READ_ONLY_SCRIPTS =
@@ -77,6 +78,7 @@ final class AssembledScriptsTest {
               "|",
               "(changes|observe|status|stored)/.*",
               "access/admin-conf",
+              "diff/read-files",
               "addons/(dns-could-move|edits|initialized-nodes)",
               "certificates/(certificates|cloud-names|master-serves|serving-requests|shared-files)",
               "etcd/(authorities|backups|look|others|read-backup)",

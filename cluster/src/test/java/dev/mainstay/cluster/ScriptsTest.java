@@ -24,6 +24,8 @@ final class ScriptsTest {
   /** What changes nothing on the host that it runs on; all others take the host's step lock. */
   private static final Set<String> WITHOUT_STEP_LOCK =
       Set.of(
+          "diff/kubelet-config",
+          "diff/read-files",
           "drill/follow",
           "charts/dry-run",
           "charts/local-volumes",
@@ -89,8 +91,8 @@ final class ScriptsTest {
           "provision/sync-time", // writes into a file of its own, and takes it away
           "access/sign-user",
           "addons/edits",
-"addons/initialized-nodes",
-"certificates/cloud-names",
+          "addons/initialized-nodes",
+          "certificates/cloud-names",
           "certificates/approve-requests", // changes the cluster, not the host
           "certificates/recovery-tokens",
           "certificates/serving-requests",

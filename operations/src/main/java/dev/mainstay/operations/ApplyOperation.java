@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.provision.CheckBucket;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
@@ -60,6 +61,24 @@ public final class ApplyOperation implements Operation {
     request.options().ensureKnown(cluster.spec());
     try (Hosts hosts = cluster.connect(request.options().replaced())) {
       return proposal(changes(cluster, hosts, request), request, List.of());
+    }
+  }
+
+  /** A plan, and how it changes the files on hosts. */
+  public record PlanWithDiff(Proposal proposal, List<FileDiff> files) {
+    public PlanWithDiff {
+      files = List.copyOf(files);
+    }
+  }
+
+  /**
+   * Plans as {@link #plan} does, and also reads the files that the plan writes from their hosts.
+   */
+  public PlanWithDiff planWithDiff() throws InterruptedException {
+    request.options().ensureKnown(cluster.spec());
+    try (Hosts hosts = cluster.connect(request.options().replaced())) {
+      Changes changes = changes(cluster, hosts, request);
+      return new PlanWithDiff(proposal(changes, request, List.of()), changes.fileDiffs(hosts));
     }
   }
 

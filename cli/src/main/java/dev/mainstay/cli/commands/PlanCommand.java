@@ -4,6 +4,7 @@ import dev.mainstay.cli.options.ApplyOptions;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.text.FileDiffText;
 import dev.mainstay.cli.text.PlanText;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
     name = "plan",
@@ -25,6 +27,13 @@ import picocli.CommandLine.Mixin;
 public final class PlanCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
   @Mixin ApplyOptions apply = new ApplyOptions();
+
+  @Option(
+      names = "--diff",
+      description =
+          "Also show the lines that will change in each file on each host. Identical changes are"
+              + " shown once, and secrets are hidden.")
+  boolean diff;
 
   private final Session session;
 
@@ -36,10 +45,16 @@ public final class PlanCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(List.of());
     ManagedCluster cluster = options.cluster(session);
-    Proposal proposal = new ApplyOperation(cluster, request).plan();
+    ApplyOperation operation = new ApplyOperation(cluster, request);
+    ApplyOperation.PlanWithDiff planned =
+        diff
+            ? operation.planWithDiff()
+            : new ApplyOperation.PlanWithDiff(operation.plan(), List.of());
+    Proposal proposal = planned.proposal();
     Map<String, Duration> usual = cluster.runs().usualDurations();
     if (options.json()) {
-      session.terminal().showJson(PlanJson.of(proposal, usual));
+      PlanJson json = PlanJson.of(proposal, usual);
+      session.terminal().showJson(diff ? json.with(planned.files()) : json);
     } else {
       session
           .terminal()
@@ -48,6 +63,9 @@ public final class PlanCommand implements Callable<Integer> {
                   ? proposal.wording().nothingToDo()
                   : PlanText.of(
                       proposal.plan(), proposal.spec().poolsByNode(), usual, options.verbose));
+      if (diff && !proposal.plan().isEmpty()) {
+        session.terminal().show("\n" + FileDiffText.of(planned.files(), options.verbose));
+      }
     }
     options.view(session, cluster).planned(proposal);
     return !proposal.plan().isEmpty()

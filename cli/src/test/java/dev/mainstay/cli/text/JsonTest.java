@@ -10,6 +10,7 @@ import dev.mainstay.cli.commands.playground.PlaygroundCommand;
 import dev.mainstay.cluster.certificates.Certificate;
 import dev.mainstay.cluster.certificates.CertificateList;
 import dev.mainstay.cluster.certificates.CertificateList.State;
+import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.engine.Disruption;
@@ -42,11 +43,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +119,46 @@ public final class JsonTest {
     Golden.check(
         "json/plan-empty.json",
         Json.text(PlanJson.of(proposal(new Plan<>(List.of())), Map.of())) + "\n");
+  }
+
+  @Test
+  void plannedWithDiff() {
+    List<NodeName> nodes = List.of(new NodeName("m1"), new NodeName("w1"));
+    List<FileDiff> files =
+        List.of(
+            new FileDiff(
+                "/etc/long.conf",
+                nodes,
+                FileDiff.Change.CREATED,
+                "",
+                "644",
+                FileDiff.Content.SHOWN,
+                Stream.concat(
+                        Stream.of("@@ -0,0 +1,41 @@"), Collections.nCopies(41, "+line").stream())
+                    .toList()),
+            new FileDiff(
+                "/etc/secret.conf",
+                nodes.subList(1, 2),
+                FileDiff.Change.MODIFIED,
+                "644",
+                "600",
+                FileDiff.Content.SECRET,
+                List.of()),
+            new FileDiff(
+                "/var/lib/kubelet/config.yaml",
+                nodes,
+                FileDiff.Change.MODIFIED,
+                "644",
+                "644",
+                FileDiff.Content.SHOWN,
+                List.of("@@ -1,1 +1,1 @@", "-maxPods: 60", "+maxPods: 90")));
+
+    Golden.check("text/plan-diff.txt", FileDiffText.of(files, false) + "\n");
+    Golden.check(
+        "json/plan-diff.json",
+        Json.text(PlanJson.of(proposal(new Plan<>(List.of())), Map.of()).with(files.subList(1, 3)))
+            + "\n");
+    assertThat(FileDiffText.of(files, true)).doesNotContain("more lines");
   }
 
   @Test

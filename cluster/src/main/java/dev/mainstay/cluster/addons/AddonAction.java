@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.addons;
 
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -49,8 +49,9 @@ public final class AddonSteps {
       case AddonAction.ConfigureDns(DnsChange change, boolean awaitsPods) ->
           configureDns(change, awaitsPods);
       case AddonAction.SpreadDns(Duration timeout) -> spreadDns(timeout, progress);
-      case AddonAction.AwaitCloudController(List<NodeSpec> nodes) -> new AwaitCloudController(spec, remote, controlPlane).await(nodes, progress);
- case AddonAction.MarkNodes(List<String> changes) -> markNodes(changes);
+      case AddonAction.AwaitCloudController(List<NodeSpec> nodes) ->
+          new AwaitCloudController(spec, remote, controlPlane).await(nodes, progress);
+      case AddonAction.MarkNodes(List<String> changes) -> markNodes(changes);
       case AddonAction.UploadConfig(AddonAction.Settings settings, List<String> addons) ->
           configure(
               "storing the cluster's settings",

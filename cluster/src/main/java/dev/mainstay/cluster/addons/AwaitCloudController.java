@@ -1,19 +1,21 @@
 package dev.mainstay.cluster.addons;
 
 import dev.mainstay.cluster.observe.CloudNodes;
-import dev.mainstay.model.ClusterSpec;
-import java.util.stream.Collectors;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.plan.ControlPlane;
-import java.time.Duration;
+import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
-import java.util.List;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.model.ProblemSummary;
-import dev.mainstay.cluster.remote.RemoteScripts;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
-import dev.mainstay.cluster.plan.VerifyCluster;
+import java.util.stream.Collectors;
+
 /** Waits until the cloud controller manager has removed the taint from new Nodes. */
 final class AwaitCloudController {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -39,18 +41,38 @@ final class AwaitCloudController {
     List<NodeSpec> waiting = nodes;
     while (true) {
       Set<String> initialized =
-          remote.look(controlPlane.readyMaster(), "addons/initialized-nodes", List.of(CloudNodes.TAINT), DEADLINE).stdout().lines().collect(Collectors.toSet());
-      waiting = waiting.stream().filter(node -> !initialized.contains(spec.kubernetesName(node).value())).toList();
+          remote
+              .look(
+                  controlPlane.readyMaster(),
+                  "addons/initialized-nodes",
+                  List.of(CloudNodes.TAINT),
+                  DEADLINE)
+              .stdout()
+              .lines()
+              .collect(Collectors.toSet());
+      waiting =
+          waiting.stream()
+              .filter(node -> !initialized.contains(spec.kubernetesName(node).value()))
+              .toList();
       if (waiting.isEmpty()) {
         return false;
       }
-      String names = waiting.size() == 1 ? waiting.getFirst().name().value() : ProblemSummary.hosts(waiting.stream().map(node -> node.name().value()).toList());
+      String names =
+          waiting.size() == 1
+              ? waiting.getFirst().name().value()
+              : ProblemSummary.hosts(waiting.stream().map(node -> node.name().value()).toList());
       if (remote.endsWaits()) {
-        throw new Failure.Failed(GeneralError.INTERRUPTED, "the run was stopped before the cloud controller manager initialized " + names, "Run the same command again to resume.");
+        throw new Failure.Failed(
+            GeneralError.INTERRUPTED,
+            "the run was stopped before the cloud controller manager initialized " + names,
+            "Run the same command again to resume.");
       }
       if (System.nanoTime() - giveUp >= 0) {
-        throw new Failure.Failed(ObservationError.NODE_UNINITIALIZED,
-            "the cloud controller manager has not initialized %s after %d minutes".formatted(names, VerifyCluster.LIMIT.toMinutes()), CloudNodes.ADVICE);
+        throw new Failure.Failed(
+            ObservationError.NODE_UNINITIALIZED,
+            "the cloud controller manager has not initialized %s after %d minutes"
+                .formatted(names, VerifyCluster.LIMIT.toMinutes()),
+            CloudNodes.ADVICE);
       }
       progress.at("still waiting for " + names);
       Thread.sleep(PAUSE);

@@ -82,19 +82,27 @@ final class MarkNodes {
         name,
         pairs(wanted.annotations(), has.annotations(), old.annotations()));
     add(changes, "taint", name, taints(node, wanted, has, old));
-    known.filter(_ -> !isReplaced(facts, node)).ifPresent(seen -> addCloudChanges(changes, spec, facts, node, seen));
+    known
+        .filter(_ -> !isReplaced(facts, node))
+        .ifPresent(seen -> addCloudChanges(changes, spec, facts, node, seen));
     return changes;
   }
 
   /** A kubelet sets the provider ID and the taint only when it registers its Node. */
-  private static void addCloudChanges(List<String> changes, ClusterSpec spec, ClusterFacts facts, NodeSpec node, KubeNode seen) {
+  private static void addCloudChanges(
+      List<String> changes, ClusterSpec spec, ClusterFacts facts, NodeSpec node, KubeNode seen) {
     KubernetesName name = spec.kubernetesName(node);
     if (seen.providerId().isEmpty()) {
       add(changes, "provider-id", name, node.providerId().stream().toList());
     }
-    if (CloudNodes.isSwitched(spec, facts) && CloudNodes.areUsed(spec) != CloudNodes.isUninitialized(seen)) {
+    if (CloudNodes.isSwitched(spec, facts)
+        && CloudNodes.areUsed(spec) != CloudNodes.isUninitialized(seen)) {
       // the controller ignores the effect, and this one keeps the node schedulable
-      add(changes, "taint", name, List.of(CloudNodes.TAINT + (CloudNodes.areUsed(spec) ? "=true:PreferNoSchedule" : "-")));
+      add(
+          changes,
+          "taint",
+          name,
+          List.of(CloudNodes.TAINT + (CloudNodes.areUsed(spec) ? "=true:PreferNoSchedule" : "-")));
     }
   }
 
@@ -166,8 +174,9 @@ final class MarkNodes {
         .labels()
         .forEach((key, value) -> {
           // the cloud controller sets the location of the new machine
- boolean isLocation = CloudNodes.areUsed(spec) && key.matches("(topology|failure-domain)[.].*");
- if (!NOT_CARRIED.contains(key) && !key.startsWith("beta.kubernetes.io/") && !isLocation) {
+          boolean isLocation =
+              CloudNodes.areUsed(spec) && key.matches("(topology|failure-domain)[.].*");
+          if (!NOT_CARRIED.contains(key) && !key.startsWith("beta.kubernetes.io/") && !isLocation) {
             labels.put(key, value);
           }
         });

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.addons;
 
-import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.addons.PlanAddons.Surroundings;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.MissingNetwork;
@@ -98,7 +98,8 @@ public final class PlanDns {
     Set<String> after = new HashSet<>(around.founded());
     forwarding.ifPresent(after::add);
     network.ifPresent(after::add);
-    boolean staysUnready = awaitsAddons()
+    boolean staysUnready =
+        awaitsAddons()
             || facts
                 .api()
                 .map(api -> MissingNetwork.awaitsServiceProxy(spec, api))
@@ -134,7 +135,9 @@ public final class PlanDns {
 
   /** Spreads the pods after all earlier steps, if those may install what the pods wait for. */
   public void spreadAfterNetwork() {
-    if (awaitsAddons() && MissingNetwork.mayComeWithAddons(spec) && CloudNodes.problem(spec, facts).isEmpty()
+    if (awaitsAddons()
+        && MissingNetwork.mayComeWithAddons(spec)
+        && CloudNodes.problem(spec, facts).isEmpty()
         && spec.nodes().size() > 1
         && !hasOnePod()
         && !draft.ids().isEmpty()) {

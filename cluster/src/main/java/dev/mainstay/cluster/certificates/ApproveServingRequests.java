@@ -50,14 +50,13 @@ final class ApproveServingRequests {
     Map<NodeName, String> objections = new HashMap<>();
     boolean approvedAny = false;
     while (true) {
-      ServingRequests requests = CloudNodes.areUsed(spec) ? action.requests().with(cloudNames()) : action.requests();
- Optional<Integer> approved = approveOnce(requests, objections);
+      ServingRequests requests =
+          CloudNodes.areUsed(spec) ? action.requests().with(cloudNames()) : action.requests();
+      Optional<Integer> approved = approveOnce(requests, objections);
       approvedAny |= approved.orElse(0) > 0;
       waiting =
           FanOut.map(
-                  waiting,
-                  WINDOW,
-                  node -> Optional.of(node).filter(_ -> !isServed(requests, node)))
+                  waiting, WINDOW, node -> Optional.of(node).filter(_ -> !isServed(requests, node)))
               .stream()
               .flatMap(Optional::stream)
               .toList();

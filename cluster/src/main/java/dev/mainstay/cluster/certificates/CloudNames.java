@@ -1,14 +1,15 @@
 package dev.mainstay.cluster.certificates;
 
 import dev.mainstay.model.Address;
+import dev.mainstay.model.KubernetesName;
 import java.util.HashMap;
 import java.util.HashSet;
-import dev.mainstay.model.KubernetesName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.Set;
+import java.util.regex.Pattern;
+
 /**
  * The names and addresses that a cloud controller manager has added to Nodes, such as a public
  * address behind NAT. A kubelet requests its serving certificate for all of them. It can also write
@@ -31,26 +32,51 @@ record CloudNames(Map<String, Set<String>> nodesByName, List<String> reserved) {
       return NONE;
     }
     Map<String, Set<String>> nodes = new HashMap<>();
-    output.lines().skip(1).map(line -> line.split(" ", -1)).filter(words -> words.length == 2)
-        .forEach(words -> nodes.computeIfAbsent(Address.parse(words[1]).map(address -> "IP:" + address).orElse("DNS:" + words[1]), _ -> new HashSet<>()).add(words[0]));
-    return new CloudNames(nodes, apiServer.get().names().stream().map(CloudNames::normalized).toList());
+    output
+        .lines()
+        .skip(1)
+        .map(line -> line.split(" ", -1))
+        .filter(words -> words.length == 2)
+        .forEach(words ->
+            nodes
+                .computeIfAbsent(
+                    Address.parse(words[1])
+                        .map(address -> "IP:" + address)
+                        .orElse("DNS:" + words[1]),
+                    _ -> new HashSet<>())
+                .add(words[0]));
+    return new CloudNames(
+        nodes, apiServer.get().names().stream().map(CloudNames::normalized).toList());
   }
 
   /** {@code DNS:name} or {@code IP:address}, with one spelling for each IPv6 address. */
   static String normalized(String name) {
-    return name.startsWith("IP:") ? Address.parse(name.substring("IP:".length())).map(address -> "IP:" + address).orElse(name) : name;
+    return name.startsWith("IP:")
+        ? Address.parse(name.substring("IP:".length())).map(address -> "IP:" + address).orElse(name)
+        : name;
   }
 
   /** The names that the status of {@code node} lists. */
   List<String> of(KubernetesName node) {
-    return nodesByName.entrySet().stream().filter(entry -> entry.getValue().contains(node.value())).map(Map.Entry::getKey).toList();
+    return nodesByName.entrySet().stream()
+        .filter(entry -> entry.getValue().contains(node.value()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
-  /** Whether only {@code node} lists {@code name}, and it is no name of the API server or a workload. */
+  /**
+   * Whether only {@code node} lists {@code name}, and it is no name of the API server or a
+   * workload.
+   */
   boolean belongsTo(KubernetesName node, String name) {
     String plain = normalized(name);
     return nodesByName.getOrDefault(plain, Set.of()).equals(Set.of(node.value()))
-        && (plain.startsWith("IP:") || (DNS_NAME.matcher(plain).matches() && !OF_WORKLOAD.matcher(plain).matches()))
-        && reserved.stream().noneMatch(other -> other.startsWith("DNS:*") ? plain.endsWith(other.substring("DNS:*".length())) : plain.equals(other));
+        && (plain.startsWith("IP:")
+            || (DNS_NAME.matcher(plain).matches() && !OF_WORKLOAD.matcher(plain).matches()))
+        && reserved.stream()
+            .noneMatch(other ->
+                other.startsWith("DNS:*")
+                    ? plain.endsWith(other.substring("DNS:*".length()))
+                    : plain.equals(other));
   }
 }

@@ -48,9 +48,15 @@ public final class FindServingRequests {
       return Optional.empty();
     }
     ServingRequests requests =
-   new ServingRequests(spec, facts).with(
-     Observe.ready(spec, facts.hosts()).stream().findFirst().filter(_ -> CloudNodes.areUsed(spec))
-       .map(master -> CloudNames.parse(queries.run(master, CloudNames.SCRIPT, List.of(), DEADLINE))).orElse(CloudNames.NONE));
+        new ServingRequests(spec, facts)
+            .with(
+                Observe.ready(spec, facts.hosts()).stream()
+                    .findFirst()
+                    .filter(_ -> CloudNodes.areUsed(spec))
+                    .map(master ->
+                        CloudNames.parse(
+                            queries.run(master, CloudNames.SCRIPT, List.of(), DEADLINE)))
+                    .orElse(CloudNames.NONE));
     List<ServingRequests.Pending> pending =
         Observe.ready(spec, facts.hosts()).stream()
             .limit(1)
@@ -89,14 +95,26 @@ public final class FindServingRequests {
                 + " and addresses",
             Disruption.NONE,
             Set.of(),
-            new CertificateAction.ApproveRequests(requests, awaited))); }
+            new CertificateAction.ApproveRequests(requests, awaited)));
+  }
 
-  /** The step in {@code phase} that follows the initialization of {@code nodes} by a cloud controller manager. */
-  public static Optional<Step<Action>> forCloudAddresses(String phase, ClusterSpec spec, ClusterFacts facts, List<NodeSpec> nodes) {
+  /**
+   * The step in {@code phase} that follows the initialization of {@code nodes} by a cloud
+   * controller manager.
+   */
+  public static Optional<Step<Action>> forCloudAddresses(
+      String phase, ClusterSpec spec, ClusterFacts facts, List<NodeSpec> nodes) {
     return ServingRequests.areEnabled(spec)
-        ? Optional.of(new Step<>(phase + "/certificates", "", StepReason.CERTIFICATE_REQUESTED,
-            "approve kubelet serving certificates for the names and addresses that the controller has added",
-            Disruption.NONE, Set.of(), new CertificateAction.ApproveRequests(new ServingRequests(spec, facts), nodes)))
+        ? Optional.of(
+            new Step<>(
+                phase + "/certificates",
+                "",
+                StepReason.CERTIFICATE_REQUESTED,
+                "approve kubelet serving certificates for the names and addresses that the"
+                    + " controller has added",
+                Disruption.NONE,
+                Set.of(),
+                new CertificateAction.ApproveRequests(new ServingRequests(spec, facts), nodes)))
         : Optional.empty();
   }
 }

@@ -118,13 +118,16 @@ public final class ServingRequests {
 
   private boolean belongsTo(NodeSpec node, String name) {
     boolean isFromCloud = cloud.belongsTo(spec.kubernetesName(node), name);
-  return address(name).map(address -> owns(node, address, isFromCloud)).orElse(isFromCloud || name.equals("DNS:" + spec.dnsName(node)));
+    return address(name)
+        .map(address -> owns(node, address, isFromCloud))
+        .orElse(isFromCloud || name.equals("DNS:" + spec.dnsName(node)));
   }
 
   /** Besides its address in the file a node may have one of another IP family, or behind NAT. */
   private boolean owns(NodeSpec node, Address address, boolean isFromCloud) {
     return address.equals(node.address())
-        || ((isFromCloud || isLocal(node, address)) && !nodeAddresses.contains(address)
+        || ((isFromCloud || isLocal(node, address))
+            && !nodeAddresses.contains(address)
             && !address.value().matches("127[.].*|::1")
             // kube-proxy in IPVS mode puts the addresses of Services on every host
             && !spec.network().services().contains(address)
@@ -151,7 +154,9 @@ public final class ServingRequests {
         .isPresent();
   }
 
-  /** Also true if one of them is not acceptable, because no such certificate will be issued then. */
+  /**
+   * Also true if one of them is not acceptable, because no such certificate will be issued then.
+   */
   private boolean hasCloudNames(NodeSpec node, Certificate certificate) {
     List<String> listed = cloud.of(spec.kubernetesName(node));
     return !listed.stream().allMatch(name -> belongsTo(node, name))

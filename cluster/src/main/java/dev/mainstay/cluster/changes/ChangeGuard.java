@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.observe.CloudNodes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateError;
@@ -12,6 +11,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
 import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeFaults;
@@ -90,8 +90,8 @@ final class ChangeGuard {
     LastingSettings.refuseSuddenEncryption(spec, facts);
     facts.api().ifPresent(this::refuseOtherMachines);
     refuseDoubled();
- CloudNodes.refuseOtherProviderIds(spec, facts);
- refuseLostMasters();
+    CloudNodes.refuseOtherProviderIds(spec, facts);
+    refuseLostMasters();
   }
 
   /** kubeadm would write a controller manager manifest that cannot work with two CAs. */

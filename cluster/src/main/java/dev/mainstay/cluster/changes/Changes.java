@@ -4,6 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.charts.PlanCharts;
+import dev.mainstay.cluster.diff.FileDiff;
+import dev.mainstay.cluster.diff.FindFileDiffs;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -20,6 +22,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -140,6 +143,11 @@ public final class Changes {
 
   public Plan<Action> plan() {
     return plan;
+  }
+
+  /** How the plan changes the files on {@code hosts}, which are read for the comparison. */
+  public List<FileDiff> fileDiffs(Hosts hosts) throws InterruptedException {
+    return new FindFileDiffs(hosts, spec, facts, bundle).find(plan);
   }
 
   /** Whether a master gets another address than kubeconfigs have that were made before. */

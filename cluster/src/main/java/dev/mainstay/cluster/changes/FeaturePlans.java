@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.addons.PlanCloud;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.PlanAddons;
+import dev.mainstay.cluster.addons.PlanCloud;
 import dev.mainstay.cluster.addons.PlanDns;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
@@ -474,7 +474,9 @@ final class FeaturePlans {
     extras.charts().addTo(draft, draft.ids());
   }
 
-  /** The controller may add addresses to a Node, whose kubelet then requests another certificate. */
+  /**
+   * The controller may add addresses to a Node, whose kubelet then requests another certificate.
+   */
   void awaitCloudController(Dependencies unused) {
     List<NodeSpec> nodes = PlanCloud.awaitedNodes(spec, facts);
     if (!nodes.isEmpty()) {

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.observe.CloudNodes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
@@ -24,6 +23,7 @@ import dev.mainstay.cluster.hosts.EncryptionState;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.FindRemovals;
 import dev.mainstay.cluster.nodes.Rebuild;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.MissingNetwork;
@@ -347,7 +347,7 @@ public final class PlanChanges {
     StoredFormat.problem(facts).ifPresent(warnings::add);
     MissingNetwork.problem(spec, facts).map(Problem::asWarning).ifPresent(warnings::add);
     CloudNodes.problem(spec, facts).map(Problem::asWarning).ifPresent(warnings::add);
- warnings.addAll(BundleUpdates.warnings(bundle, spec.delivery().upstream()));
+    warnings.addAll(BundleUpdates.warnings(bundle, spec.delivery().upstream()));
     for (NodeSpec node : spec.nodes()) {
       facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand(spec)));
     }

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.addons.PlanCloud;
 import static dev.mainstay.cluster.changes.Milestone.API_AVAILABLE;
 import static dev.mainstay.cluster.changes.Milestone.CERTIFICATES_RENEWED;
 import static dev.mainstay.cluster.changes.Milestone.HOSTS_PREPARED;
@@ -19,6 +18,7 @@ import static dev.mainstay.cluster.changes.Milestone.SETTINGS_STORED;
 import static dev.mainstay.cluster.changes.PlanTask.task;
 
 import dev.mainstay.cluster.addons.PlanAddons;
+import dev.mainstay.cluster.addons.PlanCloud;
 import dev.mainstay.cluster.addons.PlanDns;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.PlanRenewal;
@@ -173,7 +173,7 @@ final class PlanOrder {
               .phase(PlanCharts.REMOVE, "remove add-ons")
               .phase(PlanCharts.INSTALL, "install and upgrade add-ons, one at a time"),
           task(FeaturePlans::awaitCloudController).phase(PlanCloud.PHASE, PlanCloud.TITLE),
- task(FeaturePlans::spreadDnsAfterNetwork)
+          task(FeaturePlans::spreadDnsAfterNetwork)
               .phase(PlanDns.AFTER_NETWORK, "spread the CoreDNS pods"),
           task(FeaturePlans::verifyCluster).phase(VerifyCluster.ID, VerifyCluster.TITLE));
 

@@ -1,15 +1,16 @@
 package dev.mainstay.cluster.charts;
 
+import dev.mainstay.cluster.objects.KubeObject;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Step;
 import dev.mainstay.model.AddonSpec;
 import java.util.ArrayList;
-import dev.mainstay.cluster.observe.CloudNodes;
-import dev.mainstay.cluster.objects.KubeObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import dev.mainstay.engine.Step;
 import java.util.stream.Stream;
+
 /**
  * Orders the add-ons of a cluster whose nodes wait for a cloud controller manager. An add-on whose
  * pods cannot be scheduled yet would otherwise block the installation of that controller.
@@ -25,9 +26,13 @@ final class ControllerFirst {
    */
   static List<Step<Action>> reorder(List<Step<Action>> installs) {
     List<Step<Action>> ordered = new ArrayList<>(installs);
-    Optional<Step<Action>> controller = installs.stream().filter(ControllerFirst::isController).findFirst();
-    Optional<Step<Action>> blocked = installs.stream().filter(ControllerFirst::isBlocked).findFirst();
-    if (controller.isPresent() && blocked.isPresent() && ordered.indexOf(blocked.get()) < ordered.indexOf(controller.get())) {
+    Optional<Step<Action>> controller =
+        installs.stream().filter(ControllerFirst::isController).findFirst();
+    Optional<Step<Action>> blocked =
+        installs.stream().filter(ControllerFirst::isBlocked).findFirst();
+    if (controller.isPresent()
+        && blocked.isPresent()
+        && ordered.indexOf(blocked.get()) < ordered.indexOf(controller.get())) {
       ordered.remove(controller.get());
       ordered.add(ordered.indexOf(blocked.get()), controller.get());
     }
@@ -37,7 +42,9 @@ final class ControllerFirst {
   /** {@code installs} without the built-in add-ons, for a cluster file that lists no controller. */
   static List<Step<Action>> withoutBuiltIns(List<Step<Action>> installs) {
     return installs.stream()
-        .filter(step -> !(step.action() instanceof ChartAction.Install install && install.wanted.addon().builtIn().isPresent()))
+        .filter(step ->
+            !(step.action() instanceof ChartAction.Install install
+                && install.wanted.addon().builtIn().isPresent()))
         .toList();
   }
 
@@ -45,19 +52,29 @@ final class ControllerFirst {
     return step.action() instanceof ChartAction.Install install
         && !install.wanted.addon().name().equals(AddonSpec.CILIUM)
         && !isBlocked(step)
-        && install.rendered.objects().stream().flatMap(ControllerFirst::toleratedKeys).anyMatch(CloudNodes.TAINT::equals);
+        && install.rendered.objects().stream()
+            .flatMap(ControllerFirst::toleratedKeys)
+            .anyMatch(CloudNodes.TAINT::equals);
   }
 
   private static boolean isBlocked(Step<Action> step) {
     return step.action() instanceof ChartAction.Install install
-        && Stream.concat(install.rendered.objects().stream(), install.rendered.hooks().stream().filter(hook -> hook.annotation("helm.sh/hook").contains("install")))
+        && Stream.concat(
+                install.rendered.objects().stream(),
+                install.rendered.hooks().stream()
+                    .filter(hook -> hook.annotation("helm.sh/hook").contains("install")))
             .filter(object -> AWAITED_KINDS.contains(object.id().kind()))
             // a toleration without a key matches every taint
-            .anyMatch(object -> toleratedKeys(object).noneMatch(key -> key.isEmpty() || key.equals(CloudNodes.TAINT)));
+            .anyMatch(object ->
+                toleratedKeys(object)
+                    .noneMatch(key -> key.isEmpty() || key.equals(CloudNodes.TAINT)));
   }
 
   private static Stream<String> toleratedKeys(KubeObject workload) {
-    return workload.tree().at("/spec/template/spec/tolerations").valueStream()
+    return workload
+        .tree()
+        .at("/spec/template/spec/tolerations")
+        .valueStream()
         .filter(toleration -> toleration.path("effect").asString("").matches("|NoSchedule"))
         .map(toleration -> toleration.path("key").asString(""));
   }

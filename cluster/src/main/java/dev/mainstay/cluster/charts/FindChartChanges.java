@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.charts;
 
-import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.LiveObjects;
 import dev.mainstay.cluster.objects.ObjectId;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -109,11 +109,17 @@ public final class FindChartChanges {
       }
     }
     List<Step<Action>> possible =
-   !CloudNodes.haveNoController(spec, facts) ? installs
-   : CloudNodes.expectsController(spec) ? ControllerFirst.reorder(installs) : ControllerFirst.withoutBuiltIns(installs);
- return new PlanCharts(removals, possible,
+        !CloudNodes.haveNoController(spec, facts)
+            ? installs
+            : CloudNodes.expectsController(spec)
+                ? ControllerFirst.reorder(installs)
+                : ControllerFirst.withoutBuiltIns(installs);
+    return new PlanCharts(
+        removals,
+        possible,
         wanted.stream().map(WantedRelease::contentDigest).toList(),
-        warnings, possible.size() == installs.size());
+        warnings,
+        possible.size() == installs.size());
   }
 
   private List<WantedRelease> load() throws InterruptedException {

@@ -52,7 +52,7 @@ public final class HostPaths {
                   "/etc/crictl.yaml",
                   "/etc/mainstay/heal-hosts.sh",
                   "/etc/mainstay/ipv6.sh",
-"/etc/mainstay/node-ip.sh",
+                  "/etc/mainstay/node-ip.sh",
                   "/etc/mainstay/mtu.sh",
                   "/etc/systemd/system/mainstay-mtu.service",
                   // the last name of its folder wins

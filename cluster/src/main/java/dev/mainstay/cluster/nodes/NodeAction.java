@@ -46,7 +46,12 @@ public sealed interface NodeAction extends Action.OfNodes {
       Set<String> containers,
       Optional<String> from,
       boolean quorumIsLost)
-      implements NodeAction {}
+      implements NodeAction {
+    @Override
+    public List<HostFile> writtenFiles() {
+      return manifests;
+    }
+  }
 
   /** Moves a worker to its host's new address. */
   record MoveWorker(NodeSpec node) implements NodeAction {}

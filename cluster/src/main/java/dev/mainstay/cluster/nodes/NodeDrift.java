@@ -1,12 +1,12 @@
 package dev.mainstay.cluster.nodes;
 
-import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.ComponentFlags;
 import dev.mainstay.cluster.kubeadm.StaticPod;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
@@ -203,7 +203,9 @@ public record NodeDrift(
       api.flatMap(seen -> seen.node(spec.kubernetesName(node)))
           .ifPresent(seen -> {
             // flannel reports its address only when its pod starts
-  Stream.of(seen.internalIp(), seen.flannelIp()).filter(address -> !CloudNodes.mayReport(spec, host, address)).forEach(known::add);
+            Stream.of(seen.internalIp(), seen.flannelIp())
+                .filter(address -> !CloudNodes.mayReport(spec, host, address))
+                .forEach(known::add);
           });
     }
     if (bindings.settled().isEmpty()) {

@@ -1,22 +1,24 @@
 package dev.mainstay.cluster.observe;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.CloudProvider;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.cluster.hosts.HostFacts;
-import java.util.List;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
-import java.util.Optional;
 import dev.mainstay.model.Problem;
-import dev.mainstay.cluster.hosts.Stage;
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of Nodes in a cluster with {@code cloudProvider: external}. Each Node registers with a
- * taint that keeps most pods away, CoreDNS among them, until the cloud controller manager removes it.
+ * taint that keeps most pods away, CoreDNS among them, until the cloud controller manager removes
+ * it.
  */
 public final class CloudNodes {
   /** The key of that taint. */
@@ -24,7 +26,9 @@ public final class CloudNodes {
 
   /** How to find out why the controller does not initialize a Node. */
   public static final String ADVICE =
-      "Check the log of the cloud controller manager. It must find the machine by the node's `providerID` or by its Kubernetes name, and the machine must have the node's `address`.";
+      "Check the log of the cloud controller manager. It must find the machine by the node's"
+          + " `providerID` or by its Kubernetes name, and the machine must have the node's"
+          + " `address`.";
 
   private CloudNodes() {}
 
@@ -34,32 +38,47 @@ public final class CloudNodes {
 
   /** Whether the Node still has the taint, with any effect. */
   public static boolean isUninitialized(KubeNode node) {
-    return node.marks().taints().orElse(List.of()).stream().anyMatch(taint -> taint.startsWith(TAINT));
+    return node.marks().taints().orElse(List.of()).stream()
+        .anyMatch(taint -> taint.startsWith(TAINT));
   }
 
   /** Whether an add-on of the cluster file may be the controller. */
   public static boolean expectsController(ClusterSpec spec) {
     return areUsed(spec)
-        && spec.addons().stream().anyMatch(addon -> addon.builtIn().isEmpty() && !(addon.source() instanceof AddonSource.None));
+        && spec.addons().stream()
+            .anyMatch(addon ->
+                addon.builtIn().isEmpty() && !(addon.source() instanceof AddonSource.None));
   }
 
-  /** Whether no controller has initialized a node yet. Steps before the add-ons must not wait for pods then. */
+  /**
+   * Whether no controller has initialized a node yet. Steps before the add-ons must not wait for
+   * pods then.
+   */
   public static boolean haveNoController(ClusterSpec spec, ClusterFacts facts) {
-    return facts.api().map(api -> haveNoController(spec, api)).orElse(areUsed(spec) && !facts.clusterExists());
+    return facts
+        .api()
+        .map(api -> haveNoController(spec, api))
+        .orElse(areUsed(spec) && !facts.clusterExists());
   }
 
   private static boolean haveNoController(ClusterSpec spec, ClusterApi api) {
     return areUsed(spec) && api.nodes().stream().allMatch(CloudNodes::isUninitialized);
   }
 
-  /** Whether the controller is absent and left to the user, so that a run may succeed without it. */
+  /**
+   * Whether the controller is absent and left to the user, so that a run may succeed without it.
+   */
   static boolean awaitUser(ClusterSpec spec, ClusterApi api) {
     return haveNoController(spec, api) && !expectsController(spec);
   }
 
   /** Whether the cluster was last applied with another value of {@code cloudProvider}. */
   public static boolean isSwitched(ClusterSpec spec, ClusterFacts facts) {
-    return facts.api().flatMap(ClusterApi::recorded).filter(before -> before.cloudProvider() != spec.cloudProvider()).isPresent();
+    return facts
+        .api()
+        .flatMap(ClusterApi::recorded)
+        .filter(before -> before.cloudProvider() != spec.cloudProvider())
+        .isPresent();
   }
 
   /**
@@ -75,9 +94,16 @@ public final class CloudNodes {
     if (!haveNoController(spec, facts) || expectsController(spec)) {
       return Optional.empty();
     }
-    return Optional.of(Problem.error(ObservationError.CLOUD_CONTROLLER_MISSING, "cloudProvider",
-        "nodes stay uninitialized, and CoreDNS and the built-in add-ons cannot start on them, until a cloud controller manager runs",
-        Message.of("List your provider's controller under `addons` in the cluster file, or install it with kubectl or Helm. Then run %s.", mainstay("apply"))));
+    return Optional.of(
+        Problem.error(
+            ObservationError.CLOUD_CONTROLLER_MISSING,
+            "cloudProvider",
+            "nodes stay uninitialized, and CoreDNS and the built-in add-ons cannot start on them,"
+                + " until a cloud controller manager runs",
+            Message.of(
+                "List your provider's controller under `addons` in the cluster file, or install it"
+                    + " with kubectl or Helm. Then run %s.",
+                mainstay("apply"))));
   }
 
   /** Throws {@link Failure.Refused} if a Node that stays has another provider ID than the file. */
@@ -85,12 +111,20 @@ public final class CloudNodes {
     for (NodeSpec node : spec.nodes()) {
       String wanted = node.providerId().orElse("");
       String actual = facts.kubeNode(spec, node).map(KubeNode::providerId).orElse("");
-      if (!wanted.isEmpty() && !actual.isEmpty() && !wanted.equals(actual)
+      if (!wanted.isEmpty()
+          && !actual.isEmpty()
+          && !wanted.equals(actual)
           && facts.stage(node).compareTo(Stage.JOINED) >= 0
-          && facts.removals().stream().noneMatch(removal -> removal.node().name().equals(node.name()))) {
-        throw new Failure.Refused(ObservationError.PROVIDER_ID_IMMUTABLE,
-            "%s has the provider ID %s, which Kubernetes does not allow to change to %s".formatted(node.name(), actual, wanted),
-            Message.of("Nothing was changed. Restore the previous `providerID`. To use the new ID, delete the node from the cluster file and run %s. Then add it again.", mainstay("apply --remove " + node.name())));
+          && facts.removals().stream()
+              .noneMatch(removal -> removal.node().name().equals(node.name()))) {
+        throw new Failure.Refused(
+            ObservationError.PROVIDER_ID_IMMUTABLE,
+            "%s has the provider ID %s, which Kubernetes does not allow to change to %s"
+                .formatted(node.name(), actual, wanted),
+            Message.of(
+                "Nothing was changed. Restore the previous `providerID`. To use the new ID, delete"
+                    + " the node from the cluster file and run %s. Then add it again.",
+                mainstay("apply --remove " + node.name())));
       }
     }
   }

@@ -208,7 +208,8 @@ final class ClusterAnswers {
                   .valueStream()
                   .anyMatch(its ->
                       its.path("status").asString("").equals("False")
-                          && its.path("message").asString("").contains("NetworkPluginNotReady")), node.at("/spec/providerID").asString("")));
+                          && its.path("message").asString("").contains("NetworkPluginNotReady")),
+              node.at("/spec/providerID").asString("")));
     }
     return List.copyOf(nodes);
   }

@@ -112,7 +112,8 @@ public record ClusterApi(
    * @param awaitsNetwork whether its kubelet runs and reports that no pod network is installed
    * @param providerId the ID of its machine at the cloud provider; empty if it has none
    */
-  public record KubeNode(String name,
+  public record KubeNode(
+      String name,
       boolean ready,
       String kubelet,
       String internalIp,
@@ -121,8 +122,9 @@ public record ClusterApi(
       boolean drained,
       NodeMarks marks,
       List<String> podNetworks,
-      boolean awaitsNetwork, String providerId) {
- /** A node without a provider ID, whose kubelet does not report a missing pod network. */
+      boolean awaitsNetwork,
+      String providerId) {
+    /** A node without a provider ID, whose kubelet does not report a missing pod network. */
     public KubeNode(
         String name,
         boolean ready,
@@ -142,7 +144,9 @@ public record ClusterApi(
           flannelIp,
           drained,
           marks,
-          podNetworks, false, "");
+          podNetworks,
+          false,
+          "");
     }
 
     /** A node without pods. */

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.observe;
 
-import java.util.function.Predicate;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -20,9 +20,10 @@ import java.util.stream.Collectors;
  */
 public final class ClusterHealth {
   /** The problem of a node that waits for the cloud controller manager. */
- public static final String UNINITIALIZED = "has not been initialized by the cloud controller manager";
+  public static final String UNINITIALIZED =
+      "has not been initialized by the cloud controller manager";
 
- private ClusterHealth() {}
+  private ClusterHealth() {}
 
   /** The add-ons that kubeadm installs and upgrades in the cluster of {@code spec}. */
   public static List<String> kubeadmAddons(ClusterSpec spec) {
@@ -74,7 +75,7 @@ public final class ClusterHealth {
     List<Lack> lacks = new ArrayList<>();
     boolean noNetwork = MissingNetwork.isAwaited(spec, api);
     boolean noController = CloudNodes.awaitUser(spec, api);
- Set<String> memberNames = new HashSet<>();
+    Set<String> memberNames = new HashSet<>();
     Set<String> silent = new HashSet<>();
     spec.nodes().stream()
         .filter(node -> facts.host(node.name()).isEmpty())
@@ -108,10 +109,12 @@ public final class ClusterHealth {
         lacks.add(new Lack(node.name().value(), "is not registered as a node"));
       } else if (!seen.get().ready() && !(noNetwork && seen.get().awaitsNetwork())) {
         lacks.add(new Lack(node.name().value(), "is not Ready"));
-      } else if (CloudNodes.areUsed(spec) && !noController && CloudNodes.isUninitialized(seen.get())) {
-   lacks.add(new Lack(node.name().value(), UNINITIALIZED));
- } else if (host.get().bindings().local().contains(node.address().value())) {
-   addresses(node, seen.get(), other -> CloudNodes.mayReport(spec, host.get(), other), lacks);
+      } else if (CloudNodes.areUsed(spec)
+          && !noController
+          && CloudNodes.isUninitialized(seen.get())) {
+        lacks.add(new Lack(node.name().value(), UNINITIALIZED));
+      } else if (host.get().bindings().local().contains(node.address().value())) {
+        addresses(node, seen.get(), other -> CloudNodes.mayReport(spec, host.get(), other), lacks);
       }
       if (node.isMaster() && !memberNames.contains(spec.kubernetesName(node).value())) {
         lacks.add(new Lack(node.name().value(), "has no etcd member"));
@@ -121,7 +124,8 @@ public final class ClusterHealth {
     for (ClusterApi.Workload workload : api.workloads()) {
       // every Deployment waits for a Ready node
       boolean isExcused =
-          (noNetwork && !workload.name().equals("kube-proxy")) || (noController && workload.kind().equals("Deployment"))
+          (noNetwork && !workload.name().equals("kube-proxy"))
+              || (noController && workload.kind().equals("Deployment"))
               || (workload.name().equals("coredns")
                   && MissingNetwork.awaitsServiceProxy(spec, api));
       if (!isExcused && !workload.isReadyWithout(silent.size())) {
@@ -158,7 +162,8 @@ public final class ClusterHealth {
         .toList();
   }
 
-  private static void addresses(NodeSpec node, ClusterApi.KubeNode seen, Predicate<String> isAllowed, List<Lack> lacks) {
+  private static void addresses(
+      NodeSpec node, ClusterApi.KubeNode seen, Predicate<String> isAllowed, List<Lack> lacks) {
     String address = node.address().value();
     if (!seen.internalIp().equals(address) && !isAllowed.test(seen.internalIp())) {
       lacks.add(
@@ -169,7 +174,9 @@ public final class ClusterHealth {
                   + " instead of "
                   + address));
     }
-    if (!seen.flannelIp().isEmpty() && !seen.flannelIp().equals(address) && !isAllowed.test(seen.flannelIp())) {
+    if (!seen.flannelIp().isEmpty()
+        && !seen.flannelIp().equals(address)
+        && !isAllowed.test(seen.flannelIp())) {
       lacks.add(
           new Lack(
               node.name().value(),

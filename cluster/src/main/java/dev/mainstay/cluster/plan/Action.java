@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.plan;
 
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,13 @@ public sealed interface Action {
 
   /** Lines that show which Kubernetes objects it changes, and how. They contain no secrets. */
   default List<String> diff() {
+    return List.of();
+  }
+
+  /**
+   * The configuration files that it writes or deletes on the step's host. They may contain secrets.
+   */
+  default List<HostFile> writtenFiles() {
     return List.of();
   }
 

@@ -50,6 +50,8 @@ public enum StepReason implements Reason {
   DNS_ON_ONE_NODE,
   /** The file has other settings of a component than the cluster. */
   SETTINGS_DIFFER,
+  /** The cloud controller manager has yet to initialize a node. */
+  NODE_UNINITIALIZED,
   /** A node lacks labels, annotations or taints of the file, or has some that went from it. */
   LABELS_DIFFER,
   /** The cluster's own copy of its description is old. */

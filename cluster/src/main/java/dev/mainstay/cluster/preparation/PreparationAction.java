@@ -22,6 +22,11 @@ public sealed interface PreparationAction extends Action.OfPreparation {
     }
 
     @Override
+    public List<HostFile> writtenFiles() {
+      return files;
+    }
+
+    @Override
     public String toString() {
       return "prepare " + node.name();
     }

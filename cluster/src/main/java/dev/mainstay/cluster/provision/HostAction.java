@@ -4,9 +4,11 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.bucket.BucketAccess;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The actions that prepare a host. */
 public sealed interface HostAction extends Action.OfHosts {
@@ -34,7 +36,12 @@ public sealed interface HostAction extends Action.OfHosts {
    * @param hostsBefore the SHA-256 of /etc/hosts when it was inspected; the file must still match
    *     it
    */
-  record Configure(NodeSpec node, HostDrift drift, String hostsBefore) implements HostAction {}
+  record Configure(NodeSpec node, HostDrift drift, String hostsBefore) implements HostAction {
+    @Override
+    public List<HostFile> writtenFiles() {
+      return Stream.concat(drift.hosts().stream(), drift.files().stream()).toList();
+    }
+  }
 
   /**
    * Sends and imports images that a master's static pods need, and lets the kubelet start them.
@@ -45,7 +52,17 @@ public sealed interface HostAction extends Action.OfHosts {
   record RestoreImages(NodeSpec node, Map<Bundle, List<Artifact>> images) implements HostAction {}
 
   /** Tests the backup bucket from a master, and installs its settings there. */
-  record ConnectBucket(NodeSpec node, BucketAccess access) implements HostAction {}
+  record ConnectBucket(NodeSpec node, BucketAccess access) implements HostAction {
+    @Override
+    public List<HostFile> writtenFiles() {
+      return List.of(
+          new HostFile(
+              BucketAccess.PATH,
+              "600",
+              new String(access.settings().reveal(), HostFile.BYTES),
+              HostFile.BYTES));
+    }
+  }
 
   /** Imports staged images into containerd. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements HostAction {}

@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.provision;
 
-import dev.mainstay.cluster.observe.CloudNodes;
-import dev.mainstay.model.Networks;
 import dev.mainstay.cluster.bucket.BucketAccess;
 import dev.mainstay.cluster.containerd.ContainerdFiles;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
@@ -12,6 +10,7 @@ import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.CoreDnsPatch;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.proxy.MasterWatch;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.proxy.ProxyTimeouts;
@@ -21,6 +20,7 @@ import dev.mainstay.cluster.upkeep.UpkeepFiles;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.HostSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 public final class HostFiles {
   private static final String HEAL_HOSTS = "/etc/mainstay/heal-hosts.sh";
   private static final String IPV6 = "/etc/mainstay/ipv6.sh";
- private static final String NODE_IP = "/etc/mainstay/node-ip.sh";
+  private static final String NODE_IP = "/etc/mainstay/node-ip.sh";
   // the last name of its folder wins
   private static final String CLOUD_INIT = "/etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg";
 
@@ -227,7 +227,9 @@ public final class HostFiles {
     Networks pods = spec.network().pods();
     boolean isCloud = CloudNodes.areUsed(spec);
     String scripts =
-        (pods.of(true).isPresent() ? "ExecStartPre=-/bin/bash " + IPV6 + (pods.isDualStack() ? " dual-stack\n" : "\n") : "")
+        (pods.of(true).isPresent()
+                ? "ExecStartPre=-/bin/bash " + IPV6 + (pods.isDualStack() ? " dual-stack\n" : "\n")
+                : "")
             + (isCloud ? "ExecStartPre=-/bin/bash " + NODE_IP + "\n" : "");
     // as kubeadm's own packages have it
     return new HostFile(
@@ -242,7 +244,13 @@ public final class HostFiles {
         IPV6ExecStart=
         ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGSNODE_IP $KUBELET_EXTRA_ARGS
         """
-            .replace("IPV6", scripts.isEmpty() ? "" : scripts + "EnvironmentFile=-/run/mainstay/node-ip.env\n").replace("NODE_IP", (scripts.isEmpty() ? "" : " $KUBELET_NODE_IP") + (isCloud ? " --cloud-provider=external" : "")));
+            .replace(
+                "IPV6",
+                scripts.isEmpty() ? "" : scripts + "EnvironmentFile=-/run/mainstay/node-ip.env\n")
+            .replace(
+                "NODE_IP",
+                (scripts.isEmpty() ? "" : " $KUBELET_NODE_IP")
+                    + (isCloud ? " --cloud-provider=external" : "")));
   }
 
   private static HostFile hostsUnit(NetworkSpec network) {

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.status;
 
-import dev.mainstay.cluster.observe.CloudNodes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateError;
@@ -11,6 +10,7 @@ import dev.mainstay.cluster.etcd.Peers;
 import dev.mainstay.cluster.etcd.Quorum;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.nodes.ExpectedRemovals;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ClusterHealth;
@@ -120,7 +120,7 @@ public final class AssessStatus {
                 .forEach(problems::add));
     facts.api().flatMap(_ -> MissingNetwork.problem(spec, facts)).ifPresent(problems::add);
     facts.api().flatMap(_ -> CloudNodes.problem(spec, facts)).ifPresent(problems::add);
- StoredFormat.problem(facts).map(Problem::asWarning).ifPresent(problems::add);
+    StoredFormat.problem(facts).map(Problem::asWarning).ifPresent(problems::add);
     if (facts.api().map(ClusterApi::full).orElse(false)) {
       problems.add(EtcdMembers.FULL);
     }
@@ -185,9 +185,10 @@ public final class AssessStatus {
 
   private static Problem problem(ClusterHealth.Lack lack, ClusterApi.Dns dns) {
     if (lack.what().equals(ClusterHealth.UNINITIALIZED)) {
- return Problem.error(ObservationError.NODE_UNINITIALIZED, lack.where(), lack.what(), CloudNodes.ADVICE);
- }
- if (lack.where().equals("coredns") && !dns.trouble().isBlank()) {
+      return Problem.error(
+          ObservationError.NODE_UNINITIALIZED, lack.where(), lack.what(), CloudNodes.ADVICE);
+    }
+    if (lack.where().equals("coredns") && !dns.trouble().isBlank()) {
       return Problem.error(
           StatusError.COREDNS_CRASHING,
           lack.where(),

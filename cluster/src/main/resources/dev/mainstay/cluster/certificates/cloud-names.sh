@@ -2,4 +2,4 @@
 # Needs: certificates/reported
 base64 -w0 < /etc/kubernetes/pki/apiserver.crt
 echo
-reported_addresses
+reported_addresses | grep . || die "cannot list the addresses of the nodes" 75

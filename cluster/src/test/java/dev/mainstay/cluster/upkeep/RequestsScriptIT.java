@@ -33,9 +33,17 @@ final class RequestsScriptIT extends ScriptSandbox {
               "fd00:96::1",
               "127.0.0.1",
               "203.0.113.10",
+              "instance-21.cloud.example",
+              "shared.cloud.example",
+              "k8s.example.com",
+              "web.default.svc",
               "fd00::11")
           .map(address -> W1 + " " + address + "\n")
-          .collect(Collectors.joining("", "", "m1.demo.internal fd00::11"));
+          .collect(
+              Collectors.joining(
+                  "", "", "m1.demo.internal fd00::11\nm1.demo.internal shared.cloud.example"));
+
+  private String preparation = "";
 
   /** One line for each list of names, which is empty if the request is approved. */
   private List<String> objections(String node, String subject, String... names) throws Exception {
@@ -50,7 +58,13 @@ final class RequestsScriptIT extends ScriptSandbox {
             """
                 .formatted(subject, node, REPORTED));
     Result result =
-        sandbox(REAL_CERTIFICATES + installed(judge) + " '" + String.join("' '", names) + "'");
+        sandbox(
+            REAL_CERTIFICATES
+                + preparation
+                + installed(judge)
+                + " '"
+                + String.join("' '", names)
+                + "'");
     assertThat(result.err()).isEmpty();
     return result.out().lines().toList();
   }
@@ -84,6 +98,25 @@ final class RequestsScriptIT extends ScriptSandbox {
     assertThat(objections(W1, W1, names))
         .hasSameSizeAs(names)
         .containsOnly("it requests a name or address that does not belong to the node");
+  }
+
+  @Test
+  void approvesANameFromTheCloudOnlyInAClusterWithACloudProvider() throws Exception {
+    String added = OWN + ",DNS:instance-21.cloud.example";
+    assertThat(objections(W1, W1, added)).doesNotContain("");
+
+    preparation = "mkdir -p /etc/mainstay; touch /etc/mainstay/node-ip.sh\n";
+    assertThat(objections(W1, W1, added)).containsExactly("");
+    assertThat(
+            objections(
+                W1,
+                W1,
+                "DNS:shared.cloud.example",
+                "DNS:k8s.example.com",
+                "DNS:web.default.svc",
+                "DNS:unlisted.cloud.example"))
+        .hasSize(4)
+        .doesNotContain("");
   }
 
   @Test

@@ -1,10 +1,12 @@
 package dev.mainstay.operations.json;
 
 import dev.mainstay.cluster.changes.ProveCertificates;
+import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.Proposal;
 import java.time.Duration;
@@ -18,7 +20,48 @@ public record PlanJson(
     int changes,
     List<PhaseJson> phases,
     @Nullable List<ProblemJson> problems,
-    @Nullable Certificates certificates) {
+    @Nullable Certificates certificates,
+    @Nullable List<FileJson> files) {
+
+  /** A document without the changes of files. */
+  public PlanJson(
+      int changes,
+      List<PhaseJson> phases,
+      @Nullable List<ProblemJson> problems,
+      @Nullable Certificates certificates) {
+    this(changes, phases, problems, certificates, null);
+  }
+
+  /** One change of a file; see {@link FileDiff}. */
+  public record FileJson(
+      String path,
+      List<String> nodes,
+      String change,
+      @Nullable String modeBefore,
+      @Nullable String modeAfter,
+      String content,
+      List<String> diff) {}
+
+  /** This document with the changes of files. */
+  public PlanJson with(List<FileDiff> diffs) {
+    return new PlanJson(
+        changes,
+        phases,
+        problems,
+        certificates,
+        diffs.stream()
+            .map(diff ->
+                new FileJson(
+                    diff.path(),
+                    diff.nodes().stream().map(NodeName::value).toList(),
+                    diff.change().word(),
+                    diff.modeBefore().isEmpty() ? null : diff.modeBefore(),
+                    diff.modeAfter().isEmpty() ? null : diff.modeAfter(),
+                    diff.content().word(),
+                    diff.lines()))
+            .toList());
+  }
+
   /** A phase of the plan. */
   public record PhaseJson(String path, List<StepJson> steps) {}
 

@@ -1,0 +1,42 @@
+package dev.mainstay.cluster.diff;
+
+import dev.mainstay.cluster.remote.HostFile;
+import java.util.regex.Pattern;
+
+/** Decides which parts of files a diff must not show. */
+final class FileSecrets {
+  private static final Pattern SHOWN_IN_ANY_MODE =
+      Pattern.compile(
+          "/etc/kubernetes/manifests/(etcd|kube-(apiserver|controller-manager|scheduler))[.]yaml"
+              + "|/var/lib/kubelet/config[.]yaml|/etc/systemd/system/kubelet[.]service([.]d/10-kubeadm[.]conf)?");
+  private static final Pattern LOGIN_IN_URL = Pattern.compile("(?<=://)[^/\\s]+(?=@)");
+  private static final Pattern NAMED_SECRET =
+      Pattern.compile(
+          "(?i)((?:pass(?:word|wd|phrase)\\w{0,20}|secret|token|authorization|(?:api|access|secret|private)[-_]?key)[\"']?\\s*+[=:]\\s*+"
+              + "|\\b(?:auth_pass|bearer|basic)\\s++)(?!(?:true|false)$).+",
+          Pattern.DOTALL);
+
+  private FileSecrets() {}
+
+  /** Whether {@code path} is a control plane manifest or a part of the kubelet's configuration. */
+  static boolean isShownInAnyMode(String path) {
+    return SHOWN_IN_ANY_MODE.matcher(path).matches();
+  }
+
+  /** Whether the mode of {@code file} makes all of it a secret. */
+  static boolean isPrivate(HostFile file) {
+    return !file.isAbsent() && !file.mode().matches(".*[4-7]") && !isShownInAnyMode(file.path());
+  }
+
+  static boolean hasPrivateKey(String text) {
+    return text.contains("PRIVATE KEY-----") || text.contains("PRIVATE KEY BLOCK-----");
+  }
+
+  /**
+   * {@code line} with {@code ***} for the login of a URL, and for what follows a key such as {@code
+   * password}.
+   */
+  static String mask(String line) {
+    return NAMED_SECRET.matcher(LOGIN_IN_URL.matcher(line).replaceAll("***")).replaceFirst("$1***");
+  }
+}
