@@ -2,7 +2,7 @@ package dev.mainstay.cluster.diff;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
+
 import dev.mainstay.cluster.diff.FileDiff.Change;
 import dev.mainstay.cluster.diff.FileDiff.Content;
 import dev.mainstay.model.NodeName;
@@ -64,7 +64,7 @@ final class CompareFiles {
             old.isEmpty() ? null : "before",
             "after",
             old,
-            DiffUtils.diff(old, lines(after), new MyersDiffWithLinearSpace<>()),
+            DiffUtils.diff(old, lines(after)),
             CONTEXT)
         .stream()
         .skip(HEADER_LINES)
