@@ -64,9 +64,11 @@ final class CompareFilesTest {
   void showsTheManifestsOfTheControlPlaneInAnyMode() {
     String path = "/etc/kubernetes/manifests/kube-apiserver.yaml";
     String flags =
-        "- --token-auth-file=/etc/tokens\n"
-            + "- --authorization-mode=RBAC\n"
-            + "automountServiceAccountToken: false\n";
+        """
+        - --token-auth-file=/etc/tokens
+        - --authorization-mode=RBAC
+        automountServiceAccountToken: false
+        """;
     assertThat(diff(HostFile.absent(path), new HostFile(path, "600", flags)).lines())
         .containsAll(flags.lines().map("+"::concat).toList());
     assertThat(FileSecrets.isShownInAnyMode("/etc/kubernetes/manifests/own.yaml")).isFalse();

@@ -17,7 +17,7 @@ final class MoveWorkerIT extends ScriptSandbox {
             cat > /usr/local/bin/kubectl <<'EOF'
             #!/bin/bash
             case $* in
-              *' get node '*InternalIP*) echo 127.0.0.1 ;;
+              *' get node '*addresses*) echo 127.0.0.1 ;;
               *' get node '*uid*) echo 4711 ;;
               *' get pods '*) cat /run/pods ;;
               *' create --dry-run=server '*) cat > /dev/null; cat /run/answer >&2; exit 1 ;;
