@@ -232,6 +232,7 @@ final class CloudE2E {
     CLUSTER.set("cloudProvider", "");
     CLUSTER.set("addons", "{local-storage: {}}");
     CLUSTER.succeeds("apply", "--yes", "--remove", "cloud");
+    CLUSTER.applyChangesNothing();
     assertThat(CLUSTER.on("w1", "pgrep -ax kubelet")).doesNotContain("--cloud-provider");
     CLUSTER.kubectl("label node w1.cloud.internal topology.kubernetes.io/zone-");
 

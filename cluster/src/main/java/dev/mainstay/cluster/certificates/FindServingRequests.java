@@ -83,7 +83,8 @@ public final class FindServingRequests {
                     .filter(its -> !requests.isServed(node, its, now))
                     .isPresent())
             .toList();
-    if (awaited.isEmpty() && pending.stream().noneMatch(ServingRequests.Pending::isGenuine)) {
+    // after a switch of the cloud provider, kubelets report other addresses and request again
+    if (awaited.isEmpty() && !CloudNodes.isSwitched(spec, facts) && pending.stream().noneMatch(ServingRequests.Pending::isGenuine)) {
       return Optional.empty();
     }
     return Optional.of(
