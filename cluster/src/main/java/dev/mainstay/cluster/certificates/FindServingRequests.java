@@ -84,7 +84,9 @@ public final class FindServingRequests {
                     .isPresent())
             .toList();
     // after a switch of the cloud provider, kubelets report other addresses and request again
-    if (awaited.isEmpty() && !CloudNodes.isSwitched(spec, facts) && pending.stream().noneMatch(ServingRequests.Pending::isGenuine)) {
+    if (awaited.isEmpty()
+        && !CloudNodes.isSwitched(spec, facts)
+        && pending.stream().noneMatch(ServingRequests.Pending::isGenuine)) {
       return Optional.empty();
     }
     return Optional.of(

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.diff;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-
 import dev.mainstay.cluster.diff.FileDiff.Change;
 import dev.mainstay.cluster.diff.FileDiff.Content;
 import dev.mainstay.model.NodeName;
