@@ -125,7 +125,7 @@ final class NodeFilesTest {
     assertThat(problem(read(BOTH)))
         .startsWith("cluster.yaml:3:17 masters.from: nodes.json does not exist");
     assertThat(problem(read(BOTH, TERRAFORM.substring(0, 200))))
-        .startsWith("nodes.json:4:")
+        .startsWith("nodes.json:5:")
         .contains("invalid YAML");
   }
 
