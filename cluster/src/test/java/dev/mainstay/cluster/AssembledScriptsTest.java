@@ -64,10 +64,12 @@ final class AssembledScriptsTest {
           "ownership",
           "pods",
           "private-files",
+          "reported",
           "restore-paths",
           "running",
           "runtime",
           "scan",
+          "state",
           "webhooks");
 
   private static final Pattern READ_ONLY_SCRIPTS =
@@ -76,8 +78,9 @@ final class AssembledScriptsTest {
               "|",
               "(changes|observe|status|stored)/.*",
               "access/admin-conf",
-              "addons/(dns-could-move|edits)",
-              "certificates/(certificates|master-serves|serving-requests|shared-files)",
+              "diff/read-files",
+              "addons/(dns-could-move|edits|initialized-nodes)",
+              "certificates/(certificates|cloud-names|master-serves|serving-requests|shared-files)",
               "etcd/(authorities|backups|look|others|read-backup)",
               "nodes/master-healthy",
               "plan/(answers|budgets|lone-pods|members-healthy|ready)",

@@ -11,6 +11,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
 import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeFaults;
@@ -89,6 +90,7 @@ final class ChangeGuard {
     LastingSettings.refuseSuddenEncryption(spec, facts);
     facts.api().ifPresent(this::refuseOtherMachines);
     refuseDoubled();
+    CloudNodes.refuseOtherProviderIds(spec, facts);
     refuseLostMasters();
   }
 

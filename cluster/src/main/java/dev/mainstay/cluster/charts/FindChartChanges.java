@@ -4,6 +4,7 @@ import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.LiveObjects;
 import dev.mainstay.cluster.objects.ObjectId;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -107,12 +108,18 @@ public final class FindChartChanges {
         }
       }
     }
+    List<Step<Action>> possible =
+        !CloudNodes.haveNoController(spec, facts)
+            ? installs
+            : CloudNodes.expectsController(spec)
+                ? ControllerFirst.reorder(installs)
+                : ControllerFirst.withoutBuiltIns(installs);
     return new PlanCharts(
         removals,
-        installs,
+        possible,
         wanted.stream().map(WantedRelease::contentDigest).toList(),
         warnings,
-        true);
+        possible.size() == installs.size());
   }
 
   private List<WantedRelease> load() throws InterruptedException {

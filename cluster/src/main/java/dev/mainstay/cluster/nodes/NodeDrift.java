@@ -6,6 +6,7 @@ import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.ComponentFlags;
 import dev.mainstay.cluster.kubeadm.StaticPod;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
@@ -201,9 +202,10 @@ public record NodeDrift(
       // behind address translation kubelet reports an address that nobody logs in to
       api.flatMap(seen -> seen.node(spec.kubernetesName(node)))
           .ifPresent(seen -> {
-            known.add(seen.internalIp());
-            // the pods' network says its own once, when its pod begins; another machine may have
-            known.add(seen.flannelIp());
+            // flannel reports its address only when its pod starts
+            Stream.of(seen.internalIp(), seen.flannelIp())
+                .filter(address -> !CloudNodes.mayReport(spec, host, address))
+                .forEach(known::add);
           });
     }
     if (bindings.settled().isEmpty()) {

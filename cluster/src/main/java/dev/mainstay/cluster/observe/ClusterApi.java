@@ -110,6 +110,7 @@ public record ClusterApi(
    * @param marks its labels, annotations and taints
    * @param podNetworks its pod CIDRs, one for each IP family
    * @param awaitsNetwork whether its kubelet runs and reports that no pod network is installed
+   * @param providerId the ID of its machine at the cloud provider; empty if it has none
    */
   public record KubeNode(
       String name,
@@ -121,8 +122,9 @@ public record ClusterApi(
       boolean drained,
       NodeMarks marks,
       List<String> podNetworks,
-      boolean awaitsNetwork) {
-    /** A node whose kubelet does not report a missing pod network. */
+      boolean awaitsNetwork,
+      String providerId) {
+    /** A node without a provider ID, whose kubelet does not report a missing pod network. */
     public KubeNode(
         String name,
         boolean ready,
@@ -143,7 +145,8 @@ public record ClusterApi(
           drained,
           marks,
           podNetworks,
-          false);
+          false,
+          "");
     }
 
     /** A node without pods. */

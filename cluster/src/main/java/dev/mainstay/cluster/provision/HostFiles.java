@@ -10,6 +10,7 @@ import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.CoreDnsPatch;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.proxy.MasterWatch;
 import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.proxy.ProxyTimeouts;
@@ -19,6 +20,7 @@ import dev.mainstay.cluster.upkeep.UpkeepFiles;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.HostSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
 public final class HostFiles {
   private static final String HEAL_HOSTS = "/etc/mainstay/heal-hosts.sh";
   private static final String IPV6 = "/etc/mainstay/ipv6.sh";
+  private static final String NODE_IP = "/etc/mainstay/node-ip.sh";
   // the last name of its folder wins
   private static final String CLOUD_INIT = "/etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg";
 
@@ -114,7 +117,12 @@ public final class HostFiles {
     files.add(HostFile.absent("/etc/sysctl.d/90-mainstay.conf"));
 
     files.add(keepingPrivateMode(kubeletUnit(), facts));
-    files.add(keepingPrivateMode(kubeletDropIn(spec.network()), facts));
+    files.add(keepingPrivateMode(kubeletDropIn(spec), facts));
+    if (CloudNodes.areUsed(spec)) {
+      files.add(new HostFile(NODE_IP, "755", Scripts.onHost("provision/node-ip")));
+    } else if (facts.installed().files().containsKey(NODE_IP)) {
+      files.add(HostFile.absent(NODE_IP));
+    }
     if (spec.network().pods().of(true).isPresent()) {
       files.add(new HostFile(IPV6, "755", Scripts.onHost("provision/ipv6")));
     }
@@ -215,14 +223,14 @@ public final class HostFiles {
             .replace("TOOLS", HostPaths.TOOLS));
   }
 
-  private static HostFile kubeletDropIn(NetworkSpec network) {
-    String ipv6 =
-        """
-        ExecStartPre=-/bin/bash %s%s
-        EnvironmentFile=-/run/mainstay/node-ip.env
-        """
-            .formatted(IPV6, network.pods().isDualStack() ? " dual-stack" : "");
-    boolean hasIpv6 = network.pods().of(true).isPresent();
+  private static HostFile kubeletDropIn(ClusterSpec spec) {
+    Networks pods = spec.network().pods();
+    boolean isCloud = CloudNodes.areUsed(spec);
+    String scripts =
+        (pods.of(true).isPresent()
+                ? "ExecStartPre=-/bin/bash " + IPV6 + (pods.isDualStack() ? " dual-stack\n" : "\n")
+                : "")
+            + (isCloud ? "ExecStartPre=-/bin/bash " + NODE_IP + "\n" : "");
     // as kubeadm's own packages have it
     return new HostFile(
         KUBELET_DROP_IN,
@@ -236,8 +244,13 @@ public final class HostFiles {
         IPV6ExecStart=
         ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGSNODE_IP $KUBELET_EXTRA_ARGS
         """
-            .replace("IPV6", hasIpv6 ? ipv6 : "")
-            .replace("NODE_IP", hasIpv6 ? " $KUBELET_NODE_IP" : ""));
+            .replace(
+                "IPV6",
+                scripts.isEmpty() ? "" : scripts + "EnvironmentFile=-/run/mainstay/node-ip.env\n")
+            .replace(
+                "NODE_IP",
+                (scripts.isEmpty() ? "" : " $KUBELET_NODE_IP")
+                    + (isCloud ? " --cloud-provider=external" : "")));
   }
 
   private static HostFile hostsUnit(NetworkSpec network) {
