@@ -3,6 +3,7 @@ package dev.mainstay.model;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The desired state of a cluster as the cluster file specifies it, with all defaults applied.
@@ -213,6 +214,15 @@ public record ClusterSpec(
   @SuppressWarnings("InlineMeSuggester") // the caller has to choose between two replacements
   public String fullName(NodeSpec node) {
     return node.name().in(domain);
+  }
+
+  /** The names and addresses that the cluster file adds to the API server certificate. */
+  public List<String> certSANs() {
+    List<String> listed = certificates.certSANs();
+    return Stream.concat(
+            listed.stream(),
+            endpoints.hosts().stream().distinct().filter(host -> !listed.contains(host)))
+        .toList();
   }
 
   /** {@code api.demo.internal:7443}. */

@@ -169,6 +169,8 @@ final class ClusterKeys {
           SecurityKeys.SECRETS,
           SecurityKeys.PROFILE,
           AddonKeys.ADDONS,
+          EndpointKeys.EXTERNAL,
+          EndpointKeys.VIRTUAL_IP,
           PoolKeys.POOLS,
           HostKeys.HOST);
 

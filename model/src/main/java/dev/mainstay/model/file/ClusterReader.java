@@ -217,6 +217,7 @@ public final class ClusterReader {
     DeliverySpec delivery = new DeliveryReader(yaml, this::path).read(entries);
     SecuritySpec security = new SecurityReader(yaml).read(entries);
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
+    EndpointSpec endpoints = new EndpointReader(yaml, nodes, network, addons).read(entries);
     nodesReader.refuseLoopback(nodes);
     domain.ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
@@ -239,7 +240,7 @@ public final class ClusterReader {
             addons,
             host,
             pools,
-            EndpointSpec.NONE,
+            endpoints,
             CloudProvider.NONE));
   }
 
