@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * this file reveals that a release was replaced later.
  *
  * <p>Entries are per artifact, not per bundle, so they stay valid across mirrors and Mainstay
- * versions. Host tools have no entry: Debian signs them.
+ * versions. The archives of host tools and keepalived have no entry: Debian signs their packages.
  */
 public final class ArtifactLock {
   private static final int FORMAT = 1;
@@ -96,7 +96,7 @@ public final class ArtifactLock {
   }
 
   private synchronized void verify(Artifact artifact, String advice) {
-    if (artifact.name().equals(HostToolPins.ARTIFACT)) {
+    if (artifact.kind() == Kind.ARCHIVE) {
       return;
     }
     String name = entry(artifact.name(), artifact.version(), artifact.arch());

@@ -9,6 +9,8 @@ import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.image.ImageName;
+import dev.mainstay.bundle.tools.HostTools;
+import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.storage.FileModes;
@@ -96,6 +98,29 @@ final class AddonDraft {
         Kind.BINARY,
         "helm",
         Pack.HELM_ON_MASTERS,
+        Set.of(Role.MASTER));
+  }
+
+  /** Downloads keepalived. */
+  interface KeepalivedSource {
+    Keepalived download(Path work, Parts.Part part) throws IOException, InterruptedException;
+  }
+
+  void addKeepalived(Architecture architecture, KeepalivedSource source)
+      throws IOException, InterruptedException {
+    String file = Keepalived.NAME + ".tar.gz";
+    HostTools.Archive archive =
+        parts.run(
+            Keepalived.NAME,
+            part -> source.download(scratch(), part).write(directory.resolve(file)));
+    add(
+        Keepalived.NAME,
+        archive.version(),
+        architecture.word(),
+        archive.origin(),
+        Kind.ARCHIVE,
+        file,
+        Keepalived.FOLDER,
         Set.of(Role.MASTER));
   }
 

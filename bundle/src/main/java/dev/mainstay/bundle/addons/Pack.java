@@ -27,7 +27,9 @@ public enum Pack {
   /** The image {@code kube-router}. */
   NETWORK_POLICY,
   /** Cilium's chart. */
-  CILIUM;
+  CILIUM,
+  /** keepalived for masters. */
+  KEEPALIVED;
 
   /** Where masters have Helm. It is not on {@code PATH}, so a user's own Helm stays in use. */
   public static final String HELM_ON_MASTERS = "/usr/local/lib/mainstay/helm";
@@ -55,6 +57,7 @@ public enum Pack {
     if (spec.network().hasPolicyController()) {
       packs.add(NETWORK_POLICY);
     }
+    spec.endpoints().virtualIp().ifPresent(_ -> packs.add(KEEPALIVED));
     return packs;
   }
 

@@ -10,6 +10,7 @@ import dev.mainstay.bundle.image.ImageName;
 import dev.mainstay.bundle.image.ImageTools;
 import dev.mainstay.bundle.image.Layer;
 import dev.mainstay.bundle.image.OciArchive;
+import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -57,9 +58,12 @@ final class PackBuild {
   static String fingerprint(Pack pack) {
     return AddonCache.Key.digest(
         RECIPE,
-        pack == Pack.CILIUM
-            ? PackSources.CILIUM_SUM
-            : pack == Pack.NETWORK_POLICY ? ipsetWrapper() : "",
+        switch (pack) {
+          case CILIUM -> PackSources.CILIUM_SUM;
+          case NETWORK_POLICY -> ipsetWrapper();
+          case KEEPALIVED -> Keepalived.MINIMUM;
+          case HELM, METRICS_SERVER, LOCAL_STORAGE, LOAD_BALANCER, INGRESS -> "";
+        },
         PackSources.of(pack).stream().map(module -> module.goMod() + module.goSum()).toList());
   }
 
@@ -91,6 +95,9 @@ final class PackBuild {
       case INGRESS -> ingress();
       case NETWORK_POLICY -> networkPolicy();
       case CILIUM -> cilium();
+      case KEEPALIVED ->
+          draft.addKeepalived(
+              architecture, (work, _) -> Keepalived.download(debian, architecture, work));
     }
   }
 

@@ -4,10 +4,13 @@ import dev.mainstay.bundle.AddonCache;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Upstream;
+import dev.mainstay.bundle.debian.AptFirst;
+import dev.mainstay.bundle.debian.DebianArchive;
 import dev.mainstay.bundle.download.Downloads;
 import dev.mainstay.bundle.image.ImageName;
 import dev.mainstay.bundle.image.Registry;
 import dev.mainstay.bundle.make.Releases;
+import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Role;
 import java.io.IOException;
@@ -52,11 +55,13 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
           case HELM -> PackSources.HELM.version();
           case INGRESS -> GATEWAY_API;
           case CILIUM -> CILIUM;
+          case KEEPALIVED -> Keepalived.MINIMUM;
           case METRICS_SERVER, LOCAL_STORAGE, LOAD_BALANCER, NETWORK_POLICY -> "";
         });
   }
 
-  void fetch(Pack pack, Architecture architecture) throws IOException, InterruptedException {
+  void fetch(Pack pack, Architecture architecture, Map<String, String> environment)
+      throws IOException, InterruptedException {
     for (PackImage image : PackImage.of(pack)) {
       image(image.released(), architecture, image.roles());
     }
@@ -96,8 +101,26 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
         String url = "oci://" + CILIUM.repository();
         draft.addFile(chart, AddonDraft.CHART, url, CILIUM.version(), AddonDraft.ANY, url);
       }
+      case KEEPALIVED ->
+          draft.addKeepalived(
+              architecture, (work, part) -> keepalived(architecture, environment, work, part));
       case METRICS_SERVER, LOCAL_STORAGE, NETWORK_POLICY -> {}
     }
+  }
+
+  private Keepalived keepalived(
+      Architecture architecture, Map<String, String> environment, Path work, Parts.Part part)
+      throws IOException, InterruptedException {
+    Optional<Keepalived> viaApt =
+        new AptFirst(upstream, environment, draft.parts())
+            .attempt(
+                architecture,
+                "keepalived's packages",
+                apt -> Keepalived.download(apt, architecture, work.resolve("via-apt")));
+    return viaApt.isPresent()
+        ? viaApt.get()
+        : Keepalived.download(
+            new DebianArchive(downloads, upstream, architecture, part), architecture, work);
   }
 
   void image(ImageName name, Architecture architecture, Set<Role> roles)

@@ -87,7 +87,7 @@ final class Packs {
               name,
               upstream,
               (draft, downloads) ->
-                  new PackFetch(upstream, downloads, draft).fetch(pack, architecture));
+                  new PackFetch(upstream, downloads, draft).fetch(pack, architecture, environment));
     };
   }
 

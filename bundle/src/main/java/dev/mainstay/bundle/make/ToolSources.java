@@ -1,16 +1,14 @@
 package dev.mainstay.bundle.make;
 
-import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Upstream;
+import dev.mainstay.bundle.debian.AptFirst;
 import dev.mainstay.bundle.debian.DebianArchive;
-import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.bundle.download.Downloads;
 import dev.mainstay.bundle.tools.HostTools;
 import dev.mainstay.bundle.tools.PackedTools;
 import dev.mainstay.model.Architecture;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,7 +33,12 @@ record ToolSources(PackedTools packed, Upstream upstream, Map<String, String> en
           if (packed.isThere()) {
             return packed.copy(architecture, file);
           }
-          Optional<HostTools> viaApt = viaApt(architecture, work.resolve("via-apt"), parts);
+          Optional<HostTools> viaApt =
+              new AptFirst(upstream, environment, parts)
+                  .attempt(
+                      architecture,
+                      "the host tools",
+                      apt -> HostTools.download(apt, architecture, work.resolve("via-apt")));
           HostTools tools =
               viaApt.isPresent()
                   ? viaApt.get()
@@ -45,21 +48,5 @@ record ToolSources(PackedTools packed, Upstream upstream, Map<String, String> en
                       work);
           return tools.write(file);
         });
-  }
-
-  private Optional<HostTools> viaApt(Architecture architecture, Path work, Parts parts)
-      throws IOException, InterruptedException {
-    DebianPackages apt = new DebianPackages(architecture, environment);
-    if (upstream.hasDebianMirror() || !apt.isUsable()) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(HostTools.download(apt, architecture, work));
-    } catch (BundleException failed) {
-      parts.note(
-          "apt did not provide the host tools (%s); downloading them from %s"
-              .formatted(failed.what().lines().toList().getLast(), upstream.debian()));
-      return Optional.empty();
-    }
   }
 }
