@@ -6,7 +6,8 @@
 // has that InternalIP. ENDPOINTS is "ADDRESS,...": default/kubernetes is clean when it has these and no other. Standard
 // output: one line a change, "SECONDS-SINCE-1970 WORD", and at the end (a line on standard input, or its end)
 // "requests SENT FAILED LONGEST-SILENCE-MS" of a stream of 30 requests a second: ten with a new connection, ten reads and
-// ten writes on kept ones; and "watch LONGEST-SILENCE-MS" of a watch on what is written.
+// ten writes on kept ones; "watch LONGEST-SILENCE-MS" of a watch on what is written; and "new SENT FAILED
+// LONGEST-SILENCE-MS" of the requests with a new connection alone.
 package main
 
 import (
@@ -59,6 +60,7 @@ func main() {
 	var group sync.WaitGroup
 	var mutex sync.Mutex
 	sent, failed, silence := 0, 0, time.Duration(0)
+	newSent, newFailed, newSilence := 0, 0, time.Duration(0)
 	stream := func(kept bool, method string, next func() (path, body string)) {
 		defer group.Done()
 		c := client(kept)
@@ -75,6 +77,13 @@ func main() {
 				mutex.Lock()
 				defer mutex.Unlock()
 				sent++
+				if !kept {
+					newSent++
+					newSilence = max(newSilence, time.Since(last))
+					if status != 200 {
+						newFailed++
+					}
+				}
 				if status == 200 {
 					silence = max(silence, time.Since(last))
 					last = time.Now()
@@ -156,6 +165,7 @@ func main() {
 	stop()
 	group.Wait()
 	fmt.Printf("requests %d %d %d\nwatch %d\n", sent, failed, silence.Milliseconds(), unseen.Milliseconds())
+	fmt.Printf("new %d %d %d\n", newSent, newFailed, newSilence.Milliseconds())
 }
 
 // Asks again where the answer says when, as client-go and kubectl do: a request on a kept connection may come in the instant in

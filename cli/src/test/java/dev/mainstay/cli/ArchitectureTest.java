@@ -140,7 +140,15 @@ final class ArchitectureTest {
           Map.entry(
               "provision",
               List.of(
-                  "upkeep", "bucket", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm",
+                  "virtualip",
+                  "upkeep",
+                  "bucket",
+                  "etcd",
+                  "plan",
+                  "observe",
+                  "proxy",
+                  "hosts",
+                  "kubeadm",
                   "remote")),
           Map.entry(
               "nodes",
@@ -150,10 +158,12 @@ final class ArchitectureTest {
           Map.entry("rotation", List.of("certificates", "plan", "observe", "kubeadm", "remote")),
           Map.entry("secrets", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
           Map.entry("policies", List.of("plan", "observe", "hosts", "remote")),
+          Map.entry("virtualip", List.of("plan", "observe", "hosts", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
               List.of(
+                  "virtualip",
                   "policies",
                   "charts",
                   "secrets",
@@ -172,6 +182,7 @@ final class ArchitectureTest {
           Map.entry(
               "status",
               List.of(
+                  "virtualip",
                   "policies",
                   "charts",
                   "upkeep",
@@ -317,7 +328,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|Renewal|Rotation|Restore|Recovery|Encryption))")
+                + "|Plan(Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|VirtualIp|Renewal|Rotation|Restore|Recovery|Encryption))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

@@ -52,6 +52,8 @@ final class ScriptsTest {
           "addons/dns-corefile",
           "addons/dns-configure", // changes the cluster, not the host
           "policies/pods",
+          "virtualip/look",
+          "virtualip/probe",
           "policies/remove", // changes the cluster, not the host
           "provision/routed",
           "addons/mark-nodes", // what it changes is the cluster

@@ -11,9 +11,11 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cluster.access.Kubeconfig;
 import dev.mainstay.cluster.access.KubeconfigFile;
 import dev.mainstay.cluster.access.SignUser;
+import dev.mainstay.model.EndpointSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.KubeconfigOperation;
 import dev.mainstay.operations.json.AccessJson;
+import dev.mainstay.operations.run.ManagedCluster;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -43,6 +45,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
   @Mixin MergeOptions merging = new MergeOptions();
 
   private final Session session;
+  private boolean hasSharedAddress;
 
   public KubeconfigCommand(Session session) {
     this.session = session;
@@ -58,7 +61,9 @@ public final class KubeconfigCommand implements Callable<Integer> {
           "To merge into a particular file, pass `--merge --into FILE`.");
     }
     Optional<KubeconfigFile> into = merging.file(session);
-    KubeconfigOperation operation = new KubeconfigOperation(options.cluster(session), wish);
+    ManagedCluster cluster = options.cluster(session);
+    hasSharedAddress = !cluster.spec().endpoints().equals(EndpointSpec.NONE);
+    KubeconfigOperation operation = new KubeconfigOperation(cluster, wish);
     KubeconfigOperation.Issued issued =
         into.isPresent()
             ? merge(operation, into.get())
@@ -118,6 +123,10 @@ public final class KubeconfigCommand implements Callable<Integer> {
   private void suggest(String kubectlOptions, KubeconfigOperation.Issued issued) {
     // a user may have no permission to list nodes
     String request = issued.credentials().person().isPresent() ? "auth whoami" : "get nodes";
+    if (hasSharedAddress) {
+      session.terminal().tell("Try: kubectl %s %s".formatted(kubectlOptions, request));
+      return;
+    }
     session
         .terminal()
         .tell(

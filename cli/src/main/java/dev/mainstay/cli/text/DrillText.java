@@ -81,19 +81,30 @@ public final class DrillText {
   /** What else is to be said of a round. */
   static String remark(Round round) {
     return "Nodes other than %2$s that became NotReady: %1$s. %3$s"
+            .formatted(
+                round.notReady().isEmpty()
+                    ? "none"
+                    : round.notReady().stream().sorted().collect(Collectors.joining(", ")),
+                round.target().name(),
+                round
+                    .recovery()
+                    .map(recovery ->
+                        "The cluster was healthy %s after %s."
+                            .formatted(
+                                seconds(recovery),
+                                isOverAtOnce(round) ? "the fault" : "the fault was reverted"))
+                    .orElse("The cluster was not observed to be healthy again."))
+        + round.virtualIp().map(DrillText::remark).orElse("");
+  }
+
+  private static String remark(DrillReport.VirtualIpReport virtual) {
+    return " Through the virtual IP %s, which %s held before the fault, %d of %d requests failed, and the longest gap between responses was %s."
         .formatted(
-            round.notReady().isEmpty()
-                ? "none"
-                : round.notReady().stream().sorted().collect(Collectors.joining(", ")),
-            round.target().name(),
-            round
-                .recovery()
-                .map(recovery ->
-                    "The cluster was healthy %s after %s."
-                        .formatted(
-                            seconds(recovery),
-                            isOverAtOnce(round) ? "the fault" : "the fault was reverted"))
-                .orElse("The cluster was not observed to be healthy again."));
+            virtual.address(),
+            virtual.holder(),
+            virtual.figures().failed(),
+            virtual.figures().sent(),
+            seconds(virtual.figures().silence()));
   }
 
   /** Whether what struck was over the moment that it was there. */

@@ -46,6 +46,7 @@ public final class StatusText {
                 status.versions(),
                 newer.isEmpty() ? "" : " (" + newer.getLast() + " is available)",
                 spec.endpoint()));
+    status.addresses().forEach(address -> text.append(line(address)));
     text.append("etcd: ").append(status.etcd().text()).append('\n');
     text.append("certificate renewal: ").append(renewal(status)).append("\n\n");
     Table table =
@@ -71,6 +72,17 @@ public final class StatusText {
         ? Message.of(
             "%s\n\nThis is a summary. Add -v or -o json to list every node and problem.", report)
         : report;
+  }
+
+  private static String line(ClusterStatus.ApiAddress address) {
+    return "%s: %s %s%s\n"
+        .formatted(
+            address.key(),
+            address.url(),
+            address.responds() ? "responds" : "does not respond to this machine",
+            address.holders().isEmpty()
+                ? ""
+                : ", held by " + String.join(" and ", address.holders()));
   }
 
   /** The node with the worst result stands for all. Among equals, it is the one that ran first. */

@@ -34,8 +34,13 @@ public final class ExportKubeconfig {
    * @throws Failure.Failed if none that can be reached gives it
    */
   public Credentials administrator(ClusterSpec spec) throws InterruptedException {
+    return administrator(spec.masters());
+  }
+
+  /** The same from one of {@code masters}, which must not be empty. */
+  public Credentials administrator(List<NodeSpec> masters) throws InterruptedException {
     List<Failure> failures = new ArrayList<>();
-    for (NodeSpec master : spec.masters()) {
+    for (NodeSpec master : masters) {
       try {
         Output output =
             hosts
@@ -54,8 +59,8 @@ public final class ExportKubeconfig {
   }
 
   /**
-   * A kubeconfig with {@code credentials}; contexts in the masters' order, and the current one is
-   * that of the master that gave them.
+   * A kubeconfig with {@code credentials}; its current context uses the external endpoint, the
+   * virtual IP or the master that provided them, in that order of preference.
    */
   public static Kubeconfig export(ClusterSpec spec, Credentials credentials) {
     return Kubeconfig.overMasters(spec, credentials);

@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.access;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.EndpointSpec;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.ArrayList;
@@ -21,7 +23,9 @@ public record Kubeconfig(Map<String, Object> document) {
   /**
    * For use outside the cluster: one context a master, at the master's address but checked against
    * the endpoint's name, so that it needs no hosts entry; and one for the endpoint's name, for
-   * machines that know it. The current one is that of the master the credentials are from.
+   * machines that know it. The external endpoint and the virtual IP have a context each. The
+   * current context is the first of these two that exists, or else that of the master the
+   * credentials are from.
    *
    * <p>Names carry the person's, so that several people's can be in one file; those of clusters do
    * not, for they are the same to all.
@@ -35,6 +39,11 @@ public record Kubeconfig(Map<String, Object> document) {
             .orElse(spec.name() + "-admin");
     List<Object> clusters = new ArrayList<>();
     List<Object> contexts = new ArrayList<>();
+    Map<String, EndpointSpec.HostAndPort> shared = sharedAddresses(spec);
+    shared.forEach((name, address) -> {
+      clusters.add(named(name, "cluster", server(address.toString(), credentials), mark));
+      contexts.add(context(contextName(credentials.person(), name), name, user, mark));
+    });
     for (NodeSpec master : spec.masters()) {
       String name = spec.name() + "-" + master.name();
       Map<String, Object> cluster = new LinkedHashMap<>();
@@ -44,17 +53,39 @@ public record Kubeconfig(Map<String, Object> document) {
       clusters.add(named(name, "cluster", cluster, mark));
       contexts.add(context(contextName(credentials.person(), name), name, user, mark));
     }
-    Map<String, Object> endpoint = new LinkedHashMap<>();
-    endpoint.put("server", "https://" + spec.endpoint());
-    endpoint.put("certificate-authority-data", credentials.authority());
+
     String name = spec.name().value();
-    clusters.add(named(name, "cluster", endpoint, mark));
+    clusters.add(named(name, "cluster", server(spec.endpoint(), credentials), mark));
     contexts.add(context(contextName(credentials.person(), name), name, user, mark));
     return of(
         clusters,
         named(user, "user", entry(credentials), mark),
         contexts,
-        contextName(credentials.person(), spec.name() + "-" + credentials.from()));
+        contextName(
+            credentials.person(),
+            shared.keySet().stream().findFirst().orElse(spec.name() + "-" + credentials.from())));
+  }
+
+  /** The addresses that survive the loss of a master, by the name of their cluster entry. */
+  private static Map<String, EndpointSpec.HostAndPort> sharedAddresses(ClusterSpec spec) {
+    Map<String, EndpointSpec.HostAndPort> addresses = new LinkedHashMap<>();
+    spec.endpoints()
+        .external()
+        .ifPresent(address -> addresses.put(entryName(spec, "external"), address));
+    spec.endpoints().virtual().ifPresent(address -> addresses.put(entryName(spec, "vip"), address));
+    return addresses;
+  }
+
+  /** A node may have the name {@code word}, but no node name contains a dot. */
+  private static String entryName(ClusterSpec spec, String word) {
+    return spec.name() + (spec.node(new NodeName(word)).isPresent() ? "." : "-") + word;
+  }
+
+  private static Map<String, Object> server(String hostAndPort, Credentials credentials) {
+    Map<String, Object> cluster = new LinkedHashMap<>();
+    cluster.put("server", "https://" + hostAndPort);
+    cluster.put("certificate-authority-data", credentials.authority());
+    return cluster;
   }
 
   /**

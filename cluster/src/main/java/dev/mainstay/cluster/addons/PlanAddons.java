@@ -200,7 +200,7 @@ public final class PlanAddons {
         && before.settings().etcd().equals(spec.settings().etcd())
         // a flag can outlast the setting that implied it, and only an upload records that
         && before.security().equals(spec.security())
-        && before.certificates().certSANs().equals(spec.certificates().certSANs());
+        && before.certSANs().equals(spec.certSANs());
   }
 
   /** Adds the steps that are needed. */

@@ -338,7 +338,7 @@ public final class PlanRenewal {
             what(host, names)
                 + (lacksNames
                     ? ", so that the API server certificate includes "
-                        + String.join(", ", spec.certificates().certSANs())
+                        + String.join(", ", spec.certSANs())
                     : "")
                 + (quorumWithout
                     ? ""
@@ -359,7 +359,7 @@ public final class PlanRenewal {
   private boolean lacksNames(HostCertificates host) {
     return host.of(KubeadmCertificate.APISERVER)
         .filter(certificate ->
-            spec.certificates().certSANs().stream()
+            spec.certSANs().stream()
                 .anyMatch(
                     name -> certificate.names().stream().noneMatch(its -> isSameName(its, name))))
         .isPresent();

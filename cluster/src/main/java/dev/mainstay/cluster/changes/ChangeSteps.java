@@ -18,6 +18,7 @@ import dev.mainstay.cluster.provision.HostSteps;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.secrets.SecretsSteps;
 import dev.mainstay.cluster.upgrade.UpgradeSteps;
+import dev.mainstay.cluster.virtualip.VirtualIpSteps;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Step;
@@ -38,6 +39,7 @@ public final class ChangeSteps implements StepRunner<Action> {
   private final UpgradeSteps upgrades;
   private final SecretsSteps secrets;
   private final PolicySteps policies;
+  private final VirtualIpSteps virtualIp;
   private final CommonSteps common;
   private final VerifyCluster verify;
 
@@ -81,6 +83,7 @@ public final class ChangeSteps implements StepRunner<Action> {
             lock);
     this.secrets = new SecretsSteps(spec, facts, remote, controlPlane, nodes);
     this.policies = new PolicySteps(spec, remote, controlPlane);
+    this.virtualIp = new VirtualIpSteps(spec, facts, remote);
     this.common = new CommonSteps(spec, remote, observe.clock());
     this.verify = new VerifyCluster(spec, facts, remote, controlPlane, observe);
   }
@@ -96,6 +99,7 @@ public final class ChangeSteps implements StepRunner<Action> {
       case Action.OfUpgrades action -> upgrades.run(action, progress);
       case Action.OfSecrets action -> secrets.run(action, progress);
       case Action.OfPolicies action -> policies.run(action, progress);
+      case Action.OfVirtualIp action -> virtualIp.run(action, progress);
       case Action.RegisterNode(NodeSpec node) -> common.register(node);
       case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
       case Action.Verify() -> verify.await(progress);

@@ -27,6 +27,7 @@ import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
+import dev.mainstay.cluster.virtualip.PlanVirtualIp;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Step;
@@ -81,6 +82,7 @@ final class FeaturePlans {
   private final PlanAddons addons;
   private final PlanUpgrade upgrade;
   private final PlanPolicies policies;
+  private final PlanVirtualIp virtualIp;
   private Set<String> lastJoin = Set.of();
 
   FeaturePlans(
@@ -98,6 +100,7 @@ final class FeaturePlans {
     this.joins = new PlanJoins(spec, facts, draft, this::prepared);
     this.upgrade = new PlanUpgrade(spec, facts, bundle, drainTimeout, draft);
     this.policies = new PlanPolicies(spec, facts, bundle, draft);
+    this.virtualIp = new PlanVirtualIp(spec, facts, bundle, draft);
     this.amendments = new PlanAmendments(spec, facts, upgrade.nodes());
     this.hosts =
         new PlanHosts(
@@ -353,6 +356,13 @@ final class FeaturePlans {
         after.all(),
         upgrade.changesMasters(),
         amendments.quorumIsLost() && !upgrade.changesMasters());
+  }
+
+  /** It waits for no worker, whose drain may be blocked. */
+  void configureVirtualIp(Dependencies after) {
+    Set<String> ready = after.all();
+    spec.masters().forEach(master -> ready.addAll(prepared(master)));
+    virtualIp.plan(ready);
   }
 
   void joinWorkers(Dependencies after) {

@@ -44,6 +44,7 @@ import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.cluster.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.upgrade.Reboots;
 import dev.mainstay.cluster.upgrade.UpgradePath;
+import dev.mainstay.cluster.virtualip.CheckVirtualIp;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.Architecture;
@@ -289,6 +290,7 @@ public final class PlanChanges {
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     problems.addAll(new CheckDirectRoutes(hosts).check(spec, facts));
     problems.addAll(new CheckAddressPool(hosts).check(spec, facts));
+    problems.addAll(new CheckVirtualIp(hosts).check(spec, facts));
     if (problems.stream().noneMatch(Problem::isError)) {
       problems.addAll(new CheckPorts(hosts).check(spec, facts));
     }

@@ -33,6 +33,7 @@ import dev.mainstay.cluster.policies.PlanPolicies;
 import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.secrets.PlanEncryption;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
+import dev.mainstay.cluster.virtualip.PlanVirtualIp;
 import dev.mainstay.engine.Plan;
 import java.util.EnumMap;
 import java.util.List;
@@ -136,6 +137,9 @@ final class PlanOrder {
               .after(MASTERS_STABLE, MASTERS_UPGRADED, HOSTS_REBOOTED, SETTINGS_STORED)
               .phase(PlanJoins.MASTERS, "join the other masters, one at a time")
               .reaches(MASTERS_JOINED, FeaturePlans::lastJoin),
+          task(FeaturePlans::configureVirtualIp)
+              .after(MASTERS_STABLE, MASTERS_JOINED, CERTIFICATES_RENEWED, API_AVAILABLE)
+              .phase(PlanVirtualIp.PHASE, PlanVirtualIp.TITLE),
           task(FeaturePlans::joinWorkers)
               .after(API_AVAILABLE, SETTINGS_STORED)
               .phase(PlanJoins.WORKERS, "join workers in parallel"),

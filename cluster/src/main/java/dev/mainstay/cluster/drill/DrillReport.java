@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.drill;
 
+import dev.mainstay.model.Address;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public record DrillReport(Drill drill, Instant began, List<Round> rounds, List<F
    *     never was
    * @param notReady the full names of the other nodes that the API reported as not Ready
    * @param broken the failures after the fault was injected, the root cause first
+   * @param virtualIp empty if the cluster has none, or the control machine cannot reach it
    */
   public record Round(
       NodeSpec target,
@@ -34,13 +36,32 @@ public record DrillReport(Drill drill, Instant began, List<Round> rounds, List<F
       Optional<Duration> recovery,
       Set<String> notReady,
       List<NodeReport> nodes,
-      List<Failure> broken) {
+      List<Failure> broken,
+      Optional<VirtualIpReport> virtualIp) {
+    /** A round without measurements of a virtual IP. */
+    public Round(
+        NodeSpec target,
+        NodeFigures.Moments moments,
+        Optional<Duration> recovery,
+        Set<String> notReady,
+        List<NodeReport> nodes,
+        List<Failure> broken) {
+      this(target, moments, recovery, notReady, nodes, broken, Optional.empty());
+    }
+
     public Round {
       notReady = Set.copyOf(notReady);
       nodes = List.copyOf(nodes);
       broken = List.copyOf(broken);
     }
   }
+
+  /**
+   * The measurements of a client on the control machine that used the virtual IP.
+   *
+   * @param holder the master that held the address before the fault
+   */
+  public record VirtualIpReport(Address address, String holder, NodeFigures figures) {}
 
   /** The measurements from one node. */
   public record NodeReport(NodeSpec node, NodeFigures figures, List<Sample> samples) {

@@ -255,6 +255,7 @@ final class DrillTurn {
         well.flatMap(end -> healed.map(end::minus)),
         notReady,
         observers.reports(moments),
-        broken);
+        broken,
+        observers.virtualIpReport(moments));
   }
 }

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.drill.DrillReport.NodeReport;
 import dev.mainstay.cluster.drill.NodeFigures.Moments;
 import dev.mainstay.cluster.drill.RunDrill.View;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -40,6 +41,7 @@ final class NodeObservers implements AutoCloseable {
 
   private final List<Client> clients = new ArrayList<>();
   private final List<Beacon> beacons = new ArrayList<>();
+  private Optional<VirtualIpObserver> virtualIp = Optional.empty();
 
   /** Nobody, who sees nothing. */
   NodeObservers() {}
@@ -49,7 +51,8 @@ final class NodeObservers implements AutoCloseable {
    *
    * @throws Failure if one of them cannot
    */
-  static NodeObservers start(PlanDrill.Turn turn, Hosts hosts, SSLContext tls, Stopwatch stopwatch)
+  static NodeObservers start(
+      PlanDrill.Turn turn, ClusterStatus status, Hosts hosts, SSLContext tls, Stopwatch stopwatch)
       throws InterruptedException {
     NodeObservers observers = new NodeObservers();
     boolean begun = false;
@@ -67,12 +70,28 @@ final class NodeObservers implements AutoCloseable {
                   "No fault was injected. Run %s to check the cluster.", mainstay("status")));
         }
       }
+      observers.observeVirtualIp(status, tls, stopwatch);
       begun = true;
       return observers;
     } finally {
       if (!begun) {
         observers.close();
       }
+    }
+  }
+
+  private void observeVirtualIp(ClusterStatus status, SSLContext tls, Stopwatch stopwatch)
+      throws InterruptedException {
+    try {
+      virtualIp = VirtualIpObserver.start(status, tls, NAMESPACE, NAME, stopwatch);
+    } catch (IOException noPort) {
+      throw noLocalPort(noPort);
+    }
+    if (virtualIp.isPresent() && !virtualIp.get().watcher().awaitFirst(SETTLING)) {
+      throw new Failure.Failed(
+          DrillError.DRILL_SETUP_FAILED,
+          "the API does not respond through the virtual IP",
+          Message.of("No fault was injected. Run %s to check the cluster.", mainstay("status")));
     }
   }
 
@@ -105,11 +124,15 @@ final class NodeObservers implements AutoCloseable {
           log);
     } catch (IOException noPort) {
       log.close();
-      throw new Failure.Failed(
-          AccessError.LOCAL_PORT_UNAVAILABLE,
-          "cannot open a local port on the control machine: " + noPort.getMessage(),
-          "");
+      throw noLocalPort(noPort);
     }
+  }
+
+  private static Failure noLocalPort(IOException cause) {
+    return new Failure.Failed(
+        AccessError.LOCAL_PORT_UNAVAILABLE,
+        "cannot open a local port on the control machine: " + cause.getMessage(),
+        "");
   }
 
   /** How it looks at {@code now}, a view a node. */
@@ -157,8 +180,13 @@ final class NodeObservers implements AutoCloseable {
         .toList();
   }
 
+  Optional<DrillReport.VirtualIpReport> virtualIpReport(Moments moments) {
+    return virtualIp.map(observer -> observer.report(moments));
+  }
+
   @Override
   public void close() {
+    virtualIp.ifPresent(observer -> observer.watcher().close());
     clients.forEach(Client::close);
     beacons.forEach(Beacon::close);
   }

@@ -138,7 +138,8 @@ public final class RunDrill {
       throws InterruptedException {
     ShowStatus.Look look = status.look(drill.spec(), PATIENCE);
     PlanDrill.Turn turn = PlanDrill.turn(drill, agreed, look);
-    try (NodeObservers observers = NodeObservers.start(turn, hosts, tls, stopwatch)) {
+    try (NodeObservers observers =
+        NodeObservers.start(turn, look.status(), hosts, tls, stopwatch)) {
       return new DrillTurn(
               new DrillTurn.Setting(drill, turn, look.facts(), stopwatch, listener, stop),
               hosts,

@@ -23,6 +23,15 @@ public final class HostPaths {
   /** The token with which a worker's kubelet replaces an expired client certificate. */
   public static final String RECOVERY_TOKEN = "/etc/kubernetes/pki/kubelet-recovery.token";
 
+  /** The settings of the virtual IP on a master. */
+  public static final String VIRTUAL_IP_SETTINGS = "/etc/mainstay/virtual-ip.conf";
+
+  /** The script that runs keepalived. */
+  public static final String VIRTUAL_IP_SCRIPT = "/etc/mainstay/virtual-ip.sh";
+
+  /** The unit that runs that script. */
+  public static final String VIRTUAL_IP_SERVICE = "/etc/systemd/system/mainstay-virtual-ip.service";
+
   /** Every path that a node of any role may have, so that an observation can ask for all. */
   public static final List<String> ALL =
       Stream.concat(
@@ -60,6 +69,9 @@ public final class HostPaths {
                   "/etc/mainstay/watch-apiserver.sh",
                   "/etc/systemd/system/mainstay-apiserver-watch.service",
                   "/etc/mainstay/watch-etcd.sh",
+                  VIRTUAL_IP_SETTINGS,
+                  VIRTUAL_IP_SCRIPT,
+                  VIRTUAL_IP_SERVICE,
                   "/etc/systemd/system/mainstay-etcd-watch.service",
                   "/etc/mainstay/etcd-backup.sh",
                   "/etc/mainstay/etcd-bucket.conf",

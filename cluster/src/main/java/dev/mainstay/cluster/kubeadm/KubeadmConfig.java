@@ -302,7 +302,7 @@ public final class KubeadmConfig {
     names.add("localhost");
     names.add(spec.domain().endpointName());
     names.add(wildcard);
-    names.addAll(spec.certificates().certSANs());
+    names.addAll(spec.certSANs());
     Map<String, Object> apiServer = ordered("certSANs", names, "extraArgs", arguments(flags));
     List<ApiServerSettings.Volume> volumes = ApiServerSettings.of(spec, Set.of()).volumes();
     if (!volumes.isEmpty()) {

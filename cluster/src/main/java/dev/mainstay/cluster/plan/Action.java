@@ -56,6 +56,9 @@ public sealed interface Action {
   /** Actions that switch the enforcement of NetworkPolicies. */
   non-sealed interface OfPolicies extends Action {}
 
+  /** Actions that set up and remove the virtual IP. */
+  non-sealed interface OfVirtualIp extends Action {}
+
   /** Actions that renew certificates. */
   non-sealed interface OfCertificates extends Action {}
 

@@ -34,6 +34,8 @@ public enum StepReason implements Reason {
   NETWORK_DIFFERS,
   /** NetworkPolicies are not enforced as the file specifies. */
   POLICIES_DIFFER,
+  /** A master does not run keepalived as {@code virtualIP} requires. */
+  VIRTUAL_IP_DIFFERS,
   /** The file has an add-on that is not installed. */
   ADDON_MISSING,
   /** The chart, the manifests or the values of an add-on have changed. */

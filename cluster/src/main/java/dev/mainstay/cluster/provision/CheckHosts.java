@@ -4,6 +4,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.virtualip.CheckVirtualIp;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -22,12 +23,14 @@ public final class CheckHosts {
   private final CheckPorts ports;
   private final CheckDisks disks;
   private final CheckMtu mtu;
+  private final CheckVirtualIp virtualIp;
 
   public CheckHosts(Hosts hosts, Clock clock) {
     this.observe = new Observe(hosts, clock);
     this.ports = new CheckPorts(hosts);
     this.disks = new CheckDisks(hosts);
     this.mtu = new CheckMtu(hosts);
+    this.virtualIp = new CheckVirtualIp(hosts);
   }
 
   /**
@@ -42,6 +45,7 @@ public final class CheckHosts {
     problems.addAll(disks.check(spec, facts));
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     problems.addAll(mtu.betweenNodes(spec, facts));
+    problems.addAll(virtualIp.check(spec, facts));
     problems.addAll(NodeFaults.all(spec, facts));
     if (!facts.unreachable().isEmpty()) {
       throw unreachable(facts, problems);

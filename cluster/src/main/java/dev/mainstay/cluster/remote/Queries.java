@@ -16,7 +16,11 @@ public final class Queries {
   private final RemoteScripts remote;
 
   public Queries(Hosts hosts) {
-    this.remote = new RemoteScripts(hosts);
+    this(new RemoteScripts(hosts));
+  }
+
+  public Queries(RemoteScripts remote) {
+    this.remote = remote;
   }
 
   /**

@@ -9,12 +9,45 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The health of a cluster. */
+/**
+ * The health of a cluster.
+ *
+ * @param addresses its external endpoint and its virtual IP, if it has them
+ */
 public record ClusterStatus(
-    ClusterSpec spec, State state, Etcd etcd, List<NodeStatus> nodes, List<Problem> problems) {
+    ClusterSpec spec,
+    State state,
+    Etcd etcd,
+    List<NodeStatus> nodes,
+    List<Problem> problems,
+    List<ApiAddress> addresses) {
   public ClusterStatus {
+    addresses = List.copyOf(addresses);
     nodes = List.copyOf(nodes);
     problems = List.copyOf(problems);
+  }
+
+  /** A cluster without an external endpoint and a virtual IP. */
+  public ClusterStatus(
+      ClusterSpec spec, State state, Etcd etcd, List<NodeStatus> nodes, List<Problem> problems) {
+    this(spec, state, etcd, nodes, problems, List.of());
+  }
+
+  ClusterStatus with(List<ApiAddress> probed) {
+    return new ClusterStatus(spec, state, etcd, nodes, problems, probed);
+  }
+
+  /**
+   * An API address for people.
+   *
+   * @param key its key in the cluster file
+   * @param responds whether an API server of this cluster responded there to the control machine
+   * @param holders the masters that hold the virtual IP
+   */
+  public record ApiAddress(String key, String url, boolean responds, List<String> holders) {
+    public ApiAddress {
+      holders = List.copyOf(holders);
+    }
   }
 
   /** The versions that nodes run, as a phrase; that of the file where none says. */

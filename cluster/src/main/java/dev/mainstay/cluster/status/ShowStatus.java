@@ -97,8 +97,11 @@ public final class ShowStatus {
     probes.addAll(new ChartHealth(hosts).check(spec, facts));
     probes.addAll(EncryptionHealth.problems(file, facts));
     probes.addAll(PolicyHealth.problems(spec, facts));
+    List<ClusterStatus.ApiAddress> addresses = new ProbeAddresses(hosts).check(spec, facts, probes);
     return new Look(
-        facts, AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes));
+        facts,
+        AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes)
+            .with(addresses));
   }
 
   private ClusterFacts observe(

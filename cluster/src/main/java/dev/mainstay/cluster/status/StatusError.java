@@ -5,6 +5,7 @@ import dev.mainstay.model.ErrorCode;
 /** Error codes for the health report. */
 public enum StatusError implements ErrorCode {
   ALL_MASTERS_UNREACHABLE,
+  API_ADDRESS_UNREACHABLE,
   API_UNAVAILABLE,
   BACKUP_UPLOAD_FAILING,
   CLUSTER_NOT_CREATED,

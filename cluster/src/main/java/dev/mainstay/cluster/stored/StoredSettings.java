@@ -21,7 +21,7 @@ public final class StoredSettings {
     ComponentSettings settings = spec.settings();
     Map<String, Object> controlPlane = new TreeMap<>();
     controlPlane.put("apiServer", new TreeMap<>(settings.apiServer()));
-    controlPlane.put("certSANs", new TreeSet<>(spec.certificates().certSANs()).stream().toList());
+    controlPlane.put("certSANs", new TreeSet<>(spec.certSANs()).stream().toList());
     controlPlane.put("etcd", new TreeMap<>(settings.etcd()));
     // only those that have flags: the digests that clusters have stored know of none
     settings

@@ -98,8 +98,8 @@ verify_staged() {
   new=$(identities $work/new "${names[@]}")
   [ -n "$old" ] || echo "openssl cannot read the certificates"
   # A name that is no longer in the cluster file may disappear when the API server certificate gets more names.
-  grep -vxF "$new" <<< "$old" | awk -v domain="${domain#*.}" '
-    domain == "" || !/^apiserver DNS:/ || /DNS:(localhost$|kubernetes)/ || $0 ~ "[.]" domain "$" {sub(/ /, " lost "); print}'
+  grep -vxF "$new" <<< "$old" | awk -v own="$domain" -v domain="${domain#*.}" '
+    domain == "" || !/^apiserver DNS:/ || /DNS:(localhost$|kubernetes($|[.]default))/ || $2 == "DNS:" own || $2 == "DNS:api." domain || $2 == "DNS:*." domain {sub(/ /, " lost "); print}'
   grep -vxF "$old" <<< "$new" | sed '/ DNS:/d; s/ / gained /'
   rm -r $work
 }

@@ -24,6 +24,7 @@ case $(cat $folder/fault) in
       rules=$($filter -w 5 -S)
       case $rules in *"-j MAINSTAY-DRILL-"*) die "the firewall still drops packets; see '$filter -S'" ;; esac
     done
+    [ ! -e /etc/mainstay/virtual-ip.conf ] || systemctl start --no-block mainstay-virtual-ip.service || true
     tell_healed
     for filter in $(packet_filters); do
       for chain in INPUT OUTPUT FORWARD; do

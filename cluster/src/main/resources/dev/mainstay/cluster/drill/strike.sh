@@ -83,6 +83,8 @@ case $2 in
     for chain in OUTPUT FORWARD INPUT; do
       for filter in $(packet_filters); do $filter -w 5 -I $chain -j MAINSTAY-DRILL-$chain; done
     done
+    # keepalived announces the virtual IP with ARP, which these rules do not drop.
+    [ ! -d /run/mainstay-virtual-ip ] || stop_units mainstay-virtual-ip.service
     ;;
   master-frozen) kill -STOP $pids ;;
   etcd-leader) kill -KILL $pids ;;

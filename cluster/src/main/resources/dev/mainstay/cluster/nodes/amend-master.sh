@@ -40,6 +40,7 @@ restarted=$(sort -ru $amending 2> /dev/null) || restarted=
 swap() {
   local from=$1 path container
   shift
+  case " $* " in *' kube-apiserver '* | *' etcd '*) hand_over_virtual_ip ;; esac
   trap 'rm -rf "$input" "$folder"; systemctl start kubelet.service' EXIT
   systemctl stop kubelet.service
   for path in "${paths[@]}"; do

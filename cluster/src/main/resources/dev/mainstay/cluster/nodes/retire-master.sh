@@ -4,6 +4,7 @@
 take_input "$1"
 one_at_a_time
 check_proxy_config "$input"
+hand_over_virtual_ip
 yield_leadership
 retired=/var/lib/mainstay/retired
 mkdir -m 700 -p $retired

@@ -195,7 +195,7 @@ content stage /etc/mainstay/stage
 # few processes: on a host under load each start of one counts
 sha256sum "${paths[@]}" 2>/dev/null | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
-systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair}.service systemd-networkd.service NetworkManager.service |
+systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip}.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
@@ -300,7 +300,7 @@ if [ -x $kubelet ]; then
 fi
 
 # what ties the node to names and addresses
-all_addresses 2> /dev/null | awk '!/^(127\.|::1$|fe80:)/ {print "local-address " $0}'
+all_addresses 2> /dev/null | awk -v virtual="$(cat /run/mainstay-virtual-ip/address 2> /dev/null)" '$0 != virtual && !/^(127\.|::1$|fe80:)/ {print "local-address " $0}'
 [[ $pods != *,* ]] || second_addresses | sed 's/^/second-address /'
 [ -d /etc/cloud/cloud.cfg.d ] && say cloud-init 1
 content settled /etc/mainstay/address

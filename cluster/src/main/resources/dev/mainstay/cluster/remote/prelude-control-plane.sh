@@ -56,9 +56,12 @@ yield_leadership() {
     [ -z "$heir" ] || etcdctl_here move-leader "$(printf '%x' "$heir")" > /dev/null || echo "the leadership could not be transferred, so etcd will elect a new leader"
   fi
 }
+# Moves the virtual IP to another master, if this one holds it and another one is ready.
+hand_over_virtual_ip() { [ ! -d /run/mainstay-virtual-ip ] || bash /etc/mainstay/virtual-ip.sh hand-over || true; }
 # Stops the kubelet and the static pods. The API server first reports that it is not ready, and keeps serving during its shutdown delay.
 end_control_plane() {
   local component
+  hand_over_virtual_ip
   systemctl stop kubelet.service
   for component in kube-controller-manager kube-scheduler; do
     { end_component $component; remove_sandboxes component=$component; } &

@@ -7,11 +7,13 @@ import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Golden;
+import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,27 @@ final class KubeconfigTest {
     assertThat(authorityId(plain.replace("\n", "\r\n"))).isEqualTo(authorityId(plain));
     assertThat(authorityId(plain + plain.replace("Y", "Z"))).isEqualTo(authorityId(plain));
     assertThat(authorityId(plain.replace("Y", "Z"))).isNotEqualTo(authorityId(plain));
+  }
+
+  @Test
+  void theExternalEndpointOrElseTheVirtualIpIsTheCurrentContext() {
+    String file =
+        "name: demo\nkubernetes: 1.36.3\nmasters: {m2: 192.0.2.12}\nvirtualIP: 192.0.2.10\n";
+    Kubeconfig virtual = export(file);
+    assertThat(virtual.currentContext()).isEqualTo("demo-vip");
+    assertThat(virtual.text()).contains("server: https://192.0.2.10:6443");
+    Kubeconfig both = export(file + "externalEndpoint: k8s.example.com:443\n");
+    assertThat(both.currentContext()).isEqualTo("demo-external");
+    assertThat(both.contexts()).containsExactly("demo-external", "demo-vip", "demo-m2", "demo");
+    assertThat(both.text()).contains("server: https://k8s.example.com:443");
+    assertThat(export(file.replace("m2", "vip")).contexts())
+        .containsExactly("demo.vip", "demo-vip", "demo");
+  }
+
+  private static Kubeconfig export(String file) {
+    ClusterSpec spec =
+        ClusterFile.decode(file, Path.of("cluster.yaml"), Path.of("/")).spec().orElseThrow();
+    return ExportKubeconfig.export(spec, credentials(Optional.empty()));
   }
 
   @Test

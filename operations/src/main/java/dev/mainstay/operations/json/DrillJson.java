@@ -27,7 +27,17 @@ public record DrillJson(
       @Nullable Long recoveryMs,
       List<String> notReady,
       List<NodeJson> nodes,
+      @Nullable VirtualIpJson virtualIP,
       String broken) {}
+
+  /** What a client of the virtual IP measured; {@code holder} held the address before the fault. */
+  public record VirtualIpJson(
+      String address,
+      String holder,
+      int sent,
+      int failed,
+      long slowestNewMs,
+      long longestSilenceMs) {}
 
   /** What the client on one node measured. */
   public record NodeJson(
@@ -61,7 +71,19 @@ public record DrillJson(
         millis(round.recovery()),
         round.notReady().stream().sorted().toList(),
         round.nodes().stream().map(DrillJson::node).toList(),
+        round.virtualIp().map(DrillJson::virtualIp).orElse(null),
         text(round.broken()));
+  }
+
+  private static VirtualIpJson virtualIp(DrillReport.VirtualIpReport report) {
+    NodeFigures figures = report.figures();
+    return new VirtualIpJson(
+        report.address().value(),
+        report.holder(),
+        figures.sent(),
+        figures.failed(),
+        figures.slowestNew().toMillis(),
+        figures.silence().toMillis());
   }
 
   private static NodeJson node(DrillReport.NodeReport node) {

@@ -21,10 +21,14 @@ public record StatusJson(
     String kubernetes,
     List<String> upgrades,
     String endpoint,
+    @Nullable List<AddressJson> addresses,
     String state,
     Etcd etcd,
     List<NodeJson> nodes,
     List<ProblemJson> problems) {
+  /** The external endpoint or the virtual IP. */
+  public record AddressJson(String key, String url, boolean responds, List<String> holders) {}
+
   /** The health of etcd. */
   public record Etcd(int members, int healthy, String leader, int canLose) {}
 
@@ -78,6 +82,11 @@ public record StatusJson(
         spec.kubernetes().tag(),
         StatusOperation.upgrades(spec).stream().map(KubernetesVersion::toString).toList(),
         "https://" + spec.endpoint(),
+        status.addresses().isEmpty()
+            ? null
+            : status.addresses().stream()
+                .map(one -> new AddressJson(one.key(), one.url(), one.responds(), one.holders()))
+                .toList(),
         status.state().word(),
         new Etcd(etcd.members(), etcd.healthy(), etcd.leader(), etcd.canLose()),
         status.nodes().stream().map(node -> node(node, now)).toList(),

@@ -20,6 +20,7 @@ final class AskHost {
   private static final String SCRIPT =
       """
       ip -o address show scope global | while read -r _ device _ address _; do
+        [ "${address%/*}" != "$(cat /run/mainstay-virtual-ip/address 2> /dev/null)" ] || continue
         case $device in cni0 | flannel* | docker* | cilium_* | kube-* | lo) ;; *) echo "own ${address%/*}" ;; esac
       done
       timeout 10 getent ahosts "$1" | while read -r address _; do echo "named $address"; done

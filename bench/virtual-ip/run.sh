@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# Measures what a client on this machine sees through the virtual IP, when its master loses power and during an upgrade.
+# RESULTS.md describes the method.
+# Usage: bench/virtual-ip/run.sh [POWER_LOSSES]
+set -euo pipefail
+root=$(cd "$(dirname "$0")/../.." && pwd)
+losses=${1:-3}
+name=vipbench new=1.37.2
+out=$(mktemp -d)
+trap '"$root/mainstay" playground down --name $name > /dev/null 2>&1; rm -rf "$out"' EXIT
+file=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name/cluster.yaml
+. "$root/bench/probe/probe.sh"
+build_probe
+mainstay() { "$root/mainstay" "$@"; }
+apply() { mainstay apply --yes --playground $name "$@" > "$out/apply.log" 2>&1 || { cat "$out/apply.log"; exit 1; }; }
+status() { mainstay status --playground $name -o json > "$out/status.json"; }
+
+mainstay bundle build --kubernetes $new > /dev/null 2>&1
+mainstay playground down --name $name > /dev/null 2>&1 || true
+mainstay playground up --name $name --workers 1 --hosts-only > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
+subnet=$(sed -n 's/^  m1: [^0-9]*\([0-9.]*\)[.]11.*/\1/p' "$file")
+echo "virtualIP: $subnet.10" >> "$file"
+apply
+mainstay kubeconfig --playground $name > "$out/admin.conf"
+for part in certificate-authority:ca.crt client-certificate:client.crt client-key:client.key; do
+  sed -n "s/^ *${part%:*}-data: //p" "$out/admin.conf" | head -n 1 | base64 -d > "$out/${part#*:}"
+done
+
+# Runs the command $2... while the probe uses the virtual IP, and prints a row with the title $1.
+measure() {
+  local title=$1 probe
+  shift
+  rm -f "$out/fifo"
+  mkfifo "$out/fifo"
+  "$out/probe" "https://$subnet.10:6443" "$out" none=none none < "$out/fifo" > "$out/probe.out" 2> "$out/probe.err" &
+  probe=$!
+  exec 5> "$out/fifo"
+  until grep -qs answers "$out/probe.out"; do
+    kill -0 $probe 2> /dev/null || { cat "$out/probe.err" >&2; exit 1; }
+    sleep 0.1
+  done
+  "$@" 5>&-
+  exec 5>&-
+  wait $probe
+  head -n 5 "$out/probe.err" >&2
+  awk -v title="$title" '
+    /^requests/ {sent = $2; failed = $3}
+    /^new/ {printf "| %s | %d of %d | %.2f s | %d of %d |\n", title, $3, $2, $4 / 1000, failed - $3, sent - $2}' "$out/probe.out"
+}
+# The link goes first. Otherwise the kernel that the hosts share would close the connections, which a machine without power cannot do.
+lose_power() {
+  mainstay playground cut --name $name "$1" > /dev/null 2>&1
+  mainstay playground stop --name $name "$1" > /dev/null 2>&1
+  sleep 5
+}
+
+echo "| Event | Failed new connections | Longest time without an answer | Failed requests on open connections |"
+echo "|---|---|---|---|"
+sed -i "s/^kubernetes: .*/kubernetes: $new/" "$file"
+apply --only hosts/deliver
+measure "upgrade to $new" apply
+for _ in $(seq "$losses"); do
+  for try in {1..60}; do
+    ! status || break
+    [ "$try" != 60 ] || { cat "$out/status.json"; exit 1; }
+    sleep 1
+  done
+  holder=$(jq -r '.addresses[0].holders[0]' "$out/status.json")
+  [ "$holder" = "$(jq -r .etcd.leader "$out/status.json")" ] && role="the etcd leader" || role="an etcd follower"
+  measure "power loss of $holder, $role" lose_power "$holder"
+  mainstay playground heal --name $name "$holder" > /dev/null 2>&1
+  mainstay playground start --name $name "$holder" > /dev/null 2>&1
+done

@@ -1,0 +1,137 @@
+package dev.mainstay.cluster.virtualip;
+
+import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.tools.Keepalived;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.plan.PlanError;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Plans the virtual IP, one master at a time.
+ *
+ * <p>A master claims the address unless the holder sends it VRRP advertisements. The masters that
+ * already take part are therefore updated first, so that they know a new or moved master before it
+ * starts.
+ */
+public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle, PlanDraft draft) {
+  public static final String PHASE = "masters/virtual-ip";
+  public static final String TITLE = "configure the virtual IP";
+
+  // These IDs cannot be those of a node.
+  private static final String CHECK = PHASE + "/address/check";
+  private static final String AWAIT = PHASE + "/address/await";
+
+  /**
+   * Adds the steps, which wait for {@code after}. An unreachable master is left to a later plan.
+   */
+  public void plan(Set<String> after) {
+    spec.endpoints()
+        .virtualIp()
+        .ifPresentOrElse(address -> configure(address, after), () -> remove(after));
+  }
+
+  private void configure(Address address, Set<String> after) {
+    List<Step<Action>> steps = new ArrayList<>();
+    for (NodeSpec master :
+        spec.masters().stream().sorted(Comparator.comparing(one -> !takesPart(one))).toList()) {
+      facts
+          .host(master.name())
+          .flatMap(host -> configure(address, master, host))
+          .ifPresent(steps::add);
+    }
+    if (steps.isEmpty()) {
+      return;
+    }
+    if (facts.hosts().values().stream().noneMatch(VirtualIpFiles::isInstalled)) {
+      steps.addFirst(
+          step(
+              CHECK,
+              "",
+              "check that no other machine uses " + address,
+              new VirtualIpAction.Check()));
+    }
+    steps.add(
+        step(AWAIT, "", "wait until one master holds " + address, new VirtualIpAction.Await()));
+    Set<String> previous = after;
+    for (Step<Action> step : steps) {
+      previous = Set.of(draft.add(PHASE, step.alsoAfter(previous)));
+    }
+  }
+
+  private boolean takesPart(NodeSpec master) {
+    return facts
+        .host(master.name())
+        .filter(host ->
+            VirtualIpFiles.isRunning(host)
+                && host.bindings().settled().equals(master.address().value()))
+        .isPresent();
+  }
+
+  private Optional<Step<Action>> configure(Address address, NodeSpec master, HostFacts host) {
+    List<HostFile> files = VirtualIpFiles.of(spec, address, master, keepalived(host));
+    boolean isCurrent =
+        files.stream()
+            .allMatch(file ->
+                file.isWhatIsThere(
+                    host.installed().files().get(file.path()),
+                    host.installed().modes().get(file.path())));
+    if (isCurrent && VirtualIpFiles.isRunning(host)) {
+      return Optional.empty();
+    }
+    String what = host.installed().isActive(VirtualIpFiles.UNIT) ? "reconfigure" : "start";
+    return Optional.of(
+        step(
+            PlanDraft.id(PHASE, master),
+            master.name().value(),
+            what + " keepalived for the virtual IP " + address,
+            new VirtualIpAction.Configure(master, files)));
+  }
+
+  private String keepalived(HostFacts host) {
+    return bundle.on(host.architecture()).addonArtifacts().stream()
+        .filter(artifact -> artifact.destination().equals(Keepalived.FOLDER))
+        .map(Artifact::sha256)
+        .findFirst()
+        .orElseThrow(() ->
+            new Failure.Failed(
+                PlanError.BUNDLE_IMAGE_ABSENT,
+                "the bundle has no keepalived, which `virtualIP` needs",
+                "Use a bundle source that provides the artifacts of add-ons."));
+  }
+
+  private void remove(Set<String> after) {
+    for (NodeSpec master : spec.masters()) {
+      if (facts.host(master.name()).filter(VirtualIpFiles::isInstalled).isPresent()) {
+        draft.add(
+            PHASE,
+            step(
+                    PlanDraft.id(PHASE, master),
+                    master.name().value(),
+                    "release the virtual IP and remove keepalived",
+                    new VirtualIpAction.Remove(master))
+                .alsoAfter(after));
+      }
+    }
+  }
+
+  private static Step<Action> step(String id, String node, String what, VirtualIpAction action) {
+    return new Step<>(
+        id, node, StepReason.VIRTUAL_IP_DIFFERS, what, Disruption.NONE, Set.of(), action);
+  }
+}

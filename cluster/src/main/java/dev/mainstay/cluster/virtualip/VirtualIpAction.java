@@ -1,0 +1,21 @@
+package dev.mainstay.cluster.virtualip;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.NodeSpec;
+import java.util.List;
+
+/** The actions that set up, change and remove the virtual IP. */
+public sealed interface VirtualIpAction extends Action.OfVirtualIp {
+  /** Checks a new address again. During planning, a new host may lack the tools for that. */
+  record Check() implements VirtualIpAction {}
+
+  /** Writes {@code files} in their order, and waits until keepalived runs with them. */
+  record Configure(NodeSpec node, List<HostFile> files) implements VirtualIpAction {}
+
+  /** Releases the address, and removes keepalived from a master. */
+  record Remove(NodeSpec node) implements VirtualIpAction {}
+
+  /** Waits until exactly one master holds the address. */
+  record Await() implements VirtualIpAction {}
+}

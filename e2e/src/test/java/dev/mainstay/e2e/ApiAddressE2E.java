@@ -1,0 +1,118 @@
+package dev.mainstay.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.model.NodeName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** A running cluster gets a virtual IP and an external endpoint, and loses them again. */
+// It measures seconds, so it runs when the drills do.
+@Order(SharedCluster.ORDER + 5)
+@ExtendWith(SharedCluster.class)
+final class ApiAddressE2E {
+  private static final Cluster CLUSTER = SharedCluster.CLUSTER;
+
+  private static String address(String host) {
+    return CLUSTER.playground.host(new NodeName(host)).address().value();
+  }
+
+  /** The address in the subnet of the hosts that ends with {@code last}. */
+  private static String inSubnet(int last) {
+    return address("m1").replaceFirst("\\d+$", String.valueOf(last));
+  }
+
+  @Test
+  void bothAddressesSurviveTheRestartAndTheLossOfAMaster(@TempDir Path folder) throws IOException {
+    String virtual = inSubnet(10);
+    String external = address("w1") + ":6443";
+    try {
+      // This machine has the first address of the subnet.
+      checkRefuses(inSubnet(1), "virtual-ip-in-use");
+      checkRefuses("192.0.2.10", "virtual-ip-outside-subnet");
+      CLUSTER.set("virtualIP", virtual);
+      CLUSTER.set("externalEndpoint", external);
+      CLUSTER.applyTwice();
+      JsonNode withoutBalancer = CLUSTER.isHealthy();
+      assertThat(withoutBalancer.path("problems").toString())
+          .containsOnlyOnce("api-address-unreachable")
+          .contains(external);
+      String holder = withoutBalancer.at("/addresses/1/holders/0").asString();
+
+      startDocumentedLoadBalancer();
+      Path file = folder.resolve("alice.conf");
+      CLUSTER.succeeds("kubeconfig", "--user", "alice", "--out", file.toString());
+      Kubectl alice = new Kubectl(file);
+      assertThat(alice.call("config", "view", "--minify")).contains("server: https://" + external);
+      assertThat(alice.call("auth", "whoami")).contains("alice");
+      assertThat(alice.call("--context", "alice@shared-vip", "auth", "whoami")).contains("alice");
+
+      try (NewConnections direct = new NewConnections(CLUSTER, virtual + ":6443");
+          NewConnections balanced = new NewConnections(CLUSTER, external)) {
+        CLUSTER.on(holder, "crictl stop -t 7 $(crictl ps -q --name '^kube-apiserver$')");
+        assertThat(direct.failures()).isEmpty();
+        assertThat(balanced.failures()).isEmpty();
+      }
+      JsonNode addresses = CLUSTER.isHealthy(Duration.ofMinutes(2)).path("addresses");
+      assertThat(addresses.findValues("responds")).hasSize(2).allMatch(JsonNode::asBoolean);
+      String next = addresses.at("/1/holders/0").asString();
+      assertThat(next).isNotEqualTo(holder);
+
+      JsonNode measured =
+          CLUSTER
+              .succeeds("drill", "master-black-hole", next, "--for", "5s", "--yes", "-o", "json")
+              .json()
+              .at("/rounds/0/virtualIP");
+      System.out.println("e2e: " + measured);
+      assertThat(measured.path("holder").asString()).isEqualTo(next);
+      assertThat(measured.path("sent").asInt()).isGreaterThan(measured.path("failed").asInt());
+      assertThat(measured.path("longestSilenceMs").asInt()).isGreaterThan(500);
+    } finally {
+      CLUSTER.tryOn("w1", "systemctl stop load-balancer");
+      CLUSTER.set("virtualIP", "");
+      CLUSTER.set("externalEndpoint", "");
+    }
+    CLUSTER.applyTwice();
+    for (String master : SharedCluster.MASTERS) {
+      assertThat(
+              CLUSTER.on(
+                  master,
+                  "ip address; ls /etc/mainstay /etc/systemd/system/* /usr/local/lib/mainstay /run;"
+                      + " nft list tables"))
+          .doesNotContain(virtual + "/", "virtual-ip", "virtual_ip", "keepalived");
+    }
+  }
+
+  private static void checkRefuses(String address, String code) throws IOException {
+    CLUSTER.set("virtualIP", address);
+    Result check = CLUSTER.look("check", "-o", "json");
+    assertThat(check.exit()).as(check.toString()).isEqualTo(5);
+    assertThat(check.out()).contains(code);
+  }
+
+  /** Runs HAProxy on w1 with the configuration from the manual. */
+  private static void startDocumentedLoadBalancer() throws IOException {
+    String configuration =
+        Files.readString(Path.of("../docs/tasks/api-address.md"))
+            .replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1");
+    for (int i = 1; i <= SharedCluster.MASTERS.size(); i++) {
+      configuration = configuration.replace("192.0.2.1" + i, address("m" + i));
+    }
+    CLUSTER.on(
+        "w1",
+        """
+        cat > /run/load-balancer.cfg <<'END'
+        %sEND
+        systemd-run --collect --unit load-balancer -p Type=notify $(command -v haproxy) -Ws -f /run/load-balancer.cfg
+        """
+            .formatted(configuration));
+  }
+}
