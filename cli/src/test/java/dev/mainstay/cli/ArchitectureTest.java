@@ -128,6 +128,8 @@ final class ArchitectureTest {
           Map.entry("proxy", List.of("hosts", "remote")),
           Map.entry("upkeep", List.of("hosts", "remote")),
           Map.entry("plan", List.of("observe", "hosts", "remote")),
+          Map.entry("containerd", List.of("plan", "observe", "hosts", "remote")),
+          Map.entry("preparation", List.of("nodes", "plan", "observe", "hosts", "remote")),
           Map.entry("objects", List.of()),
           Map.entry("builtin", List.of()),
           Map.entry("charts", List.of("builtin", "objects", "plan", "observe", "hosts", "remote")),
@@ -141,6 +143,7 @@ final class ArchitectureTest {
               "provision",
               List.of(
                   "virtualip",
+                  "containerd",
                   "upkeep",
                   "bucket",
                   "etcd",
@@ -164,6 +167,8 @@ final class ArchitectureTest {
               "changes",
               List.of(
                   "virtualip",
+                  "containerd",
+                  "preparation",
                   "policies",
                   "charts",
                   "secrets",
@@ -183,6 +188,8 @@ final class ArchitectureTest {
               "status",
               List.of(
                   "virtualip",
+                  "containerd",
+                  "preparation",
                   "policies",
                   "charts",
                   "upkeep",

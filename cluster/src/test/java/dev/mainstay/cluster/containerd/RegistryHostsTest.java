@@ -1,10 +1,11 @@
-package dev.mainstay.cluster.provision;
+package dev.mainstay.cluster.containerd;
 
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.mainstay.model.RegistrySpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import java.util.List;
 import java.util.Map;
@@ -13,16 +14,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RegistryMirrorsTest {
+final class RegistryHostsTest {
   private static String file(String... mirrors) {
     return hostFile(mirrors).content();
   }
 
   private static HostFile hostFile(String... mirrors) {
     ContainerdSettings containerd = new ContainerdSettings(Map.of("docker.io", List.of(mirrors)));
-    return RegistryMirrors.of(
-            Fixture.spec(1, 0, new ComponentSettings(Map.of(), Map.of(), containerd)), Set.of())
-        .getFirst();
+    return RegistryHosts.of(containerd, Set.of()).getFirst();
+  }
+
+  @Test
+  void aRegistryWithItsOwnFileKeepsTheDefaultMirrorsAndTheirCertificates() {
+    RegistrySpec withCa = new RegistrySpec(Optional.of(Path.of("ca.pem")), Optional.empty(), Optional.empty(), false);
+    RegistrySpec plain = new RegistrySpec(Optional.empty(), Optional.empty(), Optional.empty(), true);
+    ContainerdSettings settings = new ContainerdSettings(Map.of("_default", List.of("https://m.test:5000/hub")), Optional.empty(), Map.of("m.test:5000", withCa, "r.test", plain), Map.of());
+    assertThat(RegistryHosts.of(settings, Set.of()).getLast().content()).endsWith("""
+        server = "http://r.test"
+        [host."https://m.test:5000/hub"]
+          capabilities = ["pull", "resolve"]
+          ca = "/etc/mainstay/registries/m.test:5000-ca.crt"
+        """);
   }
 
   @Test
