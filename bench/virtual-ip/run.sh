@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what a client on this machine sees through the virtual IP, when its master loses power and during an upgrade.
+# Measures what a client on this machine sees through the virtual IP, during an upgrade and when its master loses power or is removed.
 # RESULTS.md describes the method.
 # Usage: bench/virtual-ip/run.sh [POWER_LOSSES]
 set -euo pipefail
@@ -13,11 +13,19 @@ file=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name/cluster.yaml
 build_probe
 mainstay() { "$root/mainstay" "$@"; }
 apply() { mainstay apply --yes --playground $name "$@" > "$out/apply.log" 2>&1 || { cat "$out/apply.log"; exit 1; }; }
-status() { mainstay status --playground $name -o json > "$out/status.json"; }
+# Waits until the cluster is healthy, and sets $holder to the master that holds the virtual IP.
+find_holder() {
+  local deadline=$((SECONDS + 120))
+  until mainstay status --playground $name -o json > "$out/status.json"; do
+    [ $SECONDS -lt $deadline ] || { cat "$out/status.json"; exit 1; }
+    sleep 1
+  done
+  holder=$(jq -r '.addresses[0].holders[0]' "$out/status.json")
+}
 
 mainstay bundle build --kubernetes $new > /dev/null 2>&1
 mainstay playground down --name $name > /dev/null 2>&1 || true
-mainstay playground up --name $name --workers 1 --hosts-only > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
+mainstay playground up --name $name --workers 0 --hosts-only > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
 subnet=$(sed -n 's/^  m1: [^0-9]*\([0-9.]*\)[.]11.*/\1/p' "$file")
 echo "virtualIP: $subnet.10" >> "$file"
 apply
@@ -30,7 +38,7 @@ done
 measure() {
   local title=$1 probe
   shift
-  rm -f "$out/fifo"
+  rm -f "$out/fifo" "$out/probe.out"
   mkfifo "$out/fifo"
   "$out/probe" "https://$subnet.10:6443" "$out" none=none none < "$out/fifo" > "$out/probe.out" 2> "$out/probe.err" &
   probe=$!
@@ -60,14 +68,12 @@ sed -i "s/^kubernetes: .*/kubernetes: $new/" "$file"
 apply --only hosts/deliver
 measure "upgrade to $new" apply
 for _ in $(seq "$losses"); do
-  for try in {1..60}; do
-    ! status || break
-    [ "$try" != 60 ] || { cat "$out/status.json"; exit 1; }
-    sleep 1
-  done
-  holder=$(jq -r '.addresses[0].holders[0]' "$out/status.json")
+  find_holder
   [ "$holder" = "$(jq -r .etcd.leader "$out/status.json")" ] && role="the etcd leader" || role="an etcd follower"
   measure "power loss of $holder, $role" lose_power "$holder"
   mainstay playground heal --name $name "$holder" > /dev/null 2>&1
   mainstay playground start --name $name "$holder" > /dev/null 2>&1
 done
+find_holder
+sed -i "/^  $holder: /d" "$file"
+measure "removal of $holder" apply --remove "$holder"
