@@ -72,15 +72,16 @@ final class VirtualIpTest {
 
   private static ClusterSpec spec(String masters, String line) {
     String text =
-        "name: demo\n"
-            + "kubernetes: 1.36.3\n"
-            + "profile: none\n"
-            + "masters: {%s}\n"
-            + "workers: {w1: 10.77.0.21}\n"
-            + "%s\n";
-    return ClusterFile.decode(text.formatted(masters, line), Path.of("cluster.yaml"), Path.of("/"))
-        .spec()
-        .orElseThrow();
+        """
+        name: demo
+        kubernetes: 1.36.3
+        profile: none
+        masters: {%s}
+        workers: {w1: 10.77.0.21}
+        %s
+        """
+            .formatted(masters, line);
+    return ClusterFile.decode(text, Path.of("cluster.yaml"), Path.of("/")).spec().orElseThrow();
   }
 
   /**
