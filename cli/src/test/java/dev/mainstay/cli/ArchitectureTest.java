@@ -142,6 +142,7 @@ final class ArchitectureTest {
           Map.entry(
               "provision",
               List.of(
+                  "virtualip",
                   "containerd",
                   "upkeep",
                   "bucket",
@@ -160,12 +161,14 @@ final class ArchitectureTest {
           Map.entry("rotation", List.of("certificates", "plan", "observe", "kubeadm", "remote")),
           Map.entry("secrets", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
           Map.entry("policies", List.of("plan", "observe", "hosts", "remote")),
+          Map.entry("virtualip", List.of("plan", "observe", "hosts", "remote")),
           Map.entry(
               "diff", List.of("upgrade", "nodes", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
               List.of(
+                  "virtualip",
                   "diff",
                   "containerd",
                   "preparation",
@@ -187,6 +190,7 @@ final class ArchitectureTest {
           Map.entry(
               "status",
               List.of(
+                  "virtualip",
                   "containerd",
                   "preparation",
                   "policies",
@@ -334,7 +338,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|Renewal|Rotation|Restore|Recovery|Encryption))")
+                + "|Plan(Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|VirtualIp|Renewal|Rotation|Restore|Recovery|Encryption))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

@@ -54,6 +54,8 @@ final class ScriptsTest {
           "addons/dns-corefile",
           "addons/dns-configure", // changes the cluster, not the host
           "policies/pods",
+          "virtualip/look",
+          "virtualip/probe",
           "policies/remove", // changes the cluster, not the host
           "provision/routed",
           "containerd/runtime-classes", // changes the cluster, not the host

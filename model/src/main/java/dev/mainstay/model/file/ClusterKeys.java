@@ -169,6 +169,8 @@ final class ClusterKeys {
           SecurityKeys.SECRETS,
           SecurityKeys.PROFILE,
           AddonKeys.ADDONS,
+          EndpointKeys.EXTERNAL,
+          EndpointKeys.VIRTUAL_IP,
           NodeKeys.CLOUD_PROVIDER,
           PoolKeys.POOLS,
           HostKeys.HOST);
