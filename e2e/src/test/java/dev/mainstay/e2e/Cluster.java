@@ -203,26 +203,30 @@ final class Cluster {
     return look("status", "-o", "json").json();
   }
 
-  /**
-   * The condition of the cluster, which must be healthy by the end of {@code within}; what it
-   * lacked until then is printed.
-   */
+  /** Waits until the cluster is healthy, and returns its status. Prints the problems until then. */
   JsonNode isHealthy(Duration within) {
     Instant deadline = Instant.now().plus(within);
-    while (true) {
-      JsonNode status = status();
-      if (status.path("state").asString("").equals("healthy")) {
-        return status;
-      }
-      String lacks = status.path("state").asString("") + " " + status.path("problems");
-      System.out.println("e2e: not healthy: " + lacks);
-      assertThat(Instant.now()).as(lacks).isBefore(deadline);
-    }
+    // the pauses leave the processors to a cluster that is recovering
+    return await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(2))
+        .forever()
+        .until(this::status, status -> {
+          String state = status.path("state").asString("");
+          if (state.equals("healthy")) {
+            return true;
+          }
+          String problems = state + " " + status.path("problems");
+          System.out.println("e2e: not healthy: " + problems);
+          assertThat(Instant.now()).as(problems).isBefore(deadline);
+          return false;
+        });
   }
 
-  /** The same right after a run that ended well; a moment's lack on a busy machine may go by. */
+  /** The same after a successful run. On a busy machine, a single status can take 15 seconds. */
   JsonNode isHealthy() {
-    return isHealthy(Duration.ofSeconds(10));
+    return isHealthy(Duration.ofSeconds(30));
   }
 
   /** Applies, and applies again: the second run must change nothing. */

@@ -1,5 +1,6 @@
 package dev.mainstay.e2e;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -32,7 +33,12 @@ final class PoliciesE2E {
       SharedCluster.NODES.forEach(
           node -> assertThat(IsolatedPods.rulesOn(CLUSTER, node)).contains("KUBE-ROUTER-FORWARD"));
       pods.check(true);
-      assertThat(IsolatedPods.ipsetsOn(CLUSTER, "w1")).contains("KUBE-SRC-");
+      for (String family : List.of("iptables", "ip6tables")) {
+        assertThat(CLUSTER.on("m1", family + "-save | grep -oE 'KUBE-(SRC|DST)-[A-Z0-9]+'").lines())
+            .as("the sets in the rules of %s", family)
+            .isNotEmpty()
+            .isSubsetOf(IsolatedPods.ipsetsOn(CLUSTER, "m1").lines().toList());
+      }
       zones.resolves("db.corp.example", true);
       zones.resolves("www.other.example", false);
       assertThat(problems()).doesNotContain("polic");

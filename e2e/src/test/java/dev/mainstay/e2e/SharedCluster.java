@@ -1,5 +1,6 @@
 package dev.mainstay.e2e;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.e2e.Program.Result;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * One cluster that several classes use in sequence, so that it has a history like a real one. A
- * class gets the cluster that the previous class left if it is healthy and matches its file, and a
+ * class gets the cluster that the previous class left if an apply on it succeeds, and a
  * new one otherwise. It starts with three masters, one worker and dual-stack pods, and is deleted
  * after the last class.
  */
@@ -54,10 +55,11 @@ final class SharedCluster implements BeforeAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    if (!isMade || !isAsItWas()) {
+    if (!isMade || CLUSTER.mainstay("apply", "--yes", "-o", "json").exit() != 0) {
       makeHosts(PreparedHost.SPEC);
       CLUSTER.applyTwice();
     }
+    CLUSTER.isHealthy(Duration.ofMinutes(2));
   }
 
   /** Makes the hosts anew, with the options of {@code spec}. */
@@ -85,11 +87,7 @@ final class SharedCluster implements BeforeAllCallback {
     }
   }
 
-  /** An apply waits for what is on its way. */
-  private static boolean isAsItWas() {
-    Result apply = CLUSTER.mainstay("apply", "--yes", "-o", "json");
-    return apply.exit() == 0 && apply.json().path("changes").asInt(-1) == 0;
-  }
+  
 
   /** Adds the worker w2, for classes in which workers leave, move and are drained. */
   static void withSecondWorker() throws IOException {

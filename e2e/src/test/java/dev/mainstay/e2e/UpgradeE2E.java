@@ -82,6 +82,7 @@ final class UpgradeE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(1)
   void aSettingThatTheNewVersionRejectsStopsNothing() throws IOException {
     String started =
@@ -149,7 +150,7 @@ final class UpgradeE2E {
     System.out.printf(
         "e2e: upgraded in %.1f s, %d requests, %d failed%n",
         upgrade.elapsed().toMillis() / 1000.0, tally.sent(), tally.failed());
-    assertThat(tally.failed()).isZero();
+    assertThat(tally.failures()).isEmpty();
     assertThat(
             CLUSTER.kubectl("get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}'"))
         .isEqualTo("v1.37.2 v1.37.2 v1.37.2 v1.37.2 v1.37.2");

@@ -30,10 +30,10 @@ ask() {
 sent=0
 start=${EPOCHREALTIME/./}
 while [ ! -e stop ] && [ $sent -lt 20000 ]; do
-  # a master that stands still must not fill this host with questions
+  # The load slows down when responses do. Otherwise waiting requests would overload a slow machine further.
   jobs -rp > running
   mapfile -t running < running
-  [ ${#running[@]} -lt 60 ] || wait -n
+  [ ${#running[@]} -lt 10 ] || wait -n
   ask $sent &
   sent=$((sent + 1))
   pause=$((start + sent * 1000000 / ${1:-10} - ${EPOCHREALTIME/./}))

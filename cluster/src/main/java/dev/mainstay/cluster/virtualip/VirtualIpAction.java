@@ -11,10 +11,20 @@ public sealed interface VirtualIpAction extends Action.OfVirtualIp {
   record Check() implements VirtualIpAction {}
 
   /** Writes {@code files} in their order, and waits until keepalived runs with them. */
-  record Configure(NodeSpec node, List<HostFile> files) implements VirtualIpAction {}
+  record Configure(NodeSpec node, List<HostFile> files) implements VirtualIpAction {
+    @Override
+    public List<HostFile> writtenFiles() {
+      return files;
+    }
+  }
 
   /** Releases the address, and removes keepalived from a master. */
-  record Remove(NodeSpec node) implements VirtualIpAction {}
+  record Remove(NodeSpec node) implements VirtualIpAction {
+    @Override
+    public List<HostFile> writtenFiles() {
+      return VirtualIpFiles.PATHS.stream().map(HostFile::absent).toList();
+    }
+  }
 
   /** Waits until exactly one master holds the address. */
   record Await() implements VirtualIpAction {}

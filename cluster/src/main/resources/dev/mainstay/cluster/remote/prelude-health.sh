@@ -11,11 +11,12 @@ relay() {
   echo "$status"
 }
 # Whether this master's API server is ready. The proxy already knows, and a request with kubectl would take half a second. A 404 is checked
-# with kubectl anyway, because it may only mean that the API server responds slowly or rejects anonymous requests.
+# with kubectl anyway, because it may only mean that the API server responds slowly or rejects anonymous requests. That request
+# is patient, because an overloaded master is still ready. The proxy reports a frozen API server as 503.
 api_serves() {
   case $(relay) in
     200) ;;
-    '' | 404) [ "$(timeout 5 kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 --request-timeout 3s get --raw /readyz 2> /dev/null)" = ok ] ;;
+    '' | 404) [ "$(timeout 15 kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 --request-timeout 10s get --raw /readyz 2> /dev/null)" = ok ] ;;
     *) return 1 ;;
   esac
 }
