@@ -163,7 +163,9 @@ final class ArchitectureTest {
           Map.entry("policies", List.of("plan", "observe", "hosts", "remote")),
           Map.entry("virtualip", List.of("plan", "observe", "hosts", "remote")),
           Map.entry(
-              "diff", List.of("upgrade", "nodes", "plan", "observe", "hosts", "kubeadm", "remote")),
+              "diff",
+              List.of(
+                  "proxy", "upgrade", "nodes", "plan", "observe", "hosts", "kubeadm", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",

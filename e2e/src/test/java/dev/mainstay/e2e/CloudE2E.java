@@ -171,8 +171,6 @@ final class CloudE2E {
     try {
       Result text = plan(10, "--diff");
       JsonNode json = plan(10, "--diff", "-o", "json").json();
-      System.out.println("e2e: " + text.out());
-
       assertThat(text.out() + text.err() + json).doesNotContain("hunter2");
       assertThat(text.out())
           .containsOnlyOnce(KUBELET_CONFIG + " on m1, w1  [modified]")
@@ -257,6 +255,30 @@ final class CloudE2E {
 
     assertThat(CLUSTER.on("w1", "pgrep -ax kubelet; cat " + KUBELET_CONFIG))
         .contains("--cloud-provider=external", "providerID: example://42");
+    CLUSTER.isHealthy();
+  }
+
+  @Test
+  @Order(8)
+  @Tag("long")
+  void aRebuiltMasterGetsTheProviderIdOfItsNewMachine() throws IOException {
+    String backup = beside("backup.db").toString();
+    CLUSTER.succeeds("etcd", "backup", "--out", backup);
+    CLUSTER.anotherMachine("m1");
+    Path file = CLUSTER.playground.clusterFile();
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replaceFirst(
+                "(?m)^masters: .*",
+                "masters: {m1: {address: %s, providerID: 'example://41'}}"
+                    .formatted(address("m1"))));
+
+    CLUSTER.succeeds("etcd", "restore", backup, "--yes", "--accept-new-host-keys");
+
+    CLUSTER.applyTwice();
+    assertThat(node("m1", "{.spec.providerID} {.spec.taints[*].key}"))
+        .isEqualTo("example://41 node-role.kubernetes.io/control-plane");
     CLUSTER.isHealthy();
   }
 }

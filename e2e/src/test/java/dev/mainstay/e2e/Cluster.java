@@ -212,16 +212,18 @@ final class Cluster {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(2))
         .forever()
-        .until(this::status, status -> {
-          String state = status.path("state").asString("");
-          if (state.equals("healthy")) {
-            return true;
-          }
-          String problems = state + " " + status.path("problems");
-          System.out.println("e2e: not healthy: " + problems);
-          assertThat(Instant.now()).as(problems).isBefore(deadline);
-          return false;
-        });
+        .until(
+            this::status,
+            status -> {
+              String state = status.path("state").asString("");
+              if (state.equals("healthy")) {
+                return true;
+              }
+              String problems = state + " " + status.path("problems");
+              System.out.println("e2e: not healthy: " + problems);
+              assertThat(Instant.now()).as(problems).isBefore(deadline);
+              return false;
+            });
   }
 
   /** The same after a successful run. On a busy machine, a single status can take 15 seconds. */

@@ -1,6 +1,5 @@
 package dev.mainstay.e2e;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.e2e.Program.Result;
@@ -12,6 +11,7 @@ import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +20,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * One cluster that several classes use in sequence, so that it has a history like a real one. A
- * class gets the cluster that the previous class left if an apply on it succeeds, and a
- * new one otherwise. It starts with three masters, one worker and dual-stack pods, and is deleted
- * after the last class.
+ * class gets the cluster that the previous class left if an apply on it succeeds, and a new one
+ * otherwise. It starts with three masters, one worker and dual-stack pods, and is deleted after the
+ * last class.
  */
 final class SharedCluster implements BeforeAllCallback {
   /** The first of its classes. */
@@ -86,8 +86,6 @@ final class SharedCluster implements BeforeAllCallback {
       assertThat(CLUSTER.on(host, SNAPSHOT)).as(host).isEqualTo(BEFORE.get(host));
     }
   }
-
-  
 
   /** Adds the worker w2, for classes in which workers leave, move and are drained. */
   static void withSecondWorker() throws IOException {

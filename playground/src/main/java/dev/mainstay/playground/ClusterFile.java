@@ -129,6 +129,11 @@ final class ClusterFile {
     Map<String, Address> nodes;
     try {
       nodes = addresses(Files.readString(file));
+      // a valid file may also name node files
+      dev.mainstay.model.ClusterFile.validate(file, file.resolveSibling(""), (_, _) -> Map.of())
+          .spec()
+          .ifPresent(spec ->
+              spec.nodes().forEach(node -> nodes.putIfAbsent(node.name().value(), node.address())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (YamlEngineException e) {

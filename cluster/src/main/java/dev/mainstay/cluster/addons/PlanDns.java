@@ -156,7 +156,7 @@ public final class PlanDns {
 
   /** Whether no node can run CoreDNS before the add-ons are installed. */
   private boolean awaitsAddons() {
-    return MissingNetwork.isAbsent(spec, facts) || CloudNodes.haveNoController(spec, facts);
+    return MissingNetwork.isAbsent(spec, facts) || CloudNodes.blockPods(spec, facts);
   }
 
   private boolean hasOnePod() {

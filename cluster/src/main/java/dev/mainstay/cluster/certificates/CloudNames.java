@@ -65,18 +65,19 @@ record CloudNames(Map<String, Set<String>> nodesByName, List<String> reserved) {
   }
 
   /**
-   * Whether only {@code node} lists {@code name}, and it is no name of the API server or a
-   * workload.
+   * Whether only {@code node} lists {@code name}, and it is no name of a workload. Only a master
+   * may have a name of the API server.
    */
-  boolean belongsTo(KubernetesName node, String name) {
+  boolean belongsTo(KubernetesName node, boolean isMaster, String name) {
     String plain = normalized(name);
     return nodesByName.getOrDefault(plain, Set.of()).equals(Set.of(node.value()))
         && (plain.startsWith("IP:")
             || (DNS_NAME.matcher(plain).matches() && !OF_WORKLOAD.matcher(plain).matches()))
-        && reserved.stream()
-            .noneMatch(other ->
-                other.startsWith("DNS:*")
-                    ? plain.endsWith(other.substring("DNS:*".length()))
-                    : plain.equals(other));
+        && (isMaster
+            || reserved.stream()
+                .noneMatch(other ->
+                    other.startsWith("DNS:*")
+                        ? plain.endsWith(other.substring("DNS:*".length()))
+                        : plain.equals(other)));
   }
 }

@@ -117,7 +117,7 @@ public final class ServingRequests {
   }
 
   private boolean belongsTo(NodeSpec node, String name) {
-    boolean isFromCloud = cloud.belongsTo(spec.kubernetesName(node), name);
+    boolean isFromCloud = cloud.belongsTo(spec.kubernetesName(node), node.isMaster(), name);
     return address(name)
         .map(address -> owns(node, address, isFromCloud))
         .orElse(isFromCloud || name.equals("DNS:" + spec.dnsName(node)));

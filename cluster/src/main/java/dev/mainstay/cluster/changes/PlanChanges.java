@@ -414,8 +414,8 @@ public final class PlanChanges {
   /**
    * Add-ons are installed by the plan that reaches the {@code last} Kubernetes version of an
    * upgrade. The earlier plans only check that they can be, unless they remove an add-on, whose
-   * successor must not wait for the whole upgrade. While the API is down, the next plan inspects
-   * them.
+   * successor must not wait for the whole upgrade, or the nodes wait for a cloud controller
+   * manager. While the API is down, the next plan inspects them.
    */
   private PlanCharts charts(
       ClusterSpec spec, KubernetesVersion last, ClusterFacts facts, AddonSupply addons)
@@ -427,7 +427,7 @@ public final class PlanChanges {
     if (spec.kubernetes().equals(last)) {
       return charts;
     }
-    return charts.removals().isEmpty()
+    return charts.removals().isEmpty() && !CloudNodes.needControllerNow(spec, facts)
         ? charts.withoutInstalls()
         : new FindChartChanges(hosts, spec, facts, addons).find();
   }

@@ -109,7 +109,7 @@ public final class FindChartChanges {
       }
     }
     List<Step<Action>> possible =
-        !CloudNodes.haveNoController(spec, facts)
+        !CloudNodes.blockPods(spec, facts)
             ? installs
             : CloudNodes.expectsController(spec)
                 ? ControllerFirst.reorder(installs)

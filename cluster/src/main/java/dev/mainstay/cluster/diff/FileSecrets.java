@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.diff;
 
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.components.ApiServerFlags;
 import java.util.regex.Pattern;
 
 /** Decides which parts of files a diff must not show. */
@@ -12,15 +13,18 @@ final class FileSecrets {
   private static final Pattern LOGIN_IN_URL = Pattern.compile("(?<=://)[^/\\s]+(?=@)");
   private static final Pattern NAMED_SECRET =
       Pattern.compile(
-          "(?i)((?:pass(?:word|wd|phrase)\\w{0,20}|secret|token|authorization|(?:api|access|secret|private)[-_]?key)[\"']?\\s*+[=:]\\s*+"
-              + "|\\b(?:auth_pass|bearer|basic)\\s++)(?!(?:true|false)$).+",
+          "(?i)((?:(?:pass(?:word|wd|phrase)|secret(?!Name)|credential)\\w{0,20}|token|authorization|\\bauth|psk|key-data"
+              + "|(?:api|access|secret|private|preshared)[-_]?key)[\"']?\\s*+[=:]\\s*+"
+              + "|\\b(?:auth_pass|password|bearer|basic)\\s++)(?!(?:true|false)$).+",
           Pattern.DOTALL);
 
   private FileSecrets() {}
 
-  /** Whether {@code path} is a control plane manifest or a part of the kubelet's configuration. */
+  /** Whether {@code path} configures the control plane or the kubelet, and has no secrets. */
   static boolean isShownInAnyMode(String path) {
-    return SHOWN_IN_ANY_MODE.matcher(path).matches();
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    return SHOWN_IN_ANY_MODE.matcher(path).matches()
+        || (path.equals(ApiServerFlags.path(name)) && ApiServerFlags.isPublic(name));
   }
 
   /** Whether the mode of {@code file} makes all of it a secret. */

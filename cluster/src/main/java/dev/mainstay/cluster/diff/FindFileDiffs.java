@@ -5,6 +5,7 @@ import dev.mainstay.cluster.diff.FileDiff.Change;
 import dev.mainstay.cluster.diff.FileDiff.Content;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -117,10 +118,11 @@ public final class FindFileDiffs {
               planned.estimated().contains(path) ? Content.ESTIMATED : Content.SHOWN)
           .ifPresent(diffs::add);
     }
-    planned
-        .generated()
-        .forEach(path ->
-            diffs.add(FileDiff.withoutLines(path, node.name(), Change.CREATED, Content.GENERATED)));
+    Change change = facts.stage(node) == Stage.PROVISIONED ? Change.MODIFIED : Change.CREATED;
+    planned.generated().stream()
+        .filter(path -> !written.containsKey(path))
+        .forEach(
+            path -> diffs.add(FileDiff.withoutLines(path, node.name(), change, Content.GENERATED)));
     return diffs;
   }
 

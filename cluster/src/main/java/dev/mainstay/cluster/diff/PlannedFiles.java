@@ -11,6 +11,8 @@ import dev.mainstay.cluster.nodes.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Step;
@@ -32,7 +34,7 @@ import java.util.stream.Stream;
  *
  * @param written by path, as they are after the last step that writes them
  * @param estimated the paths among those whose content the kubeadm of another version decides
- * @param generated the paths that kubeadm creates when the node joins
+ * @param generated the paths that kubeadm writes when the node joins or is upgraded
  * @param configuresKubelet whether kubeadm generates the kubelet's configuration from new settings
  */
 record PlannedFiles(
@@ -70,6 +72,13 @@ record PlannedFiles(
     if (joins) {
       generated.add(KUBELET_CONFIG);
       COMPONENTS.stream().filter(_ -> node.isMaster()).map(StaticPod::path).forEach(generated::add);
+      if (node.isMaster()) {
+        // the configuration that the master has during the join is temporary
+        HostFile proxy = ProxyConfig.render(spec, node, ProxyConfig.Mode.SELF, ProxyTimeouts.NEAR);
+        written.put(proxy.path(), proxy);
+      }
+    } else if (hasStep.test(PlanUpgrade.MASTERS) || hasStep.test(PlanUpgrade.WORKERS)) {
+      generated.add(KUBELET_CONFIG);
     }
     if (hasStep.test(PlanUpgrade.MASTERS)) {
       HostFacts host = facts.host(node.name()).orElseThrow();

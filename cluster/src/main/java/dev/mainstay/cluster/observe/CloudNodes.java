@@ -50,10 +50,27 @@ public final class CloudNodes {
                 addon.builtIn().isEmpty() && !(addon.source() instanceof AddonSource.None));
   }
 
+  /** Whether the controller is among the add-ons, and this run has to install it. */
+  public static boolean needControllerNow(ClusterSpec spec, ClusterFacts facts) {
+    return expectsController(spec) && (isSwitched(spec, facts) || haveNoController(spec, facts));
+  }
+
   /**
-   * Whether no controller has initialized a node yet. Steps before the add-ons must not wait for
-   * pods then.
+   * Whether the taint keeps pods away from every node. Steps before the add-ons must not wait for
+   * pods then. The nodes of a running cluster stay schedulable when it gets a cloud provider.
    */
+  public static boolean blockPods(ClusterSpec spec, ClusterFacts facts) {
+    return haveNoController(spec, facts) && facts.api().map(CloudNodes::blockPods).orElse(true);
+  }
+
+  static boolean blockPods(ClusterApi api) {
+    return api.nodes().stream()
+        .allMatch(node ->
+            node.marks().taints().orElse(List.of()).stream()
+                .anyMatch(taint -> taint.startsWith(TAINT) && taint.endsWith(":NoSchedule")));
+  }
+
+  /** Whether no controller has initialized a node yet. */
   public static boolean haveNoController(ClusterSpec spec, ClusterFacts facts) {
     return facts
         .api()
@@ -98,8 +115,10 @@ public final class CloudNodes {
         Problem.error(
             ObservationError.CLOUD_CONTROLLER_MISSING,
             "cloudProvider",
-            "nodes stay uninitialized, and CoreDNS and the built-in add-ons cannot start on them,"
-                + " until a cloud controller manager runs",
+            "nodes stay uninitialized until a cloud controller manager runs"
+                + (blockPods(spec, facts)
+                    ? ", so CoreDNS and the built-in add-ons cannot start"
+                    : ""),
             Message.of(
                 "List your provider's controller under `addons` in the cluster file, or install it"
                     + " with kubectl or Helm. Then run %s.",

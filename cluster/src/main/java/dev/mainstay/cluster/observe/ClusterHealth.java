@@ -125,7 +125,7 @@ public final class ClusterHealth {
       // every Deployment waits for a Ready node
       boolean isExcused =
           (noNetwork && !workload.name().equals("kube-proxy"))
-              || (noController && workload.kind().equals("Deployment"))
+              || (noController && CloudNodes.blockPods(api) && workload.kind().equals("Deployment"))
               || (workload.name().equals("coredns")
                   && MissingNetwork.awaitsServiceProxy(spec, api));
       if (!isExcused && !workload.isReadyWithout(silent.size())) {

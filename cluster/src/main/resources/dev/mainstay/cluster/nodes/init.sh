@@ -46,6 +46,17 @@ chmod 600 /var/lib/mainstay/log/init.log
 manifest=/etc/kubernetes/manifests/etcd.yaml
 trap 'rm -f "$input"; systemctl start kubelet.service' EXIT
 systemctl stop kubelet.service
+# The backup has the Node of the lost machine. Its provider ID cannot be changed, and with a cloud provider the kubelet would keep its
+# addresses. The Node is therefore created again, with the same labels and pod range.
+provider_id=$(sed -n 's/^providerID: *//p' /var/lib/kubelet/config.yaml)
+if [ "$3" != - ] && { [ -n "$provider_id" ] || [ -e /etc/mainstay/node-ip.sh ]; }; then
+  kubectl_here --request-timeout 20s get node "$4" -o json > /run/mainstay/lost-node.json
+  kubectl patch --local -f /run/mainstay/lost-node.json --type merge -o json \
+    -p $'metadata: {uid: null, resourceVersion: null}\nstatus: null\nspec:\n  providerID: '"$provider_id" |
+    kubectl_here --request-timeout 20s replace --force -f - > /dev/null
+  [ ! -e /etc/mainstay/node-ip.sh ] ||
+    kubectl_here --request-timeout 20s taint node "$4" --overwrite node.cloudprovider.kubernetes.io/uninitialized=true:NoSchedule > /dev/null
+fi
 # not beside it: kubelet takes whatever lies there for a manifest
 sed 's/^\( *- \)--initial-cluster=.*/&\n\1--initial-cluster-state=existing/' $manifest > /etc/kubernetes/etcd.mainstay-new
 chmod 600 /etc/kubernetes/etcd.mainstay-new

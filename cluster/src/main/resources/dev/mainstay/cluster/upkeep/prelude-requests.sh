@@ -47,6 +47,12 @@ requested_names() {
 has_subject_of_node() {
   [ "$(openssl req -in "$1" -noout -subject -nameopt RFC2253 2> /dev/null)" = "subject=CN=system:node:$2,O=system:nodes" ]
 }
+# Prints the names of the API server's certificate that node $1 must not have, because it could impersonate the API server with them. A
+# master may have them. The configuration of the local proxy lists the other masters.
+reserved_names() {
+  [ "$1" = "$(own_name)" ] || grep -qsF "@$1:" /etc/mainstay/haproxy.cfg ||
+    openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -ext subjectAltName
+}
 # Whether the address with the hexadecimal digits $1 may belong to node $2, although /etc/hosts has another address for it. That is the case
 # with dual-stack networking and behind NAT. $3: "NODE ADDRESS" for each address in the status of any Node. $4...: the pod and Service networks.
 is_second_address() {
@@ -60,8 +66,7 @@ is_second_address() {
   done < <(
     grep -E '^[^ ]+ ([0-9.]+|[0-9a-f]*:[0-9a-f:]*)$' <<< "$reported"
     cluster_nodes | awk '{print $2, $1}'
-    # A certificate for one of these would let the node impersonate the API server.
-    openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -ext subjectAltName | grep -o 'IP Address:[^,]*' | sed 's/^IP Address:/- /'
+    reserved_names "$node" | grep -o 'IP Address:[^,]*' | sed 's/^IP Address:/- /'
   )
   [ -n "$own" ]
 }
@@ -77,7 +82,7 @@ is_cloud_name() {
   while read -r pattern; do
     # shellcheck disable=SC2053  # the name may be a wildcard
     [[ $name != $pattern ]] || return 1
-  done < <(openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -ext subjectAltName | grep -o 'DNS:[^,]*' | cut -c5-)
+  done < <(reserved_names "$2" | grep -o 'DNS:[^,]*' | cut -c5-)
 }
 
 # serving_objection FILE NODE REPORTED NETWORK...

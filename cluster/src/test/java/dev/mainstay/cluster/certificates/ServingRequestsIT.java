@@ -102,6 +102,15 @@ final class ServingRequestsIT {
           .as(name)
           .endsWith("is not a name or address of w1");
     }
+
+    String master = "system:node:m1.demo.internal";
+    listed.put("IP:203.0.113.10", Set.of("m1.demo.internal"));
+    cloud = new CloudNames(listed, List.of("IP:203.0.113.10"));
+    assertThat(
+            objections(
+                master, request(master, "DNS:m1.demo.internal,IP:203.0.113.10"), "server auth", ""))
+        .as("the public address of a master")
+        .containsExactly("");
   }
 
   @Test

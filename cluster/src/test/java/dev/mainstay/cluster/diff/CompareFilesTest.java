@@ -84,6 +84,11 @@ final class CompareFilesTest {
         "  \"apiKey\": \"hunter2\",",
         "- --oidc-client-secret=hunter2",
         "  auth_pass hunter2",
+        "  \"auth\": \"hunter2\"",
+        "client-key-data: hunter2",
+        "machine example.com login ci password hunter2",
+        "psk=hunter2",
+        "SECRET_KEY_BASE=hunter2",
         "- Bearer hunter2",
         "token: hunter2\r"
       })

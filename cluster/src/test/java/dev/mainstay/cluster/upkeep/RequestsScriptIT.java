@@ -120,6 +120,17 @@ final class RequestsScriptIT extends ScriptSandbox {
   }
 
   @Test
+  void onlyAMasterMayHaveAnAddressOfTheApiServer() throws Exception {
+    String names = OWN + ",IP:203.0.113.10";
+    assertThat(objections(W1, W1, names)).doesNotContain("");
+
+    preparation =
+        "mkdir -p /etc/mainstay; echo 'server w1 ipv4@%s:6443' > /etc/mainstay/haproxy.cfg\n"
+            .formatted(W1);
+    assertThat(objections(W1, W1, names)).containsExactly("");
+  }
+
+  @Test
   void rejectsAnotherSubjectAndAnUnknownNode() throws Exception {
     assertThat(objections(W1, "m1.demo.internal", OWN)).containsExactly("it has the wrong subject");
     assertThat(objections("w9.demo.internal", "w9.demo.internal", "DNS:w9.demo.internal"))

@@ -182,7 +182,8 @@ public final class ClusterReader {
   }
 
   private Optional<ClusterSpec> cluster(Value top) {
-    Section entries = Section.of(yaml, top, ClusterKeys.ALL);
+    Section entries =
+        new NodeFiles(yaml, this::path).expand(Section.of(yaml, top, ClusterKeys.ALL));
     entries.text("apiVersion");
     entries.text("kind");
     Optional<ClusterName> name =

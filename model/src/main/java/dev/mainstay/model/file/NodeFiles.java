@@ -138,8 +138,7 @@ final class NodeFiles {
     if (output.isEmpty() && !isTerraform && !hasGroups) {
       return Optional.of(document);
     }
-    // the only output may have any name
-    String name = output.orElse(names.size() == 1 && !hasGroups ? names.getFirst() : group);
+    String name = output.orElse(group);
     Optional<Value> part = yaml.entry(document, name);
     if (part.isEmpty()) {
       yaml.error(
@@ -206,11 +205,18 @@ final class NodeFiles {
             new Value(node, ""),
             entries.getValue().stream()
                 .filter(entry -> !isNull(entry.getValueNode()))
-                .filter(entry ->
-                    !(entry.getKeyNode() instanceof ScalarNode key
-                        && key.getValue().equals(omitted)))
+                .filter(entry -> !isKey(entry, omitted))
+                .map(entry ->
+                    isKey(entry, "ssh") && !omitted.equals("ssh")
+                        ? new NodeTuple(
+                            entry.getKeyNode(), withoutNulls(entry.getValueNode(), "ssh"))
+                        : entry)
                 .toList())
         .node();
+  }
+
+  private static boolean isKey(NodeTuple entry, String name) {
+    return entry.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name);
   }
 
   private static Value mapping(Value at, List<NodeTuple> entries) {

@@ -31,7 +31,6 @@ final class NodesReader {
 
   private final YamlFile yaml;
   private final SshReader sshReader;
-  private final NodeFiles nodeFiles;
   private final NamedAddresses named;
   private final Map<NodeName, Value> values;
   private final Map<NodeName, Section> sections = new HashMap<>();
@@ -49,14 +48,12 @@ final class NodesReader {
       Map<NodeName, Value> values) {
     this.yaml = yaml;
     this.sshReader = new SshReader(yaml, path);
-    this.nodeFiles = new NodeFiles(yaml, path);
     this.named = named;
     this.values = values;
   }
 
-  /** The nodes of the file whose top level is {@code top}, including those in node files. */
-  List<NodeSpec> read(Section top) {
-    Section entries = nodeFiles.expand(top);
+  /** The nodes of the file whose top level is {@code entries}. */
+  List<NodeSpec> read(Section entries) {
     SshSpec ssh = sshReader.ofCluster(entries);
     boolean ipv6 = usesIpv6(entries);
     List<NodeSpec> nodes = new ArrayList<>();

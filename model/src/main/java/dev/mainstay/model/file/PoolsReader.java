@@ -55,6 +55,15 @@ final class PoolsReader {
             NodesReader.notALabel(yaml, value, name);
           }
           Section entries = Section.of(yaml, value, PoolKeys.POOL);
+          entries
+              .get("kubelet")
+              .flatMap(fields -> yaml.entry(fields, NodeSpec.PROVIDER_ID))
+              .ifPresent(id ->
+                  yaml.error(
+                      ClusterFileError.INVALID_VALUE,
+                      id,
+                      "identifies one machine, so a pool cannot have it",
+                      "Set `providerID` on each node instead."));
           return new PoolSpec(new MarksReader(yaml).read(entries), settings(entries));
         });
   }

@@ -90,8 +90,8 @@ final class NodeFilesTest {
         "{\"w1\":{" + W1 + "}}",
         "[{\"name\":\"w1\"," + W1 + "}]",
         "{\"masters\":{},\"workers\":{\"w1\":{" + W1 + "}}}",
-        "{\"servers\":{\"value\":{\"w1\":{" + W1 + "}}}}",
-        "{\"nodes\":{\"value\":{\"masters\":{},\"workers\":{\"w1\":{" + W1 + "}}}}}",
+        "{\"w1\":{\"ssh\":{\"address\":null}," + W1 + "}}",
+        "{\"workers\":{\"value\":{\"masters\":{},\"workers\":{\"w1\":{" + W1 + "}}}}}",
         "w1:\n  address: 192.0.2.2\n  providerID: example://2\n"
       })
   void readsEveryLayout(String nodes) throws IOException {
@@ -112,6 +112,7 @@ final class NodeFilesTest {
         "{\"masters\": {\"m1\": \"192.0.2.1\"}}",
         "{\"masters\": {\"value\": {\"m1\": \"192.0.2.1\"}}}",
         "{\"workers\": {\"value\": {}}}",
+        "{\"bastions\": {\"value\": {\"b1\": \"192.0.2.9\"}}}",
         "{\"workers\": {\"value\": null}}"
       })
   void aFileWithoutNodesIsAnError(String nodes) throws IOException {
@@ -172,7 +173,20 @@ final class NodeFilesTest {
   }
 
   @Test
+  void theProfileAppliesToTheNodesOfANodeFile() throws IOException {
+    assertThat(
+            read(
+                    "profile: cis\n" + WORKERS,
+                    "w1: {address: 192.0.2.2, kubelet: {readOnlyPort: 10255}}")
+                .problems())
+        .extracting(Problem::code)
+        .contains(ClusterFileError.PROFILE_CONFLICT);
+  }
+
+  @Test
   void aProviderIdBelongsToOneNode() throws IOException {
+    assertThat(problem(read("pools: {p: {kubelet: {providerID: 'example://1'}}}\n" + INLINE)))
+        .contains("identifies one machine");
     assertThat(
             problem(
                 read(

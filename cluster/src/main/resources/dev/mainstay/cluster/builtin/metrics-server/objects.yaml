@@ -39,7 +39,7 @@ spec:
             - --cert-dir=/tmp
             - --metric-resolution=15s
             - --kubelet-use-node-status-port
-            - --kubelet-preferred-address-types=InternalIP
+            - --kubelet-preferred-address-types=InternalIP,ExternalIP
             - --kubelet-certificate-authority=/var/run/secrets/kubernetes.io/serviceaccount/ca.crt
             {{- range .Values.extraArgs }}
             - {{ quote . }}
