@@ -92,7 +92,7 @@ load_settings() {
   else
     started_with="$address $own $revision"
     echo "$address" > $run/address
-    /usr/local/lib/mainstay/keepalived/bin/keepalived --dont-fork --vrrp --log-console --no-syslog \
+    /usr/local/lib/mainstay/keepalived/bin/keepalived --dont-fork --vrrp --no_bfd --log-console --no-syslog \
       --use-file $run/keepalived.conf --pid $run/keepalived.pid --vrrp_pid $run/vrrp.pid &
     keepalived=$!
   fi
