@@ -59,6 +59,15 @@ final class VirtualMachine implements AutoCloseable {
     }
   }
 
+  /** Reboots an emulated machine, and waits for its sshd. */
+  void reboot() {
+    run("touch /run/before-reboot; systemd-run -q --on-active 1 systemctl reboot");
+    await()
+        .atMost(START)
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(() -> run("test ! -e /run/before-reboot"));
+  }
+
   /** What a script prints there; it must succeed. */
   String run(String script) {
     return Program.local(

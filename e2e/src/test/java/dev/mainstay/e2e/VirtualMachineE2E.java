@@ -79,6 +79,33 @@ final class VirtualMachineE2E {
     }
   }
 
+  /** Playground hosts share the kernel of this machine, so they cannot load modules. */
+  @Test
+  void kernelModulesSurviveARebootAndAreUnloadedWhenTheyLeaveTheFile() throws IOException {
+    try (VirtualMachine machine = new VirtualMachine(CLUSTER, "selinux", folder)) {
+      Path file = CLUSTER.playground.clusterFile();
+      Files.writeString(file, Files.readString(file) + "workers:\n  s1: " + machine.address + "\n");
+      String original = Files.readString(file);
+      String[] prepare = {"apply", "--yes", "--accept-new-host-keys", "--only", "hosts/prepare"};
+      String loaded = "grep -o '^dummy ' /proc/modules || true";
+      Files.writeString(
+          file, original.replace(machine.address, "{address: %s, host: {modules: [dummy]}}".formatted(machine.address)));
+      CLUSTER.succeeds(prepare);
+      assertThat(machine.run(loaded)).isNotEmpty();
+
+      machine.run("modprobe -r dummy");
+      assertThat(CLUSTER.succeeds(prepare).out()).contains("hosts/prepare/s1");
+      assertThat(machine.run(loaded)).isNotEmpty();
+
+      machine.reboot();
+      assertThat(machine.run(loaded)).isNotEmpty();
+
+      Files.writeString(file, original);
+      CLUSTER.succeeds(prepare);
+      assertThat(machine.run(loaded + "; grep -rs dummy /etc/modules-load.d || true")).isEmpty();
+    }
+  }
+
   private static void joinsAndLeaves(VirtualMachine machine, String name) throws IOException {
     CLUSTER.applyTwice();
     Path file = CLUSTER.playground.clusterFile();
