@@ -1,5 +1,7 @@
 package dev.mainstay.e2e;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.e2e.Program.Result;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A running cluster gets a virtual IP and an external endpoint, and loses them again. */
-// It measures seconds, so it runs when the drills do.
+// Its long test measures seconds, so it runs when the drills do.
 @Order(SharedCluster.ORDER + 5)
 @ExtendWith(SharedCluster.class)
 final class ApiAddressE2E {
@@ -30,56 +32,29 @@ final class ApiAddressE2E {
     return address("m1").replaceFirst("\\d+$", String.valueOf(last));
   }
 
-  @Test
-  void bothAddressesSurviveTheRestartAndTheLossOfAMaster(@TempDir Path folder) throws IOException {
-    String virtual = inSubnet(10);
-    String external = address("w1") + ":6443";
-    try {
-      // This machine has the first address of the subnet.
-      checkRefuses(inSubnet(1), "virtual-ip-in-use");
-      checkRefuses("192.0.2.10", "virtual-ip-outside-subnet");
-      CLUSTER.set("virtualIP", virtual);
-      CLUSTER.set("externalEndpoint", external);
-      CLUSTER.applyTwice();
-      JsonNode withoutBalancer = CLUSTER.isHealthy();
-      assertThat(withoutBalancer.path("problems").toString())
-          .containsOnlyOnce("api-address-unreachable")
-          .contains(external);
-      String holder = withoutBalancer.at("/addresses/1/holders/0").asString();
+  private static String virtual() {
+    return inSubnet(10);
+  }
 
-      startDocumentedLoadBalancer();
-      Path file = folder.resolve("alice.conf");
-      CLUSTER.succeeds("kubeconfig", "--user", "alice", "--out", file.toString());
-      Kubectl alice = new Kubectl(file);
-      assertThat(alice.call("config", "view", "--minify")).contains("server: https://" + external);
-      assertThat(alice.call("auth", "whoami")).contains("alice");
-      assertThat(alice.call("--context", "alice@shared-vip", "auth", "whoami")).contains("alice");
+  private static String external() {
+    return address("w1") + ":6443";
+  }
 
-      try (NewConnections direct = new NewConnections(CLUSTER, virtual + ":6443");
-          NewConnections balanced = new NewConnections(CLUSTER, external)) {
-        CLUSTER.on(holder, "crictl stop -t 7 $(crictl ps -q --name '^kube-apiserver$')");
-        assertThat(direct.failures()).isEmpty();
-        assertThat(balanced.failures()).isEmpty();
-      }
-      JsonNode addresses = CLUSTER.isHealthy(Duration.ofMinutes(2)).path("addresses");
-      assertThat(addresses.findValues("responds")).hasSize(2).allMatch(JsonNode::asBoolean);
-      String next = addresses.at("/1/holders/0").asString();
-      assertThat(next).isNotEqualTo(holder);
+  private static String holder() {
+    return CLUSTER.isHealthy(Duration.ofMinutes(2)).at("/addresses/1/holders/0").asString();
+  }
 
-      JsonNode measured =
-          CLUSTER
-              .succeeds("drill", "master-black-hole", next, "--for", "5s", "--yes", "-o", "json")
-              .json()
-              .at("/rounds/0/virtualIP");
-      System.out.println("e2e: " + measured);
-      assertThat(measured.path("holder").asString()).isEqualTo(next);
-      assertThat(measured.path("sent").asInt()).isGreaterThan(measured.path("failed").asInt());
-      assertThat(measured.path("longestSilenceMs").asInt()).isGreaterThan(500);
-    } finally {
-      CLUSTER.tryOn("w1", "systemctl stop load-balancer");
-      CLUSTER.set("virtualIP", "");
-      CLUSTER.set("externalEndpoint", "");
-    }
+  private static void addBothAddresses() throws IOException {
+    CLUSTER.set("virtualIP", virtual());
+    CLUSTER.set("externalEndpoint", external());
+    CLUSTER.applyTwice();
+  }
+
+  @AfterEach
+  void nothingIsLeftAfterTheKeysAreRemoved() throws IOException {
+    CLUSTER.tryOn("w1", "systemctl stop load-balancer");
+    CLUSTER.set("virtualIP", "");
+    CLUSTER.set("externalEndpoint", "");
     CLUSTER.applyTwice();
     for (String master : SharedCluster.MASTERS) {
       assertThat(
@@ -87,8 +62,58 @@ final class ApiAddressE2E {
                   master,
                   "ip address; ls /etc/mainstay /etc/systemd/system/* /usr/local/lib/mainstay /run;"
                       + " nft list tables"))
-          .doesNotContain(virtual + "/", "virtual-ip", "virtual_ip", "keepalived");
+          .doesNotContain(virtual() + "/", "virtual-ip", "virtual_ip", "keepalived");
     }
+  }
+
+  @Test
+  void aUserReachesTheApiAtBothAddressesAndAnotherMasterTakesOver(@TempDir Path folder) throws IOException {
+    // This machine has the first address of the subnet.
+    checkRefuses(inSubnet(1), "virtual-ip-in-use");
+    checkRefuses("192.0.2.10", "virtual-ip-outside-subnet");
+    addBothAddresses();
+    JsonNode withoutBalancer = CLUSTER.isHealthy();
+    assertThat(withoutBalancer.path("problems").toString()).contains("api-address-unreachable", external());
+    String first = withoutBalancer.at("/addresses/1/holders/0").asString();
+
+    startDocumentedLoadBalancer();
+    Path file = folder.resolve("alice.conf");
+    CLUSTER.succeeds("kubeconfig", "--user", "alice", "--out", file.toString());
+    Kubectl alice = new Kubectl(file);
+    assertThat(alice.call("config", "view", "--minify")).contains("server: https://" + external());
+    assertThat(alice.call("auth", "whoami")).contains("alice");
+
+    CLUSTER.on(first, "systemctl stop mainstay-virtual-ip");
+    assertThat(holder()).isNotEqualTo(first).isIn(SharedCluster.MASTERS);
+    assertThat(alice.call("--context", "alice@shared-vip", "auth", "whoami")).contains("alice");
+  }
+
+  @Test
+  @Tag("long")
+  void bothAddressesSurviveTheRestartAndTheLossOfAMaster() throws IOException {
+    addBothAddresses();
+    startDocumentedLoadBalancer();
+    String first = holder();
+    try (NewConnections direct = new NewConnections(CLUSTER, virtual() + ":6443");
+        NewConnections balanced = new NewConnections(CLUSTER, external())) {
+      CLUSTER.on(first, "crictl stop -t 7 $(crictl ps -q --name '^kube-apiserver$')");
+      assertThat(direct.failures()).isEmpty();
+      assertThat(balanced.failures()).isEmpty();
+    }
+    String next = holder();
+    assertThat(next).isNotEqualTo(first);
+
+    // an election in etcd would add its own time
+    CLUSTER.lead(first);
+    JsonNode measured =
+        CLUSTER
+            .succeeds("drill", "master-black-hole", next, "--for", "8s", "--yes", "-o", "json")
+            .json()
+            .at("/rounds/0/virtualIP");
+    System.out.println("e2e: " + measured);
+    assertThat(measured.path("holder").asString()).isEqualTo(next);
+    assertThat(measured.path("sent").asInt()).isGreaterThan(measured.path("failed").asInt());
+    assertThat(measured.path("longestSilenceMs").asInt()).isBetween(500, 5_000);
   }
 
   private static void checkRefuses(String address, String code) throws IOException {

@@ -1,5 +1,8 @@
 package dev.mainstay.e2e;
 
+import static org.awaitility.Awaitility.await;
+import dev.mainstay.model.Address;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.model.NodeName;
@@ -104,12 +107,15 @@ final class VirtualIpE2E {
   void anotherMasterTakesOverAfterAPowerLossAndKeepsTheAddress() {
     NodeName lost = new NodeName(holder());
     try (NewConnections client = client(10)) {
+      // without the cut, the kernel that the hosts share would close the connections
+      CLUSTER.playground.cut(lost);
       CLUSTER.playground.stop(lost);
       Duration gap = client.longestGap();
       System.out.println("e2e: longest gap " + gap);
       // The benchmark checks the exact limit. This test may share its processors.
       assertThat(gap).isLessThan(Duration.ofSeconds(5));
     }
+    CLUSTER.playground.heal(lost);
     CLUSTER.playground.start(lost);
     assertThat(holder()).isNotEqualTo(lost.value());
   }
@@ -127,6 +133,23 @@ final class VirtualIpE2E {
 
   @Test
   @Order(5)
+  void theHolderReleasesTheAddressWhenItMovesAndBeforeItReboots() {
+    String moving = holder();
+    String address = CLUSTER.playground.host(new NodeName(moving)).address().value().replaceFirst("\\d+$", "77");
+    CLUSTER.playground.move(Map.of(new NodeName(moving), new Address(address)), true);
+    await().atMost(Duration.ofSeconds(20)).untilAsserted(() ->
+        assertThat(CLUSTER.on(moving, "ip address")).doesNotContain(inSubnet(9) + "/"));
+    CLUSTER.applyTwice();
+
+    String rebooting = holder();
+    try (NewConnections client = client(9)) {
+      CLUSTER.succeeds("apply", "--yes", "--reboot", rebooting);
+      assertThat(client.failures()).isEmpty();
+    }
+  }
+
+  @Test
+  @Order(6)
   void aMasterHandsTheAddressOverBeforeItIsRemoved() throws IOException {
     String leaving = holder();
     removeFromFile(leaving);

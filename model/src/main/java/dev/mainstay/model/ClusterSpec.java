@@ -113,29 +113,29 @@ public record ClusterSpec(
 
   /** The same cluster with {@code version}. */
   public ClusterSpec with(KubernetesVersion version) {
-    return copy(version, settings, security, addons);
+    return copy(version, settings, security, addons, endpoints);
   }
 
   /** The same with other settings of components. */
   public ClusterSpec with(ComponentSettings others) {
-    return copy(kubernetes, others, security, addons);
+    return copy(kubernetes, others, security, addons, endpoints);
   }
 
   /** The same cluster with other security settings. */
   public ClusterSpec with(SecuritySpec other) {
-    return copy(kubernetes, settings, other, addons);
+    return copy(kubernetes, settings, other, addons, endpoints);
   }
 
-  /** The same cluster without the entries of {@code addons}. */
+  /** The same cluster without the entries of {@code addons}, and without the API addresses. */
   public ClusterSpec withoutAddons() {
-    return copy(kubernetes, settings, security, List.of());
+    return copy(kubernetes, settings, security, List.of(), EndpointSpec.NONE);
   }
 
   private ClusterSpec copy(
       KubernetesVersion version,
       ComponentSettings components,
       SecuritySpec secured,
-      List<AddonSpec> installed) {
+      List<AddonSpec> installed, EndpointSpec addresses) {
     return new ClusterSpec(
         name,
         domain,
@@ -148,10 +148,7 @@ public record ClusterSpec(
         upgrade,
         delivery,
         secured,
-        installed,
-        host,
-        pools,
-        endpoints,
+        installed, host, pools, addresses,
         cloudProvider);
   }
 

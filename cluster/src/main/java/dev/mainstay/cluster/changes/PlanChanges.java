@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.changes;
 
+import dev.mainstay.cluster.virtualip.PlanVirtualIp;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
@@ -293,7 +294,7 @@ public final class PlanChanges {
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     problems.addAll(new CheckDirectRoutes(hosts).check(spec, facts));
     problems.addAll(new CheckAddressPool(hosts).check(spec, facts));
-    problems.addAll(new CheckVirtualIp(hosts).check(spec, facts));
+    problems.addAll(new CheckVirtualIp(hosts).beforePlan(spec, facts));
     if (problems.stream().noneMatch(Problem::isError)) {
       problems.addAll(new CheckPorts(hosts).check(spec, facts));
     }
@@ -319,6 +320,7 @@ public final class PlanChanges {
               "This plan delivers no images for add-ons. " + unavailable.advice()));
       bundle = addons.extend(kubernetes, spec.withoutAddons());
     }
+    PlanVirtualIp.postponement(spec, bundle).ifPresent(problems::add);
     NodeFaults.all(spec, facts).forEach(fault -> problems.add(fault.asWarning()));
     PolicyHealth.conflict(spec, facts).ifPresent(problems::add);
     Map<NodeName, HostCertificates> ofNodes = ofNodes(spec, facts, certificates);

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param failed the number of failed requests
  * @param slowest the longest request, including failed ones
  * @param slowestNew the longest request on a new connection
- * @param silence the longest time without a response on persistent connections
+ * @param silence the longest time without a response on persistent connections, or on new ones if the client has no others
  * @param watchSilence the longest time without a watch event
  * @param watchesEnded how often an established watch was closed
  * @param down the time until the local proxy marked the master as down or draining; empty if it
@@ -53,12 +53,12 @@ public record NodeFigures(
                     && one.at().minus(one.took()).compareTo(moments.end()) <= 0)
             .toList();
     List<Sample> requests = within.stream().filter(one -> one.kind() != Kind.EVENT).toList();
-    return new NodeFigures(
-        requests.size(),
+    boolean hasKept = samples.stream().anyMatch(one -> one.kind() == Kind.KEPT);
+    return new NodeFigures(requests.size(),
         (int) requests.stream().filter(one -> !one.isWell()).count(),
         longest(requests),
         longest(requests.stream().filter(one -> one.kind() == Kind.NEW).toList()),
-        silence(within, Kind.KEPT, from, moments.end()),
+        silence(within, hasKept ? Kind.KEPT : Kind.NEW, from, moments.end()),
         silence(within, Kind.EVENT, from, moments.end()),
         (int) within.stream().filter(one -> one.kind() == Kind.EVENT && !one.isWell()).count(),
         first(changes, moments, moments.struck(), false),

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.drill;
 
+import java.util.concurrent.RejectedExecutionException;
 import dev.mainstay.cluster.drill.Sample.Kind;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.endpoint.Tunnel;
@@ -50,14 +51,14 @@ final class Watcher implements AutoCloseable {
   private volatile boolean closed;
   private volatile Duration lastEvent = Duration.ZERO;
 
-  private Watcher(SSLContext tls, Tunnel tunnel, String path, Stopwatch stopwatch) {
+  private Watcher(SSLContext tls, Tunnel tunnel, String namespace, Stopwatch stopwatch, Kind... kinds) {
     this.tls = tls;
     this.tunnel = tunnel;
-    this.path = path;
+    this.path = "/api/v1/namespaces/" + namespace + "/configmaps";
     this.stopwatch = stopwatch;
     this.keeping = client(HttpClient.Version.HTTP_2);
     this.watching = client(HttpClient.Version.HTTP_2);
-    for (Kind kind : Kind.values()) {
+    for (Kind kind : kinds) {
       first.put(kind, new CountDownLatch(1));
     }
   }
@@ -82,12 +83,30 @@ final class Watcher implements AutoCloseable {
         new Watcher(
             tls,
             Tunnel.open(node, route),
-            "/api/v1/namespaces/" + namespace + "/configmaps",
-            stopwatch);
+            namespace, stopwatch, Kind.values());
     watcher.threads.execute(() -> watcher.every(KEPT_PERIOD, () -> watcher.kept(name)));
     watcher.threads.execute(() -> watcher.every(NEW_PERIOD, () -> watcher.fresh(name)));
     watcher.threads.execute(() -> watcher.watch(name));
     return watcher;
+  }
+
+  /**
+   * Sends only the requests on new connections, and does not wait for one before it sends the next.
+   * Without a local proxy, nothing ends a request to a lost master before its timeout.
+   */
+  static Watcher ofNewConnections(NodeSpec node, Route route, SSLContext tls, String namespace, String name, Stopwatch stopwatch)
+      throws IOException {
+    Watcher watcher = new Watcher(tls, Tunnel.open(node, route), namespace, stopwatch, Kind.NEW);
+    watcher.threads.execute(() -> watcher.every(NEW_PERIOD, () -> watcher.freshInBackground(name)));
+    return watcher;
+  }
+
+  private void freshInBackground(String name) {
+    try {
+      threads.execute(() -> fresh(name));
+    } catch (RejectedExecutionException stopped) {
+      closed = true;
+    }
   }
 
   private HttpClient client(HttpClient.Version version) {

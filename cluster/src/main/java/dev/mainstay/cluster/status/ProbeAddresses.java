@@ -53,7 +53,7 @@ record ProbeAddresses(Hosts hosts) {
     VirtualIpHealth health = VirtualIpHealth.of(new Queries(hosts), spec, facts);
     problems.addAll(health.problems());
     problems.addAll(VirtualIpHealth.stoppedServices(spec, facts));
-    Optional<SSLContext> tls = credentials(spec, facts);
+    Optional<SSLContext> tls = credentials(spec, facts, problems);
     List<ApiAddress> addresses = new ArrayList<>();
     if (spec.endpoints().external().isPresent()) {
       addresses.add(external(spec.endpoints().external().get(), tls, problems));
@@ -65,7 +65,7 @@ record ProbeAddresses(Hosts hosts) {
   }
 
   /** Empty while the API is down. Other problems explain that. */
-  private Optional<SSLContext> credentials(ClusterSpec spec, ClusterFacts facts)
+  private Optional<SSLContext> credentials(ClusterSpec spec, ClusterFacts facts, List<Problem> problems)
       throws InterruptedException {
     if (facts.api().isEmpty()) {
       return Optional.empty();
@@ -76,6 +76,9 @@ record ProbeAddresses(Hosts hosts) {
                   new ExportKubeconfig(hosts).administrator(Observe.ready(spec, facts.hosts())))
               .context());
     } catch (Failure unavailable) {
+      problems.add(Problem.warning(StatusError.API_ADDRESS_UNREACHABLE, spec.endpoints().external().isPresent() ? EXTERNAL : VIRTUAL,
+          "the address was not checked, because the administrator's credentials are not available",
+          Message.of("Run %s to see the reason.", mainstay("kubeconfig"))));
       return Optional.empty();
     }
   }

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.virtualip;
 
+import dev.mainstay.model.NodeSpec;
+import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.Address;
@@ -26,8 +29,21 @@ public final class CheckVirtualIp {
     this.queries = queries;
   }
 
-  /** The errors that forbid the address; none without a virtual IP. */
+  /** The errors that forbid the address, and warnings; none without a virtual IP. */
   public List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
+    return check(spec, facts, UnaryOperator.identity());
+  }
+
+  /**
+   * The same, but an address that the masters already have causes only warnings. Nodes do not
+   * depend on it, so it must not block their repair.
+   */
+  public List<Problem> beforePlan(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
+    return check(spec, facts, Problem::asWarning);
+  }
+
+  private List<Problem> check(ClusterSpec spec, ClusterFacts facts, UnaryOperator<Problem> ifConfigured)
+      throws InterruptedException {
     if (spec.endpoints().virtualIp().isEmpty()) {
       return List.of();
     }
@@ -36,19 +52,12 @@ public final class CheckVirtualIp {
     List<MasterView> inspected = views.stream().filter(MasterView::isInspected).toList();
     List<Problem> outside =
         inspected.stream().flatMap(view -> outside(view, address).stream()).toList();
-    if (!outside.isEmpty()
-        || inspected.isEmpty()
-        || views.stream().anyMatch(MasterView::isConfigured)) {
-      return outside;
+    if (views.stream().anyMatch(MasterView::isConfigured)) {
+      return Stream.concat(outside.stream(), VirtualIpHealth.splitBrain(address, views).stream())
+          .map(ifConfigured)
+          .toList();
     }
-    return user(inspected, address).stream()
-        .map(user ->
-            Problem.error(
-                VirtualIpError.VIRTUAL_IP_IN_USE,
-                KEY,
-                address + " is already in use by " + user,
-                CHOOSE))
-        .toList();
+    return !outside.isEmpty() || inspected.isEmpty() ? outside : inUse(inspected, address).stream().toList();
   }
 
   private static Optional<Problem> outside(MasterView view, Address address) {
@@ -88,20 +97,23 @@ public final class CheckVirtualIp {
             + " instead.");
   }
 
-  private Optional<String> user(List<MasterView> views, Address address) {
-    return views.stream()
-        .filter(MasterView::holds)
-        .map(view -> view.master().label())
-        .findFirst()
-        .or(() ->
-            queries
-                .run(
-                    views.getFirst().master(),
-                    "virtualip/probe",
-                    List.of(address.value()),
-                    MasterView.DEADLINE)
-                .lines()
-                .findFirst()
-                .map(mac -> "the machine with the MAC address " + mac));
+  private Optional<Problem> inUse(List<MasterView> views, Address address) {
+    Optional<MasterView> holder = views.stream().filter(MasterView::holds).findFirst();
+    if (holder.isPresent()) {
+      return Optional.of(inUse(address, holder.get().master().label()));
+    }
+    NodeSpec master = views.getFirst().master();
+    String answer =
+        queries.run(master, "virtualip/probe", List.of(address.value()), MasterView.DEADLINE).strip();
+    return switch (answer) {
+      case "free" -> Optional.empty();
+      case "" -> Optional.of(Problem.error(VirtualIpError.VIRTUAL_IP_IN_USE, KEY,
+          "%s could not check whether %s is in use".formatted(master.label(), address), "Run the same command again."));
+      default -> Optional.of(inUse(address, "the machine with the MAC address " + answer));
+    };
+  }
+
+  private static Problem inUse(Address address, String user) {
+    return Problem.error(VirtualIpError.VIRTUAL_IP_IN_USE, KEY, address + " is already in use by " + user, CHOOSE);
   }
 }

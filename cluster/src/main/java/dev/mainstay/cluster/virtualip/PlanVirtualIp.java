@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.virtualip;
 
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.tools.Keepalived;
@@ -46,7 +49,19 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
         .ifPresentOrElse(address -> configure(address, after), () -> remove(after));
   }
 
+  /** A warning if {@code bundle} has no keepalived. A restore does not wait for its download. */
+  public static Optional<Problem> postponement(ClusterSpec spec, Bundle bundle) {
+    return spec.endpoints().virtualIp()
+        .filter(_ -> keepalived(bundle).isEmpty())
+        .map(address -> Problem.warning(PlanError.BUNDLE_IMAGE_ABSENT, "virtualIP",
+            "this plan does not configure the virtual IP, because the bundle has no keepalived",
+            Message.of("Run %s when the artifacts of add-ons are available.", mainstay("apply"))));
+  }
+
   private void configure(Address address, Set<String> after) {
+    if (keepalived(bundle).isEmpty()) {
+      return;
+    }
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec master :
         spec.masters().stream().sorted(Comparator.comparing(one -> !takesPart(one))).toList()) {
@@ -84,7 +99,7 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
   }
 
   private Optional<Step<Action>> configure(Address address, NodeSpec master, HostFacts host) {
-    List<HostFile> files = VirtualIpFiles.of(spec, address, master, keepalived(host));
+    List<HostFile> files = VirtualIpFiles.of(spec, address, master, keepalived(bundle.on(host.architecture())).orElseThrow());
     boolean isCurrent =
         files.stream()
             .allMatch(file ->
@@ -103,16 +118,11 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
             new VirtualIpAction.Configure(master, files)));
   }
 
-  private String keepalived(HostFacts host) {
-    return bundle.on(host.architecture()).addonArtifacts().stream()
+  private static Optional<String> keepalived(Bundle bundle) {
+    return bundle.addonArtifacts().stream()
         .filter(artifact -> artifact.destination().equals(Keepalived.FOLDER))
         .map(Artifact::sha256)
-        .findFirst()
-        .orElseThrow(() ->
-            new Failure.Failed(
-                PlanError.BUNDLE_IMAGE_ABSENT,
-                "the bundle has no keepalived, which `virtualIP` needs",
-                "Use a bundle source that provides the artifacts of add-ons."));
+        .findFirst();
   }
 
   private void remove(Set<String> after) {

@@ -34,15 +34,15 @@ public record VirtualIpHealth(List<NodeSpec> holders, List<Problem> problems) {
     }
     Address address = spec.endpoints().virtualIp().get();
     List<MasterView> views = MasterView.all(queries, spec, facts, address);
-    List<NodeSpec> holders =
-        views.stream().filter(MasterView::holds).map(MasterView::master).toList();
-    List<Problem> problems = new ArrayList<>();
-    if (holders.size() > 1) {
-      problems.add(splitBrain(address, holders));
-    } else if (holders.isEmpty() && !views.isEmpty()) {
-      problems.add(notHeld(address, views));
-    }
-    return new VirtualIpHealth(holders, problems);
+    List<NodeSpec> holders = holders(views);
+    boolean isKnown = !views.isEmpty() && views.stream().allMatch(MasterView::isInspected);
+    return new VirtualIpHealth(
+        holders,
+        holders.isEmpty() && isKnown ? List.of(notHeld(address, views)) : splitBrain(address, views).stream().toList());
+  }
+
+  private static List<NodeSpec> holders(List<MasterView> views) {
+    return views.stream().filter(MasterView::holds).map(MasterView::master).toList();
   }
 
   /** A warning for each master that could not take the address over. */
@@ -64,9 +64,12 @@ public record VirtualIpHealth(List<NodeSpec> holders, List<Problem> problems) {
         .toList();
   }
 
-  private static Problem splitBrain(Address address, List<NodeSpec> holders) {
-    return Problem.error(
-        VirtualIpError.VIRTUAL_IP_SPLIT_BRAIN,
+  static Optional<Problem> splitBrain(Address address, List<MasterView> views) {
+    List<NodeSpec> holders = holders(views);
+    if (holders.size() < 2) {
+      return Optional.empty();
+    }
+    return Optional.of(Problem.error(VirtualIpError.VIRTUAL_IP_SPLIT_BRAIN,
         KEY,
         "several masters hold %s at the same time: %s"
             .formatted(
@@ -76,7 +79,7 @@ public record VirtualIpHealth(List<NodeSpec> holders, List<Problem> problems) {
                     .collect(Collectors.joining(", "))),
         Message.of(
             "Allow VRRP (IP protocol 112) between the masters in all firewalls, then run %s.",
-            mainstay("apply")));
+ mainstay("apply"))));
   }
 
   private static Problem notHeld(Address address, List<MasterView> views) {

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.virtualip;
 
+import dev.mainstay.bundle.addons.Pack;
 import static dev.mainstay.cluster.fixture.Plans.ids;
 import static dev.mainstay.cluster.fixture.Plans.step;
 import static dev.mainstay.cluster.fixture.Plans.waits;
@@ -220,6 +221,28 @@ final class VirtualIpTest {
         .containsExactly("10.77.0.10 is already in use by m2 (10.77.0.12)");
     assertThat(check(VIP, Map.of("m1", "configured 10.77.0.9\n"))).hasSize(1);
     assertThat(check(VIP, Map.of("m1", CONFIGURED))).isEmpty();
+    hosts.answer("virtualip/probe", new Output(0, "free\n", ""));
+    assertThat(check(VIP, Map.of())).isEmpty();
+    hosts.answer("virtualip/probe", new Output(1, "", ""));
+    assertThat(check(VIP, Map.of())).containsExactly("m1 (10.77.0.11) could not check whether 10.77.0.10 is in use");
+  }
+
+  @Test
+  void problemsOfAConfiguredAddressBlockNoPlan() throws InterruptedException {
+    String moved = "configured 10.77.1.10\n" + HOLDS;
+    assertThat(new CheckVirtualIp(hosts).beforePlan(spec("virtualIP: 10.77.1.10"), reporting(Map.of("m1", moved, "m2", moved))))
+        .noneMatch(Problem::isError)
+        .extracting(Problem::code)
+        .contains(VirtualIpError.VIRTUAL_IP_OUTSIDE_SUBNET, VirtualIpError.VIRTUAL_IP_SPLIT_BRAIN);
+  }
+
+  @Test
+  void aBundleWithoutKeepalivedPostponesIt(@TempDir Path folder) {
+    Bundle without = Fixture.bundle(folder);
+    assertThat(Pack.usedBy(spec(VIP).withoutAddons())).isEmpty();
+    assertThat(own(Plans.planner(spec(VIP), facts(spec(""), spec(VIP), _ -> {}), without).plan())).isEmpty();
+    assertThat(PlanVirtualIp.postponement(spec(VIP), without)).isPresent();
+    assertThat(PlanVirtualIp.postponement(spec(VIP), bundle)).isEmpty();
   }
 
   @Test

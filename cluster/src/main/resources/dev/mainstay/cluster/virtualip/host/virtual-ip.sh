@@ -53,7 +53,6 @@ vrrp_instance api {
   garp_master_delay 1
   garp_master_refresh 10
   unicast_src_ip $own
-  track_src_ip
   # Without a peer, keepalived would use multicast. Packets to the address that it holds do not leave the host.
   unicast_peer {
 $(printf '    %s\n' ${peers:-$address})
@@ -110,6 +109,8 @@ another_master_is_ready() {
   return 1
 }
 
+address_responds() { socat -u /dev/null "TCP:$(in_brackets "$address"):6443,connect-timeout=1" 2> /dev/null; }
+
 # Tells keepalived whether this master may hold the address. $1: 0 if it may, 1 if it may not.
 unready=''
 set_unready() {
@@ -143,26 +144,40 @@ hand_over() {
   accept_connections
 }
 
-# The local proxy reports 404 for an API server that is shutting down or slow. Such a master is better than none.
+# Decides for an API server that is shutting down or slow. Such a master is better than none.
+decide_while_slow() {
+  slow=0
+  if ! another_master_is_ready; then
+    set_unready 0
+  elif [ "$unready" != 1 ]; then
+    hand_over
+    withdraw
+  elif ! address_responds; then
+    # The ready masters do not run keepalived. The next attempt follows in half a minute.
+    set_unready 0
+    slow=-150
+  fi
+}
+
 echo $$ > $run/pid
 set_unready 1
-slow=0 down=0
+slow=0 down=0 round=0 own_interface=''
 while [ -z "$keepalived" ] || kill -0 "$keepalived"; do
   load_settings
   if [ -e $run/hand-over ]; then
     hand_over
     rm $run/hand-over
   fi
-  case $(relay) in
+  # A master that has lost its own address cannot send advertisements, so another master takes the virtual IP.
+  ((round++ % 5)) || own_interface=$(interface_with "$own")
+  case ${own_interface:+$(relay)} in
     200)
       slow=0 down=0
       set_unready 0
       ;;
     404)
       down=0
-      if ((++slow >= 8)); then
-        if another_master_is_ready; then hand_over && withdraw; else set_unready 0; fi
-      fi
+      ((++slow < 8)) || decide_while_slow
       ;;
     # A restart of the proxy is no reason to move.
     *) ((++down < 3)) || withdraw ;;
