@@ -1,7 +1,5 @@
 package dev.mainstay.e2e;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.e2e.Program.Result;
@@ -10,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,13 +67,15 @@ final class ApiAddressE2E {
   }
 
   @Test
-  void aUserReachesTheApiAtBothAddressesAndAnotherMasterTakesOver(@TempDir Path folder) throws IOException {
+  void aUserReachesTheApiAtBothAddressesAndAnotherMasterTakesOver(@TempDir Path folder)
+      throws IOException {
     // This machine has the first address of the subnet.
     checkRefuses(inSubnet(1), "virtual-ip-in-use");
     checkRefuses("192.0.2.10", "virtual-ip-outside-subnet");
     addBothAddresses();
     JsonNode withoutBalancer = CLUSTER.isHealthy();
-    assertThat(withoutBalancer.path("problems").toString()).contains("api-address-unreachable", external());
+    assertThat(withoutBalancer.path("problems").toString())
+        .contains("api-address-unreachable", external());
     String first = withoutBalancer.at("/addresses/1/holders/0").asString();
 
     startDocumentedLoadBalancer();

@@ -262,8 +262,9 @@ final class CloudE2E {
   @Order(8)
   @Tag("long")
   void aRebuiltMasterGetsTheProviderIdOfItsNewMachine() throws IOException {
-    String backup = beside("backup.db").toString();
-    CLUSTER.succeeds("etcd", "backup", "--out", backup);
+    String backup = beside("backup.db.age").toString();
+    CLUSTER.succeeds("etcd", "backup", "--out", backup, "--recipient", EtcdE2E.RECIPIENT);
+    Path identity = Files.writeString(beside("identity"), EtcdE2E.IDENTITY);
     CLUSTER.anotherMachine("m1");
     Path file = CLUSTER.playground.clusterFile();
     Files.writeString(
@@ -274,7 +275,14 @@ final class CloudE2E {
                 "masters: {m1: {address: %s, providerID: 'example://41'}}"
                     .formatted(address("m1"))));
 
-    CLUSTER.succeeds("etcd", "restore", backup, "--yes", "--accept-new-host-keys");
+    CLUSTER.succeeds(
+        "etcd",
+        "restore",
+        backup,
+        "--identity",
+        identity.toString(),
+        "--yes",
+        "--accept-new-host-keys");
 
     CLUSTER.applyTwice();
     assertThat(node("m1", "{.spec.providerID} {.spec.taints[*].key}"))

@@ -1,10 +1,9 @@
 package dev.mainstay.e2e;
 
-import static org.awaitility.Awaitility.await;
-import dev.mainstay.model.Address;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.playground.IpFamilies;
 import dev.mainstay.playground.PlaygroundProgress;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -135,10 +135,13 @@ final class VirtualIpE2E {
   @Order(5)
   void theHolderReleasesTheAddressWhenItMovesAndBeforeItReboots() {
     String moving = holder();
-    String address = CLUSTER.playground.host(new NodeName(moving)).address().value().replaceFirst("\\d+$", "77");
+    String address =
+        CLUSTER.playground.host(new NodeName(moving)).address().value().replaceFirst("\\d+$", "77");
     CLUSTER.playground.move(Map.of(new NodeName(moving), new Address(address)), true);
-    await().atMost(Duration.ofSeconds(20)).untilAsserted(() ->
-        assertThat(CLUSTER.on(moving, "ip address")).doesNotContain(inSubnet(9) + "/"));
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .untilAsserted(
+            () -> assertThat(CLUSTER.on(moving, "ip address")).doesNotContain(inSubnet(9) + "/"));
     CLUSTER.applyTwice();
 
     String rebooting = holder();

@@ -89,7 +89,10 @@ final class VirtualMachineE2E {
       String[] prepare = {"apply", "--yes", "--accept-new-host-keys", "--only", "hosts/prepare"};
       String loaded = "grep -o '^dummy ' /proc/modules || true";
       Files.writeString(
-          file, original.replace(machine.address, "{address: %s, host: {modules: [dummy]}}".formatted(machine.address)));
+          file,
+          original.replace(
+              machine.address,
+              "{address: %s, host: {modules: [dummy]}}".formatted(machine.address)));
       CLUSTER.succeeds(prepare);
       assertThat(machine.run(loaded)).isNotEmpty();
 

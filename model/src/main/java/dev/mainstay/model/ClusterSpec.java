@@ -135,7 +135,8 @@ public record ClusterSpec(
       KubernetesVersion version,
       ComponentSettings components,
       SecuritySpec secured,
-      List<AddonSpec> installed, EndpointSpec addresses) {
+      List<AddonSpec> installed,
+      EndpointSpec addresses) {
     return new ClusterSpec(
         name,
         domain,
@@ -148,7 +149,10 @@ public record ClusterSpec(
         upgrade,
         delivery,
         secured,
-        installed, host, pools, addresses,
+        installed,
+        host,
+        pools,
+        addresses,
         cloudProvider);
   }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.virtualip.PlanVirtualIp;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
@@ -49,6 +48,7 @@ import dev.mainstay.cluster.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.upgrade.Reboots;
 import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.cluster.virtualip.CheckVirtualIp;
+import dev.mainstay.cluster.virtualip.PlanVirtualIp;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.Architecture;

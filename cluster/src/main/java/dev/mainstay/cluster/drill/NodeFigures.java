@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param failed the number of failed requests
  * @param slowest the longest request, including failed ones
  * @param slowestNew the longest request on a new connection
- * @param silence the longest time without a response on persistent connections, or on new ones if the client has no others
+ * @param silence the longest time without a response on persistent connections, or on new ones if
+ *     the client has no others
  * @param watchSilence the longest time without a watch event
  * @param watchesEnded how often an established watch was closed
  * @param down the time until the local proxy marked the master as down or draining; empty if it
@@ -54,7 +55,8 @@ public record NodeFigures(
             .toList();
     List<Sample> requests = within.stream().filter(one -> one.kind() != Kind.EVENT).toList();
     boolean hasKept = samples.stream().anyMatch(one -> one.kind() == Kind.KEPT);
-    return new NodeFigures(requests.size(),
+    return new NodeFigures(
+        requests.size(),
         (int) requests.stream().filter(one -> !one.isWell()).count(),
         longest(requests),
         longest(requests.stream().filter(one -> one.kind() == Kind.NEW).toList()),

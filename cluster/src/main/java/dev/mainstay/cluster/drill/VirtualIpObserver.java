@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/** An API client on the control machine that opens a new connection to the virtual IP for each request, as kubectl does. */
+/**
+ * An API client on the control machine that opens a new connection to the virtual IP for each
+ * request, as kubectl does.
+ */
 record VirtualIpObserver(Address address, String holder, Watcher watcher) {
   /** Starts the client; empty if the virtual IP did not respond when {@code status} was taken. */
   static Optional<VirtualIpObserver> start(
@@ -32,7 +35,8 @@ record VirtualIpObserver(Address address, String holder, Watcher watcher) {
     NodeSpec virtual =
         new NodeSpec(new NodeName(holder.get()), Role.MASTER, address.get(), SshSpec.DEFAULT);
     Watcher watcher =
-        Watcher.ofNewConnections(virtual, new Route.Direct(EndpointSpec.API_PORT), tls, namespace, name, stopwatch);
+        Watcher.ofNewConnections(
+            virtual, new Route.Direct(EndpointSpec.API_PORT), tls, namespace, name, stopwatch);
     return Optional.of(new VirtualIpObserver(address.get(), holder.get(), watcher));
   }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.drill;
 
-import java.util.concurrent.RejectedExecutionException;
 import dev.mainstay.cluster.drill.Sample.Kind;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.endpoint.Tunnel;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -51,7 +51,8 @@ final class Watcher implements AutoCloseable {
   private volatile boolean closed;
   private volatile Duration lastEvent = Duration.ZERO;
 
-  private Watcher(SSLContext tls, Tunnel tunnel, String namespace, Stopwatch stopwatch, Kind... kinds) {
+  private Watcher(
+      SSLContext tls, Tunnel tunnel, String namespace, Stopwatch stopwatch, Kind... kinds) {
     this.tls = tls;
     this.tunnel = tunnel;
     this.path = "/api/v1/namespaces/" + namespace + "/configmaps";
@@ -80,10 +81,7 @@ final class Watcher implements AutoCloseable {
       Stopwatch stopwatch)
       throws IOException {
     Watcher watcher =
-        new Watcher(
-            tls,
-            Tunnel.open(node, route),
-            namespace, stopwatch, Kind.values());
+        new Watcher(tls, Tunnel.open(node, route), namespace, stopwatch, Kind.values());
     watcher.threads.execute(() -> watcher.every(KEPT_PERIOD, () -> watcher.kept(name)));
     watcher.threads.execute(() -> watcher.every(NEW_PERIOD, () -> watcher.fresh(name)));
     watcher.threads.execute(() -> watcher.watch(name));
@@ -94,7 +92,13 @@ final class Watcher implements AutoCloseable {
    * Sends only the requests on new connections, and does not wait for one before it sends the next.
    * Without a local proxy, nothing ends a request to a lost master before its timeout.
    */
-  static Watcher ofNewConnections(NodeSpec node, Route route, SSLContext tls, String namespace, String name, Stopwatch stopwatch)
+  static Watcher ofNewConnections(
+      NodeSpec node,
+      Route route,
+      SSLContext tls,
+      String namespace,
+      String name,
+      Stopwatch stopwatch)
       throws IOException {
     Watcher watcher = new Watcher(tls, Tunnel.open(node, route), namespace, stopwatch, Kind.NEW);
     watcher.threads.execute(() -> watcher.every(NEW_PERIOD, () -> watcher.freshInBackground(name)));

@@ -65,8 +65,8 @@ record ProbeAddresses(Hosts hosts) {
   }
 
   /** Empty while the API is down. Other problems explain that. */
-  private Optional<SSLContext> credentials(ClusterSpec spec, ClusterFacts facts, List<Problem> problems)
-      throws InterruptedException {
+  private Optional<SSLContext> credentials(
+      ClusterSpec spec, ClusterFacts facts, List<Problem> problems) throws InterruptedException {
     if (facts.api().isEmpty()) {
       return Optional.empty();
     }
@@ -76,9 +76,13 @@ record ProbeAddresses(Hosts hosts) {
                   new ExportKubeconfig(hosts).administrator(Observe.ready(spec, facts.hosts())))
               .context());
     } catch (Failure unavailable) {
-      problems.add(Problem.warning(StatusError.API_ADDRESS_UNREACHABLE, spec.endpoints().external().isPresent() ? EXTERNAL : VIRTUAL,
-          "the address was not checked, because the administrator's credentials are not available",
-          Message.of("Run %s to see the reason.", mainstay("kubeconfig"))));
+      problems.add(
+          Problem.warning(
+              StatusError.API_ADDRESS_UNREACHABLE,
+              spec.endpoints().external().isPresent() ? EXTERNAL : VIRTUAL,
+              "the address was not checked, because the administrator's credentials are not"
+                  + " available",
+              Message.of("Run %s to see the reason.", mainstay("kubeconfig"))));
       return Optional.empty();
     }
   }

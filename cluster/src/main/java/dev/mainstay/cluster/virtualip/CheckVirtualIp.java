@@ -1,18 +1,18 @@
 package dev.mainstay.cluster.virtualip;
 
-import dev.mainstay.model.NodeSpec;
-import java.util.stream.Stream;
-import java.util.function.UnaryOperator;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.AddressRange;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Checks that the masters can hold the virtual IP, and that no other machine uses it. */
 public final class CheckVirtualIp {
@@ -38,11 +38,13 @@ public final class CheckVirtualIp {
    * The same, but an address that the masters already have causes only warnings. Nodes do not
    * depend on it, so it must not block their repair.
    */
-  public List<Problem> beforePlan(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
+  public List<Problem> beforePlan(ClusterSpec spec, ClusterFacts facts)
+      throws InterruptedException {
     return check(spec, facts, Problem::asWarning);
   }
 
-  private List<Problem> check(ClusterSpec spec, ClusterFacts facts, UnaryOperator<Problem> ifConfigured)
+  private List<Problem> check(
+      ClusterSpec spec, ClusterFacts facts, UnaryOperator<Problem> ifConfigured)
       throws InterruptedException {
     if (spec.endpoints().virtualIp().isEmpty()) {
       return List.of();
@@ -57,7 +59,9 @@ public final class CheckVirtualIp {
           .map(ifConfigured)
           .toList();
     }
-    return !outside.isEmpty() || inspected.isEmpty() ? outside : inUse(inspected, address).stream().toList();
+    return !outside.isEmpty() || inspected.isEmpty()
+        ? outside
+        : inUse(inspected, address).stream().toList();
   }
 
   private static Optional<Problem> outside(MasterView view, Address address) {
@@ -104,16 +108,24 @@ public final class CheckVirtualIp {
     }
     NodeSpec master = views.getFirst().master();
     String answer =
-        queries.run(master, "virtualip/probe", List.of(address.value()), MasterView.DEADLINE).strip();
+        queries
+            .run(master, "virtualip/probe", List.of(address.value()), MasterView.DEADLINE)
+            .strip();
     return switch (answer) {
       case "free" -> Optional.empty();
-      case "" -> Optional.of(Problem.error(VirtualIpError.VIRTUAL_IP_IN_USE, KEY,
-          "%s could not check whether %s is in use".formatted(master.label(), address), "Run the same command again."));
+      case "" ->
+          Optional.of(
+              Problem.error(
+                  VirtualIpError.VIRTUAL_IP_IN_USE,
+                  KEY,
+                  "%s could not check whether %s is in use".formatted(master.label(), address),
+                  "Run the same command again."));
       default -> Optional.of(inUse(address, "the machine with the MAC address " + answer));
     };
   }
 
   private static Problem inUse(Address address, String user) {
-    return Problem.error(VirtualIpError.VIRTUAL_IP_IN_USE, KEY, address + " is already in use by " + user, CHOOSE);
+    return Problem.error(
+        VirtualIpError.VIRTUAL_IP_IN_USE, KEY, address + " is already in use by " + user, CHOOSE);
   }
 }

@@ -1,8 +1,7 @@
 package dev.mainstay.cluster.virtualip;
 
-import dev.mainstay.model.Message;
-import dev.mainstay.model.Problem;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.tools.Keepalived;
@@ -17,8 +16,9 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,11 +51,16 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
 
   /** A warning if {@code bundle} has no keepalived. A restore does not wait for its download. */
   public static Optional<Problem> postponement(ClusterSpec spec, Bundle bundle) {
-    return spec.endpoints().virtualIp()
+    return spec.endpoints()
+        .virtualIp()
         .filter(_ -> keepalived(bundle).isEmpty())
-        .map(address -> Problem.warning(PlanError.BUNDLE_IMAGE_ABSENT, "virtualIP",
-            "this plan does not configure the virtual IP, because the bundle has no keepalived",
-            Message.of("Run %s when the artifacts of add-ons are available.", mainstay("apply"))));
+        .map(address ->
+            Problem.warning(
+                PlanError.BUNDLE_IMAGE_ABSENT,
+                "virtualIP",
+                "this plan does not configure the virtual IP, because the bundle has no keepalived",
+                Message.of(
+                    "Run %s when the artifacts of add-ons are available.", mainstay("apply"))));
   }
 
   private void configure(Address address, Set<String> after) {
@@ -99,7 +104,9 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
   }
 
   private Optional<Step<Action>> configure(Address address, NodeSpec master, HostFacts host) {
-    List<HostFile> files = VirtualIpFiles.of(spec, address, master, keepalived(bundle.on(host.architecture())).orElseThrow());
+    List<HostFile> files =
+        VirtualIpFiles.of(
+            spec, address, master, keepalived(bundle.on(host.architecture())).orElseThrow());
     boolean isCurrent =
         files.stream()
             .allMatch(file ->

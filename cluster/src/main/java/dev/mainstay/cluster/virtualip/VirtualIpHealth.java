@@ -9,8 +9,8 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -38,7 +38,9 @@ public record VirtualIpHealth(List<NodeSpec> holders, List<Problem> problems) {
     boolean isKnown = !views.isEmpty() && views.stream().allMatch(MasterView::isInspected);
     return new VirtualIpHealth(
         holders,
-        holders.isEmpty() && isKnown ? List.of(notHeld(address, views)) : splitBrain(address, views).stream().toList());
+        holders.isEmpty() && isKnown
+            ? List.of(notHeld(address, views))
+            : splitBrain(address, views).stream().toList());
   }
 
   private static List<NodeSpec> holders(List<MasterView> views) {
@@ -69,17 +71,19 @@ public record VirtualIpHealth(List<NodeSpec> holders, List<Problem> problems) {
     if (holders.size() < 2) {
       return Optional.empty();
     }
-    return Optional.of(Problem.error(VirtualIpError.VIRTUAL_IP_SPLIT_BRAIN,
-        KEY,
-        "several masters hold %s at the same time: %s"
-            .formatted(
-                address,
-                holders.stream()
-                    .map(master -> master.name().value())
-                    .collect(Collectors.joining(", "))),
-        Message.of(
-            "Allow VRRP (IP protocol 112) between the masters in all firewalls, then run %s.",
- mainstay("apply"))));
+    return Optional.of(
+        Problem.error(
+            VirtualIpError.VIRTUAL_IP_SPLIT_BRAIN,
+            KEY,
+            "several masters hold %s at the same time: %s"
+                .formatted(
+                    address,
+                    holders.stream()
+                        .map(master -> master.name().value())
+                        .collect(Collectors.joining(", "))),
+            Message.of(
+                "Allow VRRP (IP protocol 112) between the masters in all firewalls, then run %s.",
+                mainstay("apply"))));
   }
 
   private static Problem notHeld(Address address, List<MasterView> views) {

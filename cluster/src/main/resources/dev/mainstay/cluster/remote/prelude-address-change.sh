@@ -43,6 +43,12 @@ has_moved_to() {
   ! has_node_address "$@" || return 0
   [ ! -e /etc/mainstay/node-ip.sh ] ||
     [ -z "$("$3" --request-timeout 3s get node "$1" -o 'jsonpath={.status.addresses}' 2> /dev/null | grep -vF "\"$2\"")" ] ||
-    "$3" --request-timeout 3s patch node "$1" --subresource status --type merge -p '{"status": {"addresses": null}}' > /dev/null 2>&1 || true
+    remove_node_addresses "$1" "$3" > /dev/null 2>&1 || true
   return 1
+}
+# "kubectl patch" would first read the status subresource, which a kubelet may only write. $1: the Node. $2: the kubectl to use.
+remove_node_addresses() {
+  "$2" --request-timeout 3s get node "$1" -o json |
+    kubectl patch --local -f - --type merge -p '{"status": {"addresses": null}}' -o json |
+    "$2" --request-timeout 3s replace --raw "/api/v1/nodes/$1/status" -f -
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.virtualip;
 
-import dev.mainstay.bundle.addons.Pack;
 import static dev.mainstay.cluster.fixture.Plans.ids;
 import static dev.mainstay.cluster.fixture.Plans.step;
 import static dev.mainstay.cluster.fixture.Plans.waits;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
+import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
@@ -224,13 +224,17 @@ final class VirtualIpTest {
     hosts.answer("virtualip/probe", new Output(0, "free\n", ""));
     assertThat(check(VIP, Map.of())).isEmpty();
     hosts.answer("virtualip/probe", new Output(1, "", ""));
-    assertThat(check(VIP, Map.of())).containsExactly("m1 (10.77.0.11) could not check whether 10.77.0.10 is in use");
+    assertThat(check(VIP, Map.of()))
+        .containsExactly("m1 (10.77.0.11) could not check whether 10.77.0.10 is in use");
   }
 
   @Test
   void problemsOfAConfiguredAddressBlockNoPlan() throws InterruptedException {
     String moved = "configured 10.77.1.10\n" + HOLDS;
-    assertThat(new CheckVirtualIp(hosts).beforePlan(spec("virtualIP: 10.77.1.10"), reporting(Map.of("m1", moved, "m2", moved))))
+    assertThat(
+            new CheckVirtualIp(hosts)
+                .beforePlan(
+                    spec("virtualIP: 10.77.1.10"), reporting(Map.of("m1", moved, "m2", moved))))
         .noneMatch(Problem::isError)
         .extracting(Problem::code)
         .contains(VirtualIpError.VIRTUAL_IP_OUTSIDE_SUBNET, VirtualIpError.VIRTUAL_IP_SPLIT_BRAIN);
@@ -240,7 +244,8 @@ final class VirtualIpTest {
   void aBundleWithoutKeepalivedPostponesIt(@TempDir Path folder) {
     Bundle without = Fixture.bundle(folder);
     assertThat(Pack.usedBy(spec(VIP).withoutAddons())).isEmpty();
-    assertThat(own(Plans.planner(spec(VIP), facts(spec(""), spec(VIP), _ -> {}), without).plan())).isEmpty();
+    assertThat(own(Plans.planner(spec(VIP), facts(spec(""), spec(VIP), _ -> {}), without).plan()))
+        .isEmpty();
     assertThat(PlanVirtualIp.postponement(spec(VIP), without)).isPresent();
     assertThat(PlanVirtualIp.postponement(spec(VIP), bundle)).isEmpty();
   }
