@@ -1,10 +1,12 @@
 package dev.mainstay.bundle;
 
+import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -96,7 +98,7 @@ public final class ArtifactLock {
   }
 
   private synchronized void verify(Artifact artifact, String advice) {
-    if (artifact.kind() == Kind.ARCHIVE) {
+    if (List.of(HostToolPins.ARTIFACT, Keepalived.NAME).contains(artifact.name())) {
       return;
     }
     String name = entry(artifact.name(), artifact.version(), artifact.arch());

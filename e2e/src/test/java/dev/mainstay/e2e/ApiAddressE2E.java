@@ -61,7 +61,7 @@ final class ApiAddressE2E {
               CLUSTER.on(
                   master,
                   "ip address; ls /etc/mainstay /etc/systemd/system/* /usr/local/lib/mainstay /run;"
-                      + " nft list tables"))
+                      + " nft list tables; systemctl list-units --all"))
           .doesNotContain(virtual() + "/", "virtual-ip", "virtual_ip", "keepalived");
     }
   }
@@ -85,7 +85,11 @@ final class ApiAddressE2E {
     assertThat(alice.call("config", "view", "--minify")).contains("server: https://" + external());
     assertThat(alice.call("auth", "whoami")).contains("alice");
 
-    CLUSTER.on(first, "systemctl stop mainstay-virtual-ip");
+    assertThat(
+            CLUSTER.on(
+                first,
+                "systemctl stop mainstay-virtual-ip; systemctl show -p Result mainstay-virtual-ip"))
+        .isEqualTo("Result=success\n");
     assertThat(holder()).isNotEqualTo(first).isIn(SharedCluster.MASTERS);
     assertThat(alice.call("--context", "alice@shared-vip", "auth", "whoami")).contains("alice");
   }

@@ -183,7 +183,7 @@ final class PoolsE2E {
     CLUSTER.on("w1", "echo 99 > /proc/sys/net/core/somaxconn; echo edited > /etc/issue");
     JsonNode status = CLUSTER.status();
     assertThat(status.path("problems").toString())
-        .contains("write /etc/issue", "net.core.somaxconn = 99")
+        .contains("write /etc/issue", "net.core.somaxconn from 99 back to 1234")
         .doesNotContain("registries");
     assertThat(status.path("nodes").get(3).path("pool").asString("")).isEqualTo("special");
     WITH_PASSWORD.succeeds("apply", "--yes");

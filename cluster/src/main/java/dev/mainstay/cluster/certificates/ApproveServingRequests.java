@@ -75,7 +75,8 @@ final class ApproveServingRequests {
             CertificateError.SERVING_CERTIFICATE_MISSING,
             "not every kubelet received its serving certificate: " + state,
             "Check the requests with `kubectl get csr`, and read `journalctl -u kubelet` on each"
-                + " affected node. If a request has outdated names, run `kubectl certificate deny` on it, so that the kubelet sends a new one. Then run the same command again.");
+                + " affected node. If a request has outdated names, run `kubectl certificate deny`"
+                + " on it, so that the kubelet sends a new one. Then run the same command again.");
       }
       progress.at(state);
       Thread.sleep(PAUSE);

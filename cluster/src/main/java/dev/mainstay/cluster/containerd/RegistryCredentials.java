@@ -7,6 +7,7 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.RegistrySpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,18 @@ public final class RegistryCredentials {
         .distinct()
         .flatMap(settings -> sources(settings, environment).values().stream())
         .forEach(source -> Objects.requireNonNull(source.get()));
+  }
+
+  /** The same only for certificates, so that it needs no secrets. */
+  public static void requireCertificates(ClusterSpec spec) {
+    spec.nodes().stream()
+        .flatMap(node -> spec.settingsOf(node).containerd().registries().values().stream())
+        .flatMap(registry ->
+            Stream.concat(
+                registry.ca().stream(),
+                registry.client().map(RegistrySpec.Client::certificate).stream()))
+        .distinct()
+        .forEach(RegistryCredentials::readCertificates);
   }
 
   /**
@@ -121,6 +134,10 @@ public final class RegistryCredentials {
 
   /** Copies only the certificates, because the file may also contain a private key. */
   private static HostFile certificates(String path, Path file) {
+    return new HostFile(path, "644", readCertificates(file));
+  }
+
+  private static String readCertificates(Path file) {
     String text =
         CERTIFICATE
             .matcher(LocalFile.read(file).replace("\r", ""))
@@ -133,7 +150,7 @@ public final class RegistryCredentials {
           file + " contains no certificate in PEM format",
           "Nothing was changed. To convert a DER file, run `openssl x509 -inform der -in FILE`.");
     }
-    return new HostFile(path, "644", text);
+    return text;
   }
 
   private static HostFile logins(ContainerdSettings settings, Map<String, String> environment) {

@@ -258,7 +258,7 @@ public record HostFacts(
                     node.value(),
                     file.toString(),
                     "To keep the change, add it to the cluster file. Otherwise, the next upgrade"
-                        + " overwrites the edited manifest."))
+                        + " overwrites the edited file."))
             .toList();
   }
 

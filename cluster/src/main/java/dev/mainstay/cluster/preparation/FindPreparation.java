@@ -73,11 +73,11 @@ public final class FindPreparation {
             wanted
                 .prepare()
                 .map(path -> "run " + path.getFileName())
-                .orElse("forget that the prepare script has run")));
+                .orElse("delete the record of the prepare script")));
     has.unloadedModules()
         .forEach(module -> phrases.add("load the kernel module " + module + " again"));
     has.changedSysctls()
-        .forEach(parameter -> phrases.add("correct the kernel parameter " + parameter));
+        .forEach(parameter -> phrases.add("change the kernel parameter " + parameter));
     if (files.stream().anyMatch(file -> file.path().startsWith(HostPaths.CONTAINERD_DROP_INS + "/"))
         && host.isProvisioned()) {
       phrases.add(RESTART);

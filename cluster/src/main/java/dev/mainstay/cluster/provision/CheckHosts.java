@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.provision;
 
+import dev.mainstay.cluster.containerd.RegistryCredentials;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.ObservationError;
@@ -39,6 +40,7 @@ public final class CheckHosts {
    * @throws Failure.Unreachable with all hosts that cannot be looked at
    */
   public List<Problem> check(ClusterSpec spec) throws InterruptedException {
+    RegistryCredentials.requireCertificates(spec);
     ClusterFacts facts = observe.all(spec);
     List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
     problems.addAll(ports.check(spec, facts));

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.provision;
 
+import dev.mainstay.cluster.containerd.ContainerdFiles;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
@@ -230,6 +231,10 @@ public record HostDrift(
     }
     if (!repaired.isEmpty()) {
       byVerb.put("repair", repaired);
+    }
+    if (host.isProvisioned()
+        && files.stream().anyMatch(file -> ContainerdFiles.NEED_RESTART.contains(file.path()))) {
+      byVerb.put("restart", List.of("containerd"));
     }
     return byVerb.entrySet().stream()
         .map(verb -> verb.getKey() + " " + String.join(", ", verb.getValue()))

@@ -256,9 +256,10 @@ public final class PlanHosts {
       return "verify %d artifacts that are already on the host".formatted(lacking.size());
     }
     String amount =
-        "%d artifacts (%d MB)"
+        "%d artifact%s (%d MB)"
             .formatted(
                 missing.size(),
+                missing.size() == 1 ? "" : "s",
                 Math.ceilDiv(missing.stream().mapToLong(Artifact::size).sum(), 1_000_000));
     return spec.delivery().mirrorInUse().isPresent()
         ? "download " + amount + " from the mirror"

@@ -36,6 +36,7 @@ final class VirtualIpFiles {
       ExecStop=/bin/bash SCRIPT hand-over
       ExecStopPost=/bin/bash SCRIPT clean-up
       RuntimeDirectory=mainstay-virtual-ip
+      KillMode=mixed
       TimeoutStopSec=12s
       Restart=always
       RestartSec=500ms

@@ -48,7 +48,7 @@ trap 'rm -f "$input"; systemctl start kubelet.service' EXIT
 systemctl stop kubelet.service
 # The backup has the Node of the lost machine. Its provider ID cannot be changed, and with a cloud provider the kubelet would keep its
 # addresses. The Node is therefore created again, with the same labels and pod range.
-provider_id=$(sed -n 's/^providerID: *//p' /var/lib/kubelet/config.yaml)
+provider_id=$(sed -n 's/^providerID: *//p' /var/lib/kubelet/config.yaml 2> /dev/null) || true
 if [ "$3" != - ] && { [ -n "$provider_id" ] || [ -e /etc/mainstay/node-ip.sh ]; }; then
   kubectl_here --request-timeout 20s get node "$4" -o json > /run/mainstay/lost-node.json
   kubectl patch --local -f /run/mainstay/lost-node.json --type merge -o json \

@@ -21,7 +21,7 @@ report_preparation() {
     [ -f "$file" ] || continue
     name=$(basename "$file" .set)
     value=$(cat "$(sysctl_path "$name")" 2> /dev/null) || true
-    [ "$value" = "$(cat "$file")" ] || echo "changed-sysctl ${name//%//} = ${value:-missing}"
+    [ "$value" = "$(cat "$file")" ] || echo "changed-sysctl ${name//%//} from ${value:-nothing} back to $(cat "$file")"
   done
   for file in "$preparation"/modules/*; do
     [ ! -f "$file" ] || [ -d "/sys/module/${file##*/}" ] || echo "unloaded-module ${file##*/}"

@@ -20,7 +20,7 @@ for file in "$store"/*; do
 done
 # The proxy begins anew with the HAProxy that came; its old process goes on with the sessions that it has.
 reload_proxy() {
-  if [ "$destination" = $tools ] && systemctl is-active -q mainstay-proxy.service; then
+  if [ "${destination##*/}" = tools ] && systemctl is-active -q mainstay-proxy.service; then
     systemctl reload mainstay-proxy.service || echo "the local proxy could not be reloaded, so it keeps running its old binary"
   fi
 }

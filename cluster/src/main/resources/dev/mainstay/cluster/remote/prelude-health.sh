@@ -12,7 +12,7 @@ relay() {
 }
 # Whether this master's API server is ready. The proxy already knows, and a request with kubectl would take half a second. A 404 is checked
 # with kubectl anyway, because it may only mean that the API server responds slowly or rejects anonymous requests. That request
-# is patient, because an overloaded master is still ready. The proxy reports a frozen API server as 503.
+# has a long timeout, because an overloaded master is still ready. The proxy reports a frozen API server as 503.
 api_serves() {
   case $(relay) in
     200) ;;

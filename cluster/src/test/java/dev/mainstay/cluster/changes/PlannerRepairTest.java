@@ -271,7 +271,8 @@ final class PlannerRepairTest extends PlannerCase {
   @Test
   void aChangedUnitOfAFinishedNodeSaysThatItDisturbsTheNode() {
     assertThat(after(host -> host.files.remove("/etc/systemd/system/containerd.service")))
-        .containsExactly("repair /etc/systemd/system/containerd.service", "node");
+        .containsExactly(
+            "repair /etc/systemd/system/containerd.service; restart containerd", "node");
   }
 
   @Test

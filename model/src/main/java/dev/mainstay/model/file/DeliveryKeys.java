@@ -19,12 +19,10 @@ final class DeliveryKeys {
           key("file", Type.PATH, "The file that contains the secret.")
               .example(
                   """
-                  etcd:
-                    backup:
-                      recipient: %s
-                      s3: {url: "https://s3.example.com/bucket", accessKey: {file: key.txt}, secretKey: {file: secret.txt}}
-                  """
-                      .formatted(EtcdKeys.RECIPIENT_EXAMPLE))
+                  containerd:
+                    registries:
+                      registry.example.com: {username: ci, password: {file: password.txt}}
+                  """)
               .notStored());
 
   /** The type of every key that holds a secret. {@link SecretReader} reads it. */

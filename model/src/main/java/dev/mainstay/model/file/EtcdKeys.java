@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /** Declares the {@code etcd} keys. */
 final class EtcdKeys {
-  static final String RECIPIENT_EXAMPLE =
+  private static final String RECIPIENT_EXAMPLE =
       "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
 
   static final String S3_EXAMPLE =

@@ -29,7 +29,12 @@ final class Fields {
 
   /** The path of a regular file. */
   Optional<Path> file(Value value) {
-    Optional<Path> path = path(value, "");
+    return file(value, "");
+  }
+
+  /** The same. {@code hint} is added to the advice if it is missing. */
+  Optional<Path> file(Value value, String hint) {
+    Optional<Path> path = path(value, hint);
     if (isOnDisk && path.filter(Files::isDirectory).isPresent()) {
       yaml.error(
           ClusterFileError.REFERENCED_FILE_UNUSABLE,

@@ -65,7 +65,10 @@ final class HostReader {
             .flatMap(item -> module(item).stream())
             .toList(),
         entries.named("files", this::file),
-        entries.get("prepare").flatMap(fields::file));
+        entries
+            .get("prepare")
+            .flatMap(
+                script -> fields.file(script, " This key takes a script file, not a command.")));
   }
 
   private String sysctl(String name, Value value) {

@@ -38,7 +38,7 @@ final class NodeFiles {
 
   private static final String NEVER_EMPTY =
       "Check the program that writes the file. Mainstay does not treat missing nodes as a request"
-          + " to remove all of them.";
+          + " to remove all of them. To run without workers, delete the `workers` key.";
 
   private final YamlFile yaml;
   private final Function<String, Path> paths;
@@ -53,6 +53,15 @@ final class NodeFiles {
   Section expand(Section top) {
     Section expanded = top;
     for (String group : GROUPS) {
+      Optional<Value> path = top.get(group).filter(NodeFiles::isFileName);
+      if (path.isPresent()) {
+        yaml.error(
+            ClusterFileError.INVALID_VALUE,
+            path.get(),
+            "must be a mapping, not the name of a file",
+            "To read the nodes from a file, write `" + group + ": {from: FILE}`.");
+        expanded = expanded.with(group, mapping(path.get(), List.of()));
+      }
       Optional<Value> reference = top.get(group).filter(this::namesFile);
       if (reference.isPresent()) {
         Value nodes =
@@ -67,10 +76,11 @@ final class NodeFiles {
   }
 
   private boolean namesFile(Value group) {
-    return yaml.entry(group, "from")
-        .filter(from ->
-            from.node() instanceof ScalarNode name && FILE_NAME.matcher(name.getValue()).matches())
-        .isPresent();
+    return yaml.entry(group, "from").filter(NodeFiles::isFileName).isPresent();
+  }
+
+  private static boolean isFileName(Value value) {
+    return value.node() instanceof ScalarNode name && FILE_NAME.matcher(name.getValue()).matches();
   }
 
   private Optional<Value> read(Value reference, String group) {

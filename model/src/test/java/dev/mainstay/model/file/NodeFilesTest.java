@@ -131,6 +131,12 @@ final class NodeFilesTest {
   }
 
   @Test
+  void aFileNameWithoutFromShowsTheSyntax() throws IOException {
+    assertThat(problem(read("masters: {m1: 192.0.2.1}\nworkers: nodes.json")))
+        .contains("`workers: {from: FILE}`");
+  }
+
+  @Test
   void aProblemNamesItsLineInTheNodeFile() throws IOException {
     assertThat(problem(read(BOTH, TERRAFORM.replace("\"pool\": null", "\"adress\": 1"))))
         .startsWith("nodes.json:7:")

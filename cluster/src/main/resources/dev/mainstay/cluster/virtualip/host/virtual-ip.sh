@@ -159,6 +159,9 @@ decide_while_slow() {
   fi
 }
 
+# With cgroup v1, systemd may not notice the exit of a process that outlives this one, and would wait for its timeout.
+trap 'exit 0' TERM
+trap '[ -z "$keepalived" ] || { kill "$keepalived"; wait "$keepalived"; } 2> /dev/null' EXIT
 echo $$ > $run/pid
 set_unready 1
 slow=0 down=0 round=0 own_interface=''
