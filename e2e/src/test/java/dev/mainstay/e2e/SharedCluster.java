@@ -11,7 +11,6 @@ import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +58,6 @@ final class SharedCluster implements BeforeAllCallback {
       makeHosts(PreparedHost.SPEC);
       CLUSTER.applyTwice();
     }
-    CLUSTER.isHealthy(Duration.ofMinutes(2));
   }
 
   /** Makes the hosts anew, with the options of {@code spec}. */
