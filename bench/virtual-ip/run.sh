@@ -4,7 +4,7 @@
 # Usage: bench/virtual-ip/run.sh [POWER_LOSSES]
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
-losses=${1:-4}
+losses=${1:-3}
 name=vipbench new=1.37.2
 out=$(mktemp -d)
 trap '"$root/mainstay" playground down --name $name > /dev/null 2>&1; rm -rf "$out"' EXIT
@@ -61,26 +61,13 @@ lose_power() {
   mainstay playground stop --name $name "$1" > /dev/null 2>&1
   sleep 5
 }
-make_leader() {
-  mainstay playground exec --name $name "$1" -- bash -c '
-    cd /etc/kubernetes/pki/etcd
-    export ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=server.crt ETCDCTL_KEY=server.key
-    own=$(etcdctl --endpoints https://127.0.0.1:2379 endpoint status | cut -d, -f2 | tr -d " ")
-    all=$(etcdctl --endpoints https://127.0.0.1:2379 member list | cut -d, -f5 | tr -d " " | paste -sd,)
-    etcdctl --endpoints "$all" move-leader "$own"' > /dev/null
-}
 
 echo "| Event | Failed new connections | Longest time without an answer | Failed requests on open connections |"
 echo "|---|---|---|---|"
 sed -i "s/^kubernetes: .*/kubernetes: $new/" "$file"
 apply --only hosts/deliver
 measure "upgrade to $new" apply
-for round in $(seq "$losses"); do
-  find_holder
-  # In every second round, etcd has to elect a new leader too.
-  leader=$holder
-  ((round % 2 == 0)) || leader=$(printf '%s\n' m1 m2 m3 | grep -vx -m 1 "$holder")
-  make_leader "$leader"
+for _ in $(seq "$losses"); do
   find_holder
   [ "$holder" = "$(jq -r .etcd.leader "$out/status.json")" ] && role="the etcd leader" || role="an etcd follower"
   measure "power loss of $holder, $role" lose_power "$holder"
