@@ -121,6 +121,7 @@ final class AddonsE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(4)
   void aFailedOrKilledUpgradeLosesNothingAndTheNextApplyFinishes() throws IOException {
     Files.writeString(FILE.resolveSibling("token"), "second-token\n");

@@ -186,6 +186,7 @@ final class CertsE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(4)
   void aClusterWhoseCertificatesHaveAllEndedIsRecoveredByApply() throws IOException {
     disableAutomaticRenewal();

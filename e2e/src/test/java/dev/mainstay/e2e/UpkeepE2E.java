@@ -41,10 +41,8 @@ final class UpkeepE2E {
 
   @Test
   @Order(1)
-  void mastersRenewOneAtATimeAndAWorkerReplacesItsExpiredCertificate() {
+  void mastersRenewOneAtATimeAndApproveAServingCertificate() {
     Load load = Load.start(CLUSTER, "w1");
-    Expiry.ofKubelet(CLUSTER, "w1");
-    CLUSTER.on("w1", "systemctl restart --no-block mainstay-renewal.service");
     MASTERS.forEach(
         master -> CLUSTER.on(master, "systemctl stop mainstay-renewal.{timer,service}"));
     // without its serving certificate, a kubelet requests one as it does at each rotation
@@ -78,13 +76,28 @@ final class UpkeepE2E {
     awaitOn("m2", Duration.ofMinutes(2), isFresh(KUBELET_SERVER));
     assertThat(CLUSTER.kubectl("get --raw /api/v1/nodes/m2.shared.internal/proxy/healthz"))
         .isEqualTo("ok");
+    renewalSucceededOn(MASTERS);
+  }
+
+  @Test
+  @Tag("long")
+  @Order(1)
+  void aWorkerReplacesItsExpiredCertificate() {
+    Expiry.ofKubelet(CLUSTER, "w1");
+    CLUSTER.on("w1", "systemctl restart --no-block mainstay-renewal.service");
     awaitOn("w1", Duration.ofMinutes(4), isFresh(KUBELET_CLIENT));
     CLUSTER.on(
         "w1",
         "systemctl restart mainstay-renewal.service; ! test -e"
             + " /etc/kubernetes/bootstrap-kubelet.conf");
+    renewalSucceededOn(List.of("w1"));
+  }
+
+  private static void renewalSucceededOn(List<String> nodes) {
     JsonNode status = CLUSTER.isHealthy(Duration.ofMinutes(1));
     assertThat(status.path("nodes"))
+        .filteredOn(node -> nodes.contains(node.path("name").asString("")))
+        .hasSameSizeAs(nodes)
         .allSatisfy(node -> {
           assertThat(node.at("/renewal/result").asString("")).as(node.toString()).isEqualTo("ok");
           assertThat(Instant.parse(node.at("/renewal/lastRenewal").asString("")))
