@@ -121,6 +121,9 @@ final class PoolsE2E {
     } finally {
       downloads.stop(0);
       CLUSTER.kubectl("delete pods -l pulls --grace-period 1");
+      // The registry's image is the pause image. With a record of its pull, the kubelet would
+      // refuse it to the pods of later tests, which use another name and must not pull.
+      CLUSTER.on("w1", "rm -f /var/lib/kubelet/image_manager/pulled/*");
       Files.writeString(file, original);
     }
 
