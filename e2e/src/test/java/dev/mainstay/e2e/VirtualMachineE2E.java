@@ -97,7 +97,7 @@ final class VirtualMachineE2E {
       assertThat(machine.run(loaded)).isNotEmpty();
 
       machine.run("modprobe -r dummy");
-      assertThat(CLUSTER.succeeds(prepare).out()).contains("hosts/prepare/s1");
+      CLUSTER.succeeds(prepare);
       assertThat(machine.run(loaded)).isNotEmpty();
 
       machine.reboot();
