@@ -64,7 +64,7 @@ public final class FileDiffText {
       case SECRET -> Optional.of("the content is hidden because it may be secret");
       case BINARY -> Optional.of("binary content");
       case LARGE -> Optional.of("the file is too large to compare");
-      case GENERATED -> Optional.of("kubeadm generates this file when the node joins");
+      case GENERATED -> Optional.of("kubeadm generates this file during the run");
       case UNREADABLE -> Optional.of("the current file could not be read from the host");
     };
   }
