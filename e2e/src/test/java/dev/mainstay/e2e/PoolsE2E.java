@@ -50,7 +50,8 @@ final class PoolsE2E {
   private static final String HOST_STATE =
       "cat /etc/issue /proc/sys/net/core/somaxconn /proc/sys/net/ipv4/ip_local_reserved_ports"
           + " /etc/mainstay/containerd.toml; find /opt /etc/sysctl.d /etc/modules-load.d"
-          + " /etc/mainstay /etc/containerd -type f -o -name site 2> /dev/null | sort";
+          + " /etc/mainstay /etc/containerd -type f -o -name site -o -path '/etc/containerd*'"
+          + " 2> /dev/null | sort";
 
   private static List<String> kubelets() {
     return SharedCluster.NODES.stream()

@@ -79,7 +79,10 @@ while read -r mode path data; do
     echo "$path" >> $unsettled
     if [ -e "$kept$path" ]; then replace_file "$path" "$kept$path"; else rm -f "$path"; fi
     # an empty directory of a registry would hide _default
-    case $path in /etc/containerd/certs.d/* | /etc/mainstay/registries/*) rmdir "${path%/*}" 2> /dev/null || true ;; esac
+    case $path in
+      /etc/containerd/certs.d/*) rmdir "${path%/*}" /etc/containerd/certs.d /etc/containerd 2> /dev/null || true ;;
+      /etc/mainstay/registries/*) rmdir "${path%/*}" 2> /dev/null || true ;;
+    esac
     continue
   fi
   (umask 077 && printf '%s' "$data" | base64 -d > "$path.mainstay-new")
