@@ -39,7 +39,12 @@ public final class ClusterFile {
 
   /** The same with {@code resolver}, which is only called if the file has no other errors. */
   public static Decoded read(Path file, Path home, NameResolver resolver) {
-    return ClusterReader.read(file, home, resolver, true);
+    return read(file, References.local(file, home), resolver);
+  }
+
+  /** The same for a file whose paths and secrets are resolved by {@code references}. */
+  public static Decoded read(Path file, References references, NameResolver resolver) {
+    return ClusterReader.read(file, references, resolver, true);
   }
 
   /**
@@ -47,7 +52,12 @@ public final class ClusterFile {
    * placeholder address.
    */
   public static Decoded validate(Path file, Path home, NameResolver resolver) {
-    return ClusterReader.read(file, home, resolver, false);
+    return validate(file, References.local(file, home), resolver);
+  }
+
+  /** The same for a file whose paths and secrets are resolved by {@code references}. */
+  public static Decoded validate(Path file, References references, NameResolver resolver) {
+    return ClusterReader.read(file, references, resolver, false);
   }
 
   /** Reads {@code text} as the content of {@code file}. Files that it refers to are not checked. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The source of a secret in the cluster file. Only {@link #reveal} returns the value, so a command
@@ -20,6 +21,34 @@ public sealed interface SecretSource {
    * @throws Failure.InvalidFile if the variable or the file is missing or empty
    */
   String reveal(String key, Map<String, String> environment);
+
+  /** The reference as it is written in the cluster file. */
+  default SecretSource written() {
+    return this;
+  }
+
+  /**
+   * A reference that the server has resolved. It reads neither files nor the environment.
+   *
+   * @param name the name of the secret in the server
+   * @param value empty if the server has no such secret
+   */
+  record Supplied(SecretSource written, String name, Optional<String> value)
+      implements SecretSource {
+    @Override
+    public String reveal(String key, Map<String, String> environment) {
+      return value.orElseThrow(() ->
+          new Failure.InvalidFile(
+              ClusterFileError.SECRET_UNAVAILABLE,
+              key + ": the server has no secret named " + name,
+              "Add the secret in the settings of the cluster."));
+    }
+
+    @Override
+    public String toString() {
+      return written.toString();
+    }
+  }
 
   /** {@code {env: NAME}}. */
   record FromEnvironment(String variable) implements SecretSource {

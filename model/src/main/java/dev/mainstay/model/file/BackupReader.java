@@ -2,6 +2,7 @@ package dev.mainstay.model.file;
 
 import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
@@ -10,7 +11,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
@@ -27,11 +27,11 @@ final class BackupReader {
   private static final String BECH32_PREFIX = "rrrqp89";
 
   private final YamlFile yaml;
-  private final Function<String, Path> paths;
+  private final References references;
 
-  BackupReader(YamlFile yaml, Function<String, Path> paths) {
+  BackupReader(YamlFile yaml, References references) {
     this.yaml = yaml;
-    this.paths = paths;
+    this.references = references;
   }
 
   /** The valid recipients in the section {@code backup}. */
@@ -103,12 +103,12 @@ final class BackupReader {
             "Add the key, for example `s3: " + EtcdKeys.S3_EXAMPLE + "`.");
       }
     }
-    SecretReader secrets = new SecretReader(yaml, paths);
+    SecretReader secrets = new SecretReader(yaml, references);
     Optional<URI> url = s3.get("url").flatMap(this::url);
     Optional<SecretSource> accessKey = s3.get("accessKey").flatMap(secrets::read);
     Optional<SecretSource> secretKey = s3.get("secretKey").flatMap(secrets::read);
     Optional<String> region = s3.text("region");
-    Optional<Path> ca = s3.text("ca").map(paths);
+    Optional<Path> ca = s3.text("ca").map(references::file);
     return url.isEmpty() || accessKey.isEmpty() || secretKey.isEmpty() || recipients.isEmpty()
         ? Optional.empty()
         : Optional.of(new BucketSpec(url.get(), accessKey.get(), secretKey.get(), region, ca));

@@ -27,9 +27,9 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.References;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.UpgradeSpec;
-import dev.mainstay.model.UserPath;
 import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
@@ -71,7 +71,7 @@ public final class ClusterReader {
    *
    * @param isOnDisk whether the files that it refers to are checked
    */
-  private record Source(String text, Path file, Path home, boolean isOnDisk) {}
+  private record Source(String text, Path file, References references, boolean isOnDisk) {}
 
   private ClusterReader(
       YamlFile yaml, YamlFile componentYaml, Source source, NamedAddresses named) {
@@ -86,10 +86,11 @@ public final class ClusterReader {
    *
    * @param mustResolve whether a node name without an address is an error or only a warning
    */
-  public static Decoded read(Path file, Path home, NameResolver resolver, boolean mustResolve) {
+  public static Decoded read(
+      Path file, References references, NameResolver resolver, boolean mustResolve) {
     try {
       return YamlText.read(file, FileLimits.MAX_BYTES)
-          .map(text -> decode(new Source(text, file, home, true), resolver, mustResolve))
+          .map(text -> decode(new Source(text, file, references, true), resolver, mustResolve))
           .orElseGet(() ->
               new Decoded(
                   Optional.empty(),
@@ -122,7 +123,8 @@ public final class ClusterReader {
 
   /** Implements {@link ClusterFile#decode}. */
   public static Decoded decode(String text, Path file, Path home) {
-    return decode(new Source(text, file, home, false), NameResolver.SYSTEM, true);
+    return decode(
+        new Source(text, file, References.local(file, home), false), NameResolver.SYSTEM, true);
   }
 
   private static Decoded decode(Source source, NameResolver resolver, boolean mustResolve) {
@@ -147,7 +149,7 @@ public final class ClusterReader {
     StrayCharacters stray = StrayCharacters.in(source.file().toString(), source.text());
     Decoded meant =
         decode(
-            new Source(stray.meant(), source.file(), source.home(), source.isOnDisk()),
+            new Source(stray.meant(), source.file(), source.references(), source.isOnDisk()),
             NamedAddresses.UNRESOLVED);
     if (meant.problems().equals(written.problems())) {
       return written;
@@ -166,7 +168,7 @@ public final class ClusterReader {
   /** Implements {@link ClusterFile#decodeStored}. */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
     YamlFile components = new YamlFile(file.toString());
-    Source source = new Source(text, file, home, false);
+    Source source = new Source(text, file, References.local(file, home), false);
     return new ClusterReader(
             new YamlFile(file.toString()), components, source, NamedAddresses.UNRESOLVED)
         .decode()
@@ -194,17 +196,17 @@ public final class ClusterReader {
             : name.map(ClusterName::defaultDomain);
     Optional<KubernetesVersion> version =
         required(top, entries, "kubernetes").flatMap(this::version);
-    NodesReader nodesReader = new NodesReader(yaml, this::path, named, nodeValues);
+    NodesReader nodesReader = new NodesReader(yaml, source.references(), named, nodeValues);
     required(top, entries, "masters");
     List<NodeSpec> listed = nodesReader.read(entries);
     NetworkSpec network =
         new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues).read(entries, listed);
     ManagedSettings managed = new ManagedSettings(name.map(ClusterName::value).orElse(""), network);
-    EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd(), this::path).read(entries);
+    EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd(), source.references()).read(entries);
     ComponentSettings settings =
-        new SettingsReader(yaml, componentYaml, this::path, source.isOnDisk(), managed)
+        new SettingsReader(yaml, componentYaml, source.references(), source.isOnDisk(), managed)
             .read(entries, version, etcd.flags());
-    Fields fields = new Fields(yaml, this::path, source.isOnDisk());
+    Fields fields = new Fields(yaml, source.references(), source.isOnDisk());
     PoolsReader poolsReader = new PoolsReader(yaml, componentYaml, fields, version, managed);
     Map<String, PoolSpec> pools = poolsReader.pools(entries);
     List<NodeSpec> nodes =
@@ -221,7 +223,7 @@ public final class ClusterReader {
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
     UpgradeSpec upgrade = upgrade(entries);
-    DeliverySpec delivery = new DeliveryReader(yaml, this::path).read(entries);
+    DeliverySpec delivery = new DeliveryReader(yaml, source.references()).read(entries);
     SecuritySpec security = new SecurityReader(yaml).read(entries);
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
     EndpointSpec endpoints = new EndpointReader(yaml, nodes, network, addons).read(entries);
@@ -329,8 +331,7 @@ public final class ClusterReader {
   }
 
   private Path path(String text) {
-    Path folder = source.file().toAbsolutePath().normalize().resolveSibling(".");
-    return folder.resolve(UserPath.of(text, source.home())).normalize();
+    return source.references().file(text);
   }
 
   private void warnOfTooManyPods(Section entries, NetworkSpec network, ComponentSettings settings) {

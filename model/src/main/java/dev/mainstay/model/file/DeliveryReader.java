@@ -6,12 +6,11 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.References;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,9 +26,9 @@ final class DeliveryReader {
   private final YamlFile yaml;
   private final UpstreamReader upstream;
 
-  DeliveryReader(YamlFile yaml, Function<String, Path> paths) {
+  DeliveryReader(YamlFile yaml, References references) {
     this.yaml = yaml;
-    this.upstream = new UpstreamReader(yaml, new SecretReader(yaml, paths));
+    this.upstream = new UpstreamReader(yaml, new SecretReader(yaml, references));
   }
 
   /** That of the file whose top level has {@code entries}. */

@@ -3,16 +3,15 @@ package dev.mainstay.model.file;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.References;
 import dev.mainstay.model.components.EtcdFlags;
 import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Reads the {@code etcd} key. */
 final class EtcdReader {
@@ -23,9 +22,8 @@ final class EtcdReader {
 
   private final BackupReader backups;
 
-  /** {@code paths} resolves a path in the cluster file. */
-  EtcdReader(YamlFile yaml, ManagedSettings.Values managed, Function<String, Path> paths) {
-    this.backups = new BackupReader(yaml, paths);
+  EtcdReader(YamlFile yaml, ManagedSettings.Values managed, References references) {
+    this.backups = new BackupReader(yaml, references);
     this.managed = managed;
     this.yaml = yaml;
   }

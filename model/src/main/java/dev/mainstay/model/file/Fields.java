@@ -1,6 +1,7 @@
 package dev.mainstay.model.file;
 
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.UpstreamSpec.Login;
 import dev.mainstay.model.yaml.YamlFile;
@@ -10,21 +11,20 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Reads the kinds of values that several keys share: paths, URLs and logins. */
 final class Fields {
   private final YamlFile yaml;
-  private final Function<String, Path> paths;
+  private final References references;
   private final boolean isOnDisk;
   private final SecretReader secrets;
 
   /** {@code isOnDisk} says whether the files that the cluster file names must exist. */
-  Fields(YamlFile yaml, Function<String, Path> paths, boolean isOnDisk) {
+  Fields(YamlFile yaml, References references, boolean isOnDisk) {
     this.yaml = yaml;
-    this.paths = paths;
+    this.references = references;
     this.isOnDisk = isOnDisk;
-    this.secrets = new SecretReader(yaml, paths);
+    this.secrets = new SecretReader(yaml, references);
   }
 
   /** The path of a regular file. */
@@ -52,7 +52,7 @@ final class Fields {
       yaml.error(ClusterFileError.INVALID_VALUE, value, "must not be empty", "Specify a path.");
       return Optional.empty();
     }
-    Optional<Path> path = text.map(paths);
+    Optional<Path> path = text.map(references::file);
     if (isOnDisk && path.isPresent() && !Files.exists(path.get())) {
       yaml.error(
           ClusterFileError.REFERENCED_FILE_UNUSABLE,

@@ -8,18 +8,17 @@ import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.References;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
@@ -38,16 +37,12 @@ final class NodesReader {
   /**
    * Reads nothing yet.
    *
-   * @param path what a path in the file leads to
    * @param values gets where each node stands in the file
    */
   NodesReader(
-      YamlFile yaml,
-      Function<String, Path> path,
-      NamedAddresses named,
-      Map<NodeName, Value> values) {
+      YamlFile yaml, References references, NamedAddresses named, Map<NodeName, Value> values) {
     this.yaml = yaml;
-    this.sshReader = new SshReader(yaml, path);
+    this.sshReader = new SshReader(yaml, references::sshKey);
     this.named = named;
     this.values = values;
   }

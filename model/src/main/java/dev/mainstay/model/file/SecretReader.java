@@ -1,13 +1,12 @@
 package dev.mainstay.model.file;
 
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Reads any key whose value is a secret. Its problems never quote the secret. */
@@ -15,11 +14,11 @@ final class SecretReader {
   private static final String FORMS = "Use {env: NAME} or {file: PATH}.";
 
   private final YamlFile yaml;
-  private final Function<String, Path> paths;
+  private final References references;
 
-  SecretReader(YamlFile yaml, Function<String, Path> paths) {
+  SecretReader(YamlFile yaml, References references) {
     this.yaml = yaml;
-    this.paths = paths;
+    this.references = references;
   }
 
   /** Empty, with a problem, if {@code value} is neither text nor one of the two references. */
@@ -42,7 +41,7 @@ final class SecretReader {
         .or(() ->
             Optional.ofNullable(entries.get("file"))
                 .flatMap(yaml::text)
-                .map(path -> new SecretSource.FromFile(paths.apply(path))));
+                .map(references::secretFile));
   }
 
   private Optional<SecretSource> variable(Value value) {
@@ -55,6 +54,6 @@ final class SecretReader {
           "Write the name without $, for example {env: MIRROR_PASSWORD}.");
       return Optional.empty();
     }
-    return name.map(SecretSource.FromEnvironment::new);
+    return name.map(references::secretVariable);
   }
 }

@@ -4,6 +4,7 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.References;
 import dev.mainstay.model.components.ApiServerFlags;
 import dev.mainstay.model.components.ConfigurationFields;
 import dev.mainstay.model.components.ConfigurationFields.Component;
@@ -11,12 +12,10 @@ import dev.mainstay.model.components.ControllerFlags;
 import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Reads the settings that a cluster file passes to Kubernetes components and to containerd. */
 final class SettingsReader {
@@ -26,7 +25,7 @@ final class SettingsReader {
 
   private final YamlFile yaml;
   private final YamlFile componentYaml;
-  private final Function<String, Path> path;
+  private final References references;
   private final boolean isOnDisk;
   private final ManagedSettings managed;
 
@@ -34,19 +33,18 @@ final class SettingsReader {
    * Reads nothing yet.
    *
    * @param componentYaml where the problems of kubelet's and kube-proxy's settings go
-   * @param path what a path in the file leads to
    * @param isOnDisk whether files that it names are looked at
    */
   SettingsReader(
       YamlFile yaml,
       YamlFile componentYaml,
-      Function<String, Path> path,
+      References references,
       boolean isOnDisk,
       ManagedSettings managed) {
     this.managed = managed;
     this.yaml = yaml;
     this.componentYaml = componentYaml;
-    this.path = path;
+    this.references = references;
     this.isOnDisk = isOnDisk;
   }
 
@@ -64,7 +62,9 @@ final class SettingsReader {
     ApiServerFlags.Flags apiServer =
         entries
             .get("apiServer")
-            .map(value -> new ApiServerFlags(yaml, path, isOnDisk).read(value, managed.apiServer()))
+            .map(value ->
+                new ApiServerFlags(yaml, references::file, isOnDisk)
+                    .read(value, managed.apiServer()))
             .orElse(new ApiServerFlags.Flags(Map.of(), Map.of()));
     Map<String, Object> kubeProxy =
         entries
@@ -85,7 +85,7 @@ final class SettingsReader {
         apiServer.flags(),
         apiServer.files(),
         kubeProxy,
-        new ContainerdReader(yaml, new Fields(yaml, path, isOnDisk)).read(entries),
+        new ContainerdReader(yaml, new Fields(yaml, references, isOnDisk)).read(entries),
         etcd,
         controllers);
   }

@@ -65,7 +65,7 @@ final class StoredAddons {
         .forEach((path, source) ->
             stored.put(
                 path,
-                source instanceof SecretSource.FromEnvironment(String variable)
+                source.written() instanceof SecretSource.FromEnvironment(String variable)
                     ? Map.of("env", variable)
                     : Map.of("file", file(addon, "secret-" + (stored.size() + 1)))));
     return stored;

@@ -29,6 +29,7 @@ final class StoredFiles {
     return switch (source) {
       case SecretSource.FromEnvironment(String variable) -> Map.of("env", variable);
       case SecretSource.FromFile(Path file) -> Map.of("file", name(directory, file));
+      case SecretSource.Supplied _ -> secret(directory, source.written());
       case SecretSource.Literal _ -> Map.of("file", directory + "/secret");
     };
   }
