@@ -80,6 +80,15 @@ public final class SshConfig {
             : List.of());
   }
 
+  /** A configuration that uses no file and no environment variable of this machine. */
+  public static SshConfig isolated() {
+    List<Directive> noFiles =
+        Stream.of("UserKnownHostsFile none", "GlobalKnownHostsFile none")
+            .flatMap(line -> Directive.parse(line).stream())
+            .toList();
+    return new SshConfig(Path.of(".ssh"), Map.of(), List.of(noFiles), List.of());
+  }
+
   Path directory() {
     return directory;
   }

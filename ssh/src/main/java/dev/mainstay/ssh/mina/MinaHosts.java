@@ -54,7 +54,9 @@ public final class MinaHosts implements Hosts {
     HostKeys hostKeys = new HostKeys(knownHosts, user.policy());
     this.user = user;
     this.client = MinaClient.create(hostKeys);
-    this.dialer = new Dialer(client, hostKeys, new PrivateKeys(user.passphrases()), this::jump);
+    this.dialer =
+        new Dialer(
+            client, hostKeys, new PrivateKeys(user.passphrases(), user.storedKeys()), this::jump);
     client.start();
   }
 

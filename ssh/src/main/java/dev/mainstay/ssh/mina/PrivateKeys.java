@@ -5,7 +5,9 @@ import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination.Identities;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ final class PrivateKeys {
   private static final String OPENSSH_MAGIC = "openssh-key-v1\0";
 
   private final Passphrases passphrases;
+  private final Optional<StoredKeys> stored;
   private final Map<Path, Key> read = new ConcurrentHashMap<>();
   private final Set<Path> asked = new HashSet<>();
 
@@ -60,8 +63,9 @@ final class PrivateKeys {
     }
   }
 
-  PrivateKeys(Passphrases passphrases) {
+  PrivateKeys(Passphrases passphrases, Optional<StoredKeys> stored) {
     this.passphrases = passphrases;
+    this.stored = stored;
   }
 
   /**
@@ -72,6 +76,10 @@ final class PrivateKeys {
    */
   List<Key> load(Identities identities, boolean hasAgent, String label) {
     boolean isRequired = identities.origin() == Identities.Origin.CLUSTER_FILE;
+    if (stored.isPresent()) {
+      Optional<Path> named = identities.files().stream().findFirst().filter(_ -> isRequired);
+      return List.of(storedKey(stored.get(), named, label));
+    }
     List<Key> keys = new ArrayList<>();
     for (Path file : identities.files()) {
       if (isRequired) {
@@ -86,6 +94,35 @@ final class PrivateKeys {
       keys.add(withCertificates(read.getOrDefault(file, key), identities.certificates()));
     }
     return keys;
+  }
+
+  private Key storedKey(StoredKeys keys, Optional<Path> named, String label) {
+    return read.computeIfAbsent(
+        named.orElse(Path.of("")),
+        file -> {
+          KeyPair pair = parse(keys.find(named, label)).orElseThrow();
+          return new Key(file, Optional.of(pair), Optional.of(pair.getPublic()), List.of(), "");
+        });
+  }
+
+  /** Empty unless {@code content} is a private key without a passphrase. */
+  static Optional<KeyPair> parse(Secret content) {
+    try {
+      return Optional.of(
+          firstPair("key", new ByteArrayInputStream(content.reveal()), FilePasswordProvider.EMPTY));
+    } catch (IOException | GeneralSecurityException | RuntimeException unusable) {
+      return Optional.empty();
+    }
+  }
+
+  private static KeyPair firstPair(String name, InputStream in, FilePasswordProvider password)
+      throws IOException, GeneralSecurityException {
+    Iterable<KeyPair> found =
+        SecurityUtils.loadKeyPairIdentities(null, NamedResource.ofName(name), in, password);
+    if (found == null || !found.iterator().hasNext()) {
+      throw new IOException("it contains no private key");
+    }
+    return found.iterator().next();
   }
 
   /** Asks for the passphrase of the first of {@code keys} that needs one; true if it was right. */
@@ -116,13 +153,7 @@ final class PrivateKeys {
       return new Key(file, Optional.empty(), publicKey(file), List.of(), "it is a public key");
     }
     try (var in = Files.newInputStream(file)) {
-      Iterable<KeyPair> found =
-          SecurityUtils.loadKeyPairIdentities(
-              null, NamedResource.ofName(file.toString()), in, password);
-      if (found == null || !found.iterator().hasNext()) {
-        throw new IOException("it contains no private key");
-      }
-      KeyPair pair = found.iterator().next();
+      KeyPair pair = firstPair(file.toString(), in, password);
       return new Key(file, Optional.of(pair), Optional.of(pair.getPublic()), List.of(), "");
     } catch (IOException | GeneralSecurityException | RuntimeException unreadable) {
       return new Key(

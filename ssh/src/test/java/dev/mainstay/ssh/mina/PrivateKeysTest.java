@@ -27,7 +27,7 @@ final class PrivateKeysTest {
     Identities named =
         new Identities(
             Identities.Origin.CLUSTER_FILE, List.of(key), List.of(), false, Optional.empty());
-    return new PrivateKeys(Passphrases.NONE).load(named, false, "m1").size();
+    return new PrivateKeys(Passphrases.NONE, Optional.empty()).load(named, false, "m1").size();
   }
 
   @Test
