@@ -9,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +23,9 @@ import java.util.stream.Stream;
 record CacheDirectory(Path directory, String manifest) {
   private static final boolean IS_WINDOWS = File.separatorChar == '\\';
   private static final String UNFINISHED = ".unfinished-";
+
+  /** The lock of a file excludes other processes. These locks exclude the threads of this one. */
+  private static final Map<Path, ReentrantLock> CREATING = new ConcurrentHashMap<>();
 
   /** Writes the files of an entry. */
   interface Filler {
@@ -44,6 +50,22 @@ record CacheDirectory(Path directory, String manifest) {
       return path;
     }
     Files.createDirectories(directory);
+    ReentrantLock creating =
+        CREATING.computeIfAbsent(directory.toRealPath(), _ -> new ReentrantLock());
+    if (creating.isLocked() && !creating.isHeldByCurrentThread()) {
+      waiting.run();
+    }
+    creating.lockInterruptibly();
+    try {
+      return create(name, waiting, filler);
+    } finally {
+      creating.unlock();
+    }
+  }
+
+  private Path create(String name, Runnable waiting, Filler filler)
+      throws IOException, InterruptedException {
+    Path path = directory.resolve(name);
     try (FileChannel channel =
             FileChannel.open(
                 directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

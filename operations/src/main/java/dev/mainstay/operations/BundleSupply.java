@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Mutable: provides the bundle that an operation needs: from the cache, otherwise from upstream,
@@ -108,6 +109,15 @@ public final class BundleSupply {
 
   /** Provides the bundles of {@link #forApply} and the files of {@link #addons} to plans. */
   public PlanChanges.BundleSource forPlans() {
+    return forPlans(this::addons);
+  }
+
+  /** The same for an untrusted cluster file. See {@link CachedAddons#untrusted}. */
+  public PlanChanges.BundleSource forUntrustedPlans(Path ownCache) {
+    return forPlans(() -> addons().untrusted(new BundleCache(ownCache)));
+  }
+
+  private PlanChanges.BundleSource forPlans(Supplier<AddonSupply> addons) {
     return new PlanChanges.BundleSource() {
       @Override
       public Bundle get(KubernetesVersion version, Architecture architecture)
@@ -117,7 +127,7 @@ public final class BundleSupply {
 
       @Override
       public AddonSupply addons() {
-        return BundleSupply.this.addons();
+        return addons.get();
       }
     };
   }

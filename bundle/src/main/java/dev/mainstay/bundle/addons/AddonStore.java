@@ -27,6 +27,10 @@ record AddonStore(
     void fill(AddonDraft draft, Downloads downloads) throws IOException, InterruptedException;
   }
 
+  AddonStore in(BundleCache other) {
+    return new AddonStore(other, lock, listener, network);
+  }
+
   AddonCache cache() {
     return new AddonCache(bundles);
   }

@@ -19,6 +19,14 @@ public interface AddonSupply {
   /** A Helm binary that runs on the control machine. */
   Path helm() throws InterruptedException;
 
+  /**
+   * Whether the user's charts may read files of the control machine. A chart's values.schema.json
+   * can refer to any of them, so the schema of an untrusted chart is checked only on the masters.
+   */
+  default boolean trustsCharts() {
+    return true;
+  }
+
   /** The chart as an archive. */
   Path chart(String key, AddonSource.RemoteChart chart) throws InterruptedException;
 

@@ -36,6 +36,7 @@ import java.util.TreeSet;
  */
 public final class CachedAddons implements AddonSupply {
   private final AddonStore store;
+  private final Optional<BundleCache> untrustedCache;
   private final Upstream upstream;
   private final Map<String, String> environment;
   private final Packs packs;
@@ -58,6 +59,15 @@ public final class CachedAddons implements AddonSupply {
   }
 
   CachedAddons(AddonStore store, Upstream upstream, Map<String, String> environment) {
+    this(store, upstream, environment, Optional.empty());
+  }
+
+  private CachedAddons(
+      AddonStore store,
+      Upstream upstream,
+      Map<String, String> environment,
+      Optional<BundleCache> untrustedCache) {
+    this.untrustedCache = untrustedCache;
     this.store = store;
     this.upstream = upstream;
     this.environment = Map.copyOf(environment);
@@ -74,6 +84,27 @@ public final class CachedAddons implements AddonSupply {
         AddonListener.NONE);
   }
 
+  /**
+   * The same for a cluster file that the owner of this machine does not trust. Its own charts,
+   * manifests and images are kept in {@code cache}, where no other cluster can use them.
+   */
+  public CachedAddons untrusted(BundleCache cache) {
+    return new CachedAddons(store, upstream, environment, Optional.of(cache));
+  }
+
+  @Override
+  public boolean trustsCharts() {
+    return untrustedCache.isEmpty();
+  }
+
+  private AddonStore usersStore() {
+    return untrustedCache.map(store::in).orElse(store);
+  }
+
+  private UserImages usersImages() {
+    return new UserImages(usersStore(), upstream, untrustedCache.isPresent());
+  }
+
   @Override
   public synchronized Path helm() {
     return packs.helm(platform());
@@ -87,19 +118,20 @@ public final class CachedAddons implements AddonSupply {
   public synchronized Path chart(String key, AddonSource.RemoteChart chart) {
     String url = HelmPull.url(chart);
     AddonFiles files =
-        store.get(
-            new AddonCache.Key(
-                "chart-" + AddonCache.Key.digest(url), AddonCache.Key.digest(chart.version())),
-            "chart " + url + " " + chart.version(),
-            Source.FETCH,
-            draft ->
-                draft.addFile(
-                    new HelmPull(helm(), environment, key, chart).into(draft.scratch()),
-                    AddonDraft.CHART,
-                    url,
-                    chart.version(),
-                    AddonDraft.ANY,
-                    url));
+        usersStore()
+            .get(
+                new AddonCache.Key(
+                    "chart-" + AddonCache.Key.digest(url), AddonCache.Key.digest(chart.version())),
+                "chart " + url + " " + chart.version(),
+                Source.FETCH,
+                draft ->
+                    draft.addFile(
+                        new HelmPull(helm(), environment, key, chart).into(draft.scratch()),
+                        AddonDraft.CHART,
+                        url,
+                        chart.version(),
+                        AddonDraft.ANY,
+                        url));
     return files.path(files.artifacts().getFirst());
   }
 
@@ -108,18 +140,19 @@ public final class CachedAddons implements AddonSupply {
     // The query of a URL may contain a token.
     String url = manifests.url().toString().replaceFirst("[?#].*", "");
     AddonFiles files =
-        store.download(
-            new AddonCache.Key("manifests", manifests.sha256()),
-            "manifests " + url,
-            upstream,
-            (draft, downloads) ->
-                draft.addFile(
-                    download(key, manifests, url, draft, downloads),
-                    "manifests.yaml",
-                    "manifests",
-                    manifests.sha256(),
-                    AddonDraft.ANY,
-                    url));
+        usersStore()
+            .download(
+                new AddonCache.Key("manifests", manifests.sha256()),
+                "manifests " + url,
+                upstream,
+                (draft, downloads) ->
+                    draft.addFile(
+                        download(key, manifests, url, draft, downloads),
+                        "manifests.yaml",
+                        "manifests",
+                        manifests.sha256(),
+                        AddonDraft.ANY,
+                        url));
     return files.path(files.artifacts().getFirst());
   }
 
@@ -160,8 +193,7 @@ public final class CachedAddons implements AddonSupply {
     List<Architecture> architectures = bundle.architectures();
     boolean mayBuild = bundle.manifest().source() == Source.BUILD;
     // These come first, so that a wrong name is reported before a long download or build.
-    List<UserImages.Listed> listed =
-        new UserImages(store, upstream).of(spec.addons(), architectures);
+    List<UserImages.Listed> listed = usersImages().of(spec.addons(), architectures);
     Map<Artifact, Path> artifacts = new LinkedHashMap<>();
     Set<Pack> needed = new TreeSet<>(Pack.usedBy(spec));
     needed.addAll(additional);
@@ -230,7 +262,7 @@ public final class CachedAddons implements AddonSupply {
             AddonSource.None _ -> {}
       }
     }
-    new UserImages(store, upstream).of(spec.addons(), List.of(architecture));
+    usersImages().of(spec.addons(), List.of(architecture));
   }
 
   /** Caches one pack from {@code source}. */

@@ -5,6 +5,7 @@ import dev.mainstay.bundle.AddonFiles;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.BundleError;
 import dev.mainstay.bundle.BundleException;
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Source;
 import dev.mainstay.bundle.Upstream;
@@ -25,8 +26,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Provides the images that add-ons list, from registries and from archives. */
-record UserImages(AddonStore store, Upstream upstream) {
+/**
+ * Provides the images that add-ons list, from registries and from archives.
+ *
+ * @param hasTemporaryArchives whether archives are copies whose path and time differ in each run
+ */
+record UserImages(AddonStore store, Upstream upstream, boolean hasTemporaryArchives) {
   /** Increase this when the same source produces different files. */
   private static final int RECIPE = 1;
 
@@ -153,8 +158,10 @@ record UserImages(AddonStore store, Upstream upstream) {
   private AddonFiles read(String key, Path path) {
     Path archive = path.toAbsolutePath().normalize();
     BasicFileAttributes attributes;
+    String content;
     try {
       attributes = Files.readAttributes(archive, BasicFileAttributes.class);
+      content = hasTemporaryArchives && attributes.isRegularFile() ? Digests.of(archive) : "";
     } catch (IOException e) {
       throw ImageArchive.invalid(
           archive, "cannot read the file that " + key + " lists: " + FileErrors.reason(e));
@@ -163,9 +170,12 @@ record UserImages(AddonStore store, Upstream upstream) {
       throw ImageArchive.invalid(archive, "this path in " + key + " is not a file");
     }
     AddonCache.Key entry =
-        new AddonCache.Key(
-            "archive-" + AddonCache.Key.digest(archive),
-            AddonCache.Key.digest(RECIPE, attributes.size(), attributes.lastModifiedTime()));
+        hasTemporaryArchives
+            ? new AddonCache.Key(
+                "archive-" + AddonCache.Key.digest(content), AddonCache.Key.digest(RECIPE))
+            : new AddonCache.Key(
+                "archive-" + AddonCache.Key.digest(archive),
+                AddonCache.Key.digest(RECIPE, attributes.size(), attributes.lastModifiedTime()));
     return store.get(
         entry,
         "images in " + archive,

@@ -176,7 +176,7 @@ public final class FindChartChanges {
     }
     ChartQueries.Survey cluster = survey.orElse(ChartQueries.Survey.EMPTY);
     RenderedChart rendered =
-        new RenderChart(supply.helm(), spec.kubernetes())
+        new RenderChart(supply.helm(), spec.kubernetes(), supply.trustsCharts())
             .render(
                 wanted,
                 Stream.concat(cluster.apiVersions().stream(), newApiVersions.stream()).toList());

@@ -7,6 +7,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,13 +29,16 @@ import java.util.stream.Stream;
 /** Packages and renders a chart with Helm on the control machine. It contacts no cluster. */
 final class RenderChart {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
+  private static final int MAX_OUTPUT = 64 << 20;
   private static final Pattern SOURCE = Pattern.compile("\\A# Source: (.*)");
   private static final Pattern CRD_DIRECTORY = Pattern.compile("[^/]+(/charts/[^/]+)*/crds/.*");
 
   private final Path helm;
+  private final boolean trustsCharts;
   private final KubernetesVersion kubernetes;
 
-  RenderChart(Path helm, KubernetesVersion kubernetes) {
+  RenderChart(Path helm, KubernetesVersion kubernetes, boolean trustsCharts) {
+    this.trustsCharts = trustsCharts;
     this.helm = helm;
     this.kubernetes = kubernetes;
   }
@@ -79,6 +83,9 @@ final class RenderChart {
                 "--kube-version",
                 kubernetes.toString(),
                 "--include-crds"));
+    if (!trustsCharts && wanted.addon().builtIn().isEmpty()) {
+      arguments.add("--skip-schema-validation");
+    }
     if (!apiVersions.isEmpty()) {
       arguments.add("--api-versions=" + String.join(",", new TreeSet<>(apiVersions)));
     }
@@ -155,8 +162,8 @@ final class RenderChart {
     Process process = builder.start();
     try (ExecutorService streams = Executors.newVirtualThreadPerTaskExecutor()) {
       try {
-        Future<byte[]> output = streams.submit(() -> process.getInputStream().readAllBytes());
-        Future<byte[]> errors = streams.submit(() -> process.getErrorStream().readAllBytes());
+        Future<byte[]> output = streams.submit(() -> read(process.getInputStream()));
+        Future<byte[]> errors = streams.submit(() -> read(process.getErrorStream()));
         // Helm may fail before it reads its input. Its own message then says why.
         var _ =
             streams.submit(() -> {
@@ -181,6 +188,17 @@ final class RenderChart {
       }
     } catch (ExecutionException unreadable) {
       throw new IOException(unreadable.getCause());
+    }
+  }
+
+  /** Closing the stream makes Helm fail if it prints more than the limit. */
+  private static byte[] read(InputStream stream) throws IOException {
+    try (stream) {
+      byte[] bytes = stream.readNBytes(MAX_OUTPUT + 1);
+      if (bytes.length > MAX_OUTPUT) {
+        throw new IOException("its output is larger than " + (MAX_OUTPUT >> 20) + " MiB");
+      }
+      return bytes;
     }
   }
 
