@@ -43,6 +43,7 @@ final class AssembledScriptsTest {
           "admission",
           "api",
           "authorities",
+          "backends",
           "backup-keys",
           "certificates",
           "clients",

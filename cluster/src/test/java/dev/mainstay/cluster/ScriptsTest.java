@@ -78,6 +78,7 @@ final class ScriptsTest {
           "etcd/snapshot", // writes into a scratch folder of its own
           "etcd/verify", // likewise
           "changes/fingerprints",
+          "status/backends",
           "status/health",
           "lock/lock", // is a lock itself, held for the length of a run
           "nodes/master-healthy",

@@ -10,6 +10,7 @@ import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Makes the cluster match its cluster file. This can take several plans:
@@ -64,9 +66,21 @@ public final class ApplyOperation implements Operation {
     }
   }
 
-  /** A plan, and how it changes the files on hosts. */
-  public record PlanWithDiff(Proposal proposal, List<FileDiff> files) {
+  /**
+   * A plan, and how it changes the files on hosts.
+   *
+   * @param removed the names of the nodes and add-ons that the plan removes
+   * @param isPartial whether it only prepares the cluster, so that another plan follows it
+   */
+  public record PlanWithDiff(
+      Proposal proposal, List<FileDiff> files, List<String> removed, boolean isPartial) {
+    /** A plan without the details. */
+    public PlanWithDiff(Proposal proposal) {
+      this(proposal, List.of(), List.of(), false);
+    }
+
     public PlanWithDiff {
+      removed = List.copyOf(removed);
       files = List.copyOf(files);
     }
   }
@@ -78,7 +92,14 @@ public final class ApplyOperation implements Operation {
     request.options().ensureKnown(cluster.spec());
     try (Hosts hosts = cluster.connect(request.options().replaced())) {
       Changes changes = changes(cluster, hosts, request);
-      return new PlanWithDiff(proposal(changes, request, List.of()), changes.fileDiffs(hosts));
+      return new PlanWithDiff(
+          proposal(changes, request, List.of()),
+          changes.fileDiffs(hosts),
+          Stream.concat(
+                  changes.removed().stream().map(NodeName::value), changes.removedAddons().stream())
+              .distinct()
+              .toList(),
+          changes.isPartial());
     }
   }
 

@@ -9,8 +9,10 @@ import dev.mainstay.cluster.etcd.ListMembers;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.MeasureEndpoints;
 import dev.mainstay.cluster.status.ShowStatus;
+import dev.mainstay.cluster.status.WatchProxies;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Reports the health of a cluster, once or continuously. It takes no lock. */
 public final class StatusOperation {
@@ -66,6 +69,24 @@ public final class StatusOperation {
         }
       }
     }
+  }
+
+  /** A watch of the local proxies, together with its connections. */
+  public record ProxyWatch(WatchProxies proxies, Hosts hosts) implements AutoCloseable {
+    @Override
+    public void close() {
+      proxies.close();
+      hosts.close();
+    }
+  }
+
+  /** Watches the proxies of all masters and the first {@code workers} workers, until closed. */
+  public ProxyWatch watchProxies(int workers) {
+    ClusterSpec spec = cluster.spec();
+    List<NodeSpec> nodes =
+        Stream.concat(spec.masters().stream(), spec.workers().stream().limit(workers)).toList();
+    Hosts hosts = cluster.connect();
+    return new ProxyWatch(new WatchProxies(hosts, nodes), hosts);
   }
 
   /** The etcd members, which can be listed even without a quorum. */

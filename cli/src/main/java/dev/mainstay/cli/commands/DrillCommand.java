@@ -1,9 +1,6 @@
 package dev.mainstay.cli.commands;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
 import dev.mainstay.cli.options.GlobalOptions;
-import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.DrillProgress;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.OnInterrupt;
@@ -13,15 +10,10 @@ import dev.mainstay.cli.text.DrillPage;
 import dev.mainstay.cli.text.DrillText;
 import dev.mainstay.cluster.drill.Drill;
 import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.Fault;
 import dev.mainstay.cluster.plan.CommonSteps;
 import dev.mainstay.engine.StopSignal;
-import dev.mainstay.model.GoDuration;
-import dev.mainstay.model.Message;
-import dev.mainstay.model.NodeName;
-import dev.mainstay.model.Spelling;
 import dev.mainstay.operations.DrillOperation;
-import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.DrillRequest;
 import dev.mainstay.operations.json.DrillJson;
 import dev.mainstay.operations.json.Json;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -29,12 +21,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,11 +47,6 @@ import picocli.CommandLine.Parameters;
           + " tolerate the fault."
     })
 public final class DrillCommand implements Callable<Integer> {
-  private static final Duration SHORTEST = Duration.ofSeconds(3);
-  private static final Duration LONGEST = Duration.ofMinutes(10);
-  // until kubelet's probes would replace a frozen apiserver
-  private static final Duration LONGEST_FROZEN = Duration.ofSeconds(60);
-
   /** How long a drill that was interrupted may take to heal and to tell. */
   private static final Duration HEALING = Duration.ofMinutes(5);
 
@@ -96,14 +79,12 @@ public final class DrillCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    Fault wanted = fault();
-    Optional<NodeName> target = target(wanted);
-    Duration time = time(wanted);
+    DrillRequest request = DrillRequest.parse(fault, Optional.ofNullable(name), lasts);
     ManagedCluster cluster = options.cluster(session);
     DrillOperation operation = new DrillOperation(cluster);
     session.terminal().tell("Checking that the cluster can tolerate this fault.");
-    Drill drill = operation.plan(wanted, target, time);
-    options.confirmByName(session, cluster.spec(), question(drill));
+    Drill drill = operation.plan(request.fault(), request.target(), request.duration());
+    options.confirmByName(session, cluster.spec(), DrillRequest.danger(drill));
     // fail before the fault if the report cannot be saved
     Path folder = Files.createDirectories(cluster.home().drills());
     StopSignal stop = new StopSignal();
@@ -117,70 +98,6 @@ public final class DrillCommand implements Callable<Integer> {
           ? ExitCode.DONE
           : stop.isRequested() ? ExitCode.INTERRUPTED : report.broken().getFirst().exitCode();
     }
-  }
-
-  private static String question(Drill drill) {
-    return "This injects a fault on %s%s in cluster %s: %s. The fault is reverted automatically."
-        .formatted(
-            drill.targets().stream()
-                .map(node -> node.name().value())
-                .collect(Collectors.joining(", then ")),
-            drill.fault() == Fault.ETCD_LEADER
-                ? " (or whichever master is the etcd leader by then)"
-                : "",
-            drill.spec().name(),
-            drill.fault().meaning());
-  }
-
-  private Fault fault() {
-    if (fault.equals(Drill.ALL_MASTERS_IN_TURN)) {
-      return Fault.MASTER_DOWN;
-    }
-    return Arrays.stream(Fault.values())
-        .filter(one -> one.word().equals(fault))
-        .findFirst()
-        .orElseThrow(() -> {
-          List<String> words =
-              new ArrayList<>(Arrays.stream(Fault.values()).map(Fault::word).toList());
-          words.add(Drill.ALL_MASTERS_IN_TURN);
-          return Usage.error(
-              "there is no fault \"" + fault + "\"",
-              Spelling.nearest(fault, words)
-                  .map(word -> Message.of("Did you mean %s?", word))
-                  .orElse(Message.of("Run %s to list the faults.", mainstay("drill --help"))));
-        });
-  }
-
-  private Optional<NodeName> target(Fault wanted) {
-    boolean needsOne =
-        !fault.equals(Drill.ALL_MASTERS_IN_TURN)
-            && wanted != Fault.ETCD_LEADER
-            && wanted != Fault.PROXY_RESTART;
-    boolean takesNone = fault.equals(Drill.ALL_MASTERS_IN_TURN) || wanted == Fault.ETCD_LEADER;
-    String given = name;
-    if (given == null) {
-      if (needsOne) {
-        throw Usage.error(
-            fault + " requires the name of a master",
-            Message.of("For example, run %s.", mainstay("drill " + fault + " m2")));
-      }
-      return Optional.empty();
-    }
-    if (takesNone) {
-      throw Usage.error(fault + " does not take a node name", "Remove \"" + given + "\".");
-    }
-    return NodeOptions.parse(fault, List.of(given)).stream().findFirst();
-  }
-
-  private Duration time(Fault wanted) {
-    Duration longest = wanted == Fault.MASTER_FROZEN ? LONGEST_FROZEN : LONGEST;
-    return GoDuration.parse(lasts)
-        .filter(time -> time.compareTo(SHORTEST) >= 0 && time.compareTo(longest) <= 0)
-        .orElseThrow(() ->
-            Usage.error(
-                "--for: \"%s\" is not a duration from %d s to %d s"
-                    .formatted(lasts, SHORTEST.toSeconds(), longest.toSeconds()),
-                "Use a value such as 20s."));
   }
 
   /** Prints it before it is kept: a full disk takes no measurement away. */

@@ -47,9 +47,7 @@ public final class PlanCommand implements Callable<Integer> {
     ManagedCluster cluster = options.cluster(session);
     ApplyOperation operation = new ApplyOperation(cluster, request);
     ApplyOperation.PlanWithDiff planned =
-        diff
-            ? operation.planWithDiff()
-            : new ApplyOperation.PlanWithDiff(operation.plan(), List.of());
+        diff ? operation.planWithDiff() : new ApplyOperation.PlanWithDiff(operation.plan());
     Proposal proposal = planned.proposal();
     Map<String, Duration> usual = cluster.runs().usualDurations();
     if (options.json()) {

@@ -6,7 +6,7 @@
 # "renewal AGE RESULT MESSAGE" for the last run of automatic renewal, and "renewed AGE" for its last renewal, both in seconds.
 # "repair-conflict WHAT" for each thing that the node has stopped repairing.
 # On a master that has the settings of a backup bucket: "bucket", and after its first upload "upload OK AGE REASON".
-# Needs: mtu
+# Needs: mtu status/backends
 set +e
 # shellcheck disable=SC2046  # words
 exec 9< <(find_tunnel && stalled_peers $(tunnel_peers 4))
@@ -15,10 +15,7 @@ if [ -n "${1:-}" ] && [ -f /etc/kubernetes/kubelet.conf ]; then
   answers=$(timeout 3 bash -c 'echo begun; for try in 1 2 3 4 5; do { : > "/dev/tcp/$1/443"; } 2> /dev/null && echo yes & done; wait' - "$1" 2> /dev/null)
   case $answers in '' | *yes*) ;; *) echo "services silent" ;; esac
 fi
-if [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null; then
-  echo 'show stat' | timeout 5 socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock |
-    awk -F, '$2 != "FRONTEND" && $2 != "BACKEND" && $1 !~ /^#/ && NF > 23 {print "backend " $1 " " $2 " " $18 " " $24}'
-fi
+print_backends
 awk -v now="$(date +%s)" '
   /^mainstay_etcd_backup_last_success_seconds/ { age = now - $2 }
   /^mainstay_etcd_backup_last_try_ok/ { ok = $2 }
