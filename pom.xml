@@ -26,6 +26,7 @@
     <module>bundle</module>
     <module>cluster</module>
     <module>operations</module>
+    <module>server</module>
     <module>playground</module>
     <module>cli</module>
     <module>e2e</module>
@@ -38,28 +39,43 @@
     <!-- tests that run for seconds gain nothing from code that is compiled twice -->
     <short.run>-XX:TieredStopAtLevel=1</short.run>
 
-    <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <axe.version>4.11.3</axe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <xz.version>1.10</xz.version>
     <commons-io.version>2.20.0</commons-io.version>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <flyway.version>13.13.0</flyway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
-    <jagged.version>1.0.0</jagged.version>
+    <helidon.version>4.5.0</helidon.version>
+    <hikari.version>7.1.0</hikari.version>
+    <htmx.version>2.0.10</htmx.version>
     <jackson.version>3.2.4</jackson.version>
+    <jagged.version>1.0.0</jagged.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
+    <jdbi.version>3.55.0</jdbi.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <jte.version>3.2.5</jte.version>
     <junit.version>6.1.3</junit.version>
+    <mock-oauth2.version>6.0.2</mock-oauth2.version>
+    <nimbus-oidc.version>11.39</nimbus-oidc.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
+    <playwright.version>1.64.0</playwright.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <sshd.version>2.20.0</sshd.version>
+    <xz.version>1.10</xz.version>
 
     <!-- SystemConsoleNull: NullAway says the opposite, and is right for other JDKs -->
-    <compiler.plugin>-Xplugin:ErrorProne -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</compiler.plugin>
+    <compiler.plugin>-Xplugin:ErrorProne -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/generated-sources/.*</compiler.plugin>
     <skipTestSources>false</skipTestSources>
 
     <!-- what the option "version" says; dev/build.sh and ./package set them -->
@@ -127,6 +143,11 @@
       <dependency>
         <groupId>dev.mainstay</groupId>
         <artifactId>mainstay-operations</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.mainstay</groupId>
+        <artifactId>mainstay-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

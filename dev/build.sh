@@ -1,5 +1,5 @@
 # Sourced by ./mainstay: builds the program when a source is newer than the last build.
-MODULES="model engine ssh endpoint bundle cluster operations playground cli"
+MODULES="model engine ssh endpoint bundle cluster operations server playground cli"
 
 # What checks the source takes most of a build's time, and is ./check's.
 UNCHECKED="-Dcompiler.plugin=-XDunchecked -Denforcer.skip -Dspotless.check.skip"
@@ -48,6 +48,23 @@ find_s3_server() {
     fi
   fi
   PATH=$directory/bin:$PATH
+}
+
+# Puts PostgreSQL's server programs on the PATH. Debian's package also starts a server, which the tests do not use.
+find_postgres() {
+  local programs
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || find_tool initdb postgresql "to test the server's storage" || return 1
+  for programs in /usr/lib/postgresql/*/bin; do PATH=$programs:$PATH; done
+}
+
+# Lints and type-checks the script of the server's pages.
+check_javascript() {
+  local cache=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/javascript-checks script=server/src/main/resources/dev/mainstay/server/pages/mainstay.js
+  find_tool npm npm "to check JavaScript" || return 1
+  [ -x "$cache/node_modules/.bin/tsc" ] ||
+    npm install --silent --prefix "$cache" --ignore-scripts eslint@9.39.1 @eslint/js@9.39.1 typescript@5.9.3 || return 1
+  NODE_PATH=$cache/node_modules "$cache/node_modules/.bin/eslint" -c dev/eslint.config.cjs $script &&
+    "$cache/node_modules/.bin/tsc" --noEmit --strict --allowJs --skipLibCheck --target es2022 $script
 }
 
 find_maven() { find_tool mvn maven "to build itself"; }

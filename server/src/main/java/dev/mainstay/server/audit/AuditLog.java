@@ -1,0 +1,96 @@
+package dev.mainstay.server.audit;
+
+import static dev.mainstay.server.http.Field.Type.NUMBER;
+
+import dev.mainstay.server.http.Access;
+import dev.mainstay.server.http.Call;
+import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.storage.Database;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Records each change and each sign-in. Entries are never changed or deleted. */
+public final class AuditLog {
+  private static final int PAGE = 100;
+
+  private final Database database;
+  private final Clock clock;
+
+  /**
+   * {@code cluster} is empty for an action on the server, and {@code address} for the server's own.
+   */
+  public record Entry(
+      Instant at, String actor, String address, String cluster, String action, String detail) {}
+
+  /**
+   * Entries, newest first.
+   *
+   * @param next the value of {@code skip} for the next page, if there is one
+   */
+  public record Entries(List<Entry> entries, Optional<Long> next) {}
+
+  public AuditLog(Database database, Clock clock) {
+    this.database = database;
+    this.clock = clock;
+  }
+
+  public void addTo(Routes routes) {
+    String skip = "How many of the newest entries to skip.";
+    routes
+        .api("GET", "/audit", Access.SERVER_ADMIN, "List the audit log of the server.")
+        .optional("skip", NUMBER, skip)
+        .returns(Entries.class, this::list);
+    routes
+        .api("GET", "/clusters/{cluster}/audit", Access.ADMIN, "List the audit log of a cluster.")
+        .optional("skip", NUMBER, skip)
+        .returns(Entries.class, this::list);
+  }
+
+  /** Records an action of the caller, on the cluster in the path if there is one. */
+  public void record(Call call, String action, String detail) {
+    record(
+        call.caller().name(),
+        call.address(),
+        call.parameters().getOrDefault("cluster", ""),
+        action,
+        detail);
+  }
+
+  /** {@code detail} must not contain a secret. */
+  public void record(String actor, String address, String cluster, String action, String detail) {
+    database.update(
+        "INSERT INTO audit VALUES (?, ?, ?, ?, ?, ?)",
+        clock.instant(),
+        actor,
+        address,
+        cluster,
+        action,
+        detail);
+  }
+
+  /** One page of the entries of the cluster in the path, or of all entries. */
+  public Entries list(Call call) {
+    long skip = call.input().number("skip").orElse(0L);
+    String cluster = call.parameters().getOrDefault("cluster", "");
+    List<Entry> found =
+        database.list(
+            "SELECT * FROM audit WHERE cluster %s ? ORDER BY recorded_at DESC LIMIT ? OFFSET ?"
+                .formatted(cluster.isEmpty() ? ">=" : "="),
+            row ->
+                new Entry(
+                    row.time("recorded_at"),
+                    row.text("actor"),
+                    row.text("address"),
+                    row.text("cluster"),
+                    row.text("action"),
+                    row.text("detail")),
+            cluster,
+            PAGE + 1,
+            skip);
+    return new Entries(
+        found.stream().limit(PAGE).toList(),
+        Optional.of(skip + PAGE).filter(_ -> found.size() > PAGE));
+  }
+}

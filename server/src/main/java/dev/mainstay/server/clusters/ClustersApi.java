@@ -1,0 +1,186 @@
+package dev.mainstay.server.clusters;
+
+import static dev.mainstay.server.http.Field.Type.FLAG;
+import static dev.mainstay.server.http.Field.Type.TEXT;
+
+import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.server.audit.AuditLog;
+import dev.mainstay.server.http.Access;
+import dev.mainstay.server.http.Call;
+import dev.mainstay.server.http.Rejected;
+import dev.mainstay.server.http.Reply;
+import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.work.Job;
+import dev.mainstay.server.work.Jobs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The operations that add and remove clusters, and that change their settings and secrets. */
+public final class ClustersApi {
+  private static final String SETTINGS = "/clusters/{cluster}/settings";
+
+  private final Workspaces workspaces;
+  private final Clusters clusters;
+  private final Jobs jobs;
+  private final AuditLog audit;
+  private final Consumer<String> onRemoved;
+
+  /**
+   * {@code missing} names the secrets that the current revision needs and the server does not have.
+   */
+  public record SecretList(List<Secrets.StoredSecret> secrets, List<String> missing) {}
+
+  /** The pinned SSH host keys. */
+  public record HostKeyList(List<StateFiles.HostKey> hostKeys) {}
+
+  /** {@code onRemoved} receives the name of a cluster that was removed from the server. */
+  public ClustersApi(Workspaces workspaces, Jobs jobs, AuditLog audit, Consumer<String> onRemoved) {
+    this.onRemoved = onRemoved;
+    this.workspaces = workspaces;
+    this.clusters = workspaces.clusters();
+    this.jobs = jobs;
+    this.audit = audit;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .api("POST", "/clusters", Access.SERVER_ADMIN, "Add a cluster. No host is changed.")
+        .fields(Revisions.FILES)
+        .optional("sshKey", TEXT, "The private key to log in to the hosts with.")
+        .optional("knownHosts", TEXT, "The content of .mainstay/NAME/known_hosts.")
+        .acceptsBytes(Revisions.MAX_REQUEST)
+        .returns(
+            Clusters.Cluster.class,
+            this::add,
+            (_, cluster) -> Reply.redirect("/clusters/" + cluster.name()));
+    routes
+        .api("GET", "/clusters/{cluster}", Access.VIEWER, "Show the settings of a cluster.")
+        .returns(Clusters.Cluster.class, call -> clusters.get(call.cluster()));
+    routes
+        .api("PUT", "/clusters/{cluster}", Access.ADMIN, "Change the settings of a cluster.")
+        .required(
+            "needsSecondPerson",
+            FLAG,
+            "Whether a run must be approved by someone other than its author.")
+        .changes(this::configure, SETTINGS);
+    routes
+        .api(
+            "DELETE",
+            "/clusters/{cluster}",
+            Access.ADMIN,
+            "Remove a cluster from the server. No host is changed.")
+        .required("confirm", TEXT, "The name of the cluster.")
+        .changes(this::remove, "/");
+
+    routes
+        .api("GET", "/clusters/{cluster}/secrets", Access.ADMIN, "List the names of the secrets.")
+        .returns(SecretList.class, call -> secrets(call.cluster()));
+    routes
+        .api(
+            "PUT",
+            "/clusters/{cluster}/secrets",
+            Access.ADMIN,
+            "Set a secret. It cannot be read again.")
+        .required("name", TEXT, Secrets.NAMES + ".")
+        .required("value", TEXT, "The secret.")
+        .changes(this::setSecret, SETTINGS);
+    routes
+        .api("DELETE", "/clusters/{cluster}/secrets", Access.ADMIN, "Delete a secret.")
+        .required("name", TEXT, "The name of the secret.")
+        .changes(this::deleteSecret, SETTINGS);
+
+    routes
+        .api(
+            "GET", "/clusters/{cluster}/host-keys", Access.VIEWER, "List the pinned SSH host keys.")
+        .returns(
+            HostKeyList.class,
+            call -> new HostKeyList(workspaces.stateFiles().hostKeys(call.cluster())));
+    routes
+        .api(
+            "DELETE",
+            "/clusters/{cluster}/host-keys/{node}",
+            Access.ADMIN,
+            "Forget the host key of a node.")
+        .changes(this::forgetHostKey, SETTINGS);
+  }
+
+  public SecretList secrets(String cluster) {
+    return new SecretList(workspaces.secrets().list(cluster), workspaces.missingSecrets(cluster));
+  }
+
+  private Clusters.Cluster add(Call call) {
+    FileSet files = FileSet.EMPTY.edited(call.input());
+    ClusterFile.Decoded decoded = workspaces.validate(files);
+    String name =
+        decoded.spec().orElseThrow(() -> Workspace.invalid(decoded.problems())).name().value();
+    String key = call.input().verbatim("sshKey");
+    if (!key.isBlank()) {
+      Secrets.checkSshKey(Secrets.SSH_KEY, key);
+    }
+    if (!clusters.create(name, files, call.caller().name(), "Added to the server")) {
+      throw Rejected.conflict(
+          "the server already has a cluster named " + name,
+          "To change that cluster, create a revision.");
+    }
+    if (!key.isBlank()) {
+      workspaces.secrets().set(name, Secrets.SSH_KEY, key, call.caller().name());
+    }
+    workspaces.stateFiles().addHostKeys(name, call.input().verbatim("knownHosts"));
+    audit.record(call.caller().name(), call.address(), name, "cluster.add", "");
+    recheck(name);
+    return clusters.get(name);
+  }
+
+  private void configure(Call call) {
+    boolean isNeeded = Boolean.parseBoolean(call.input().text("needsSecondPerson"));
+    clusters.setNeedsSecondPerson(call.cluster(), isNeeded);
+    audit.record(
+        call,
+        "cluster.configure",
+        isNeeded ? "a second person must approve" : "authors may approve");
+  }
+
+  private void remove(Call call) {
+    call.requireConfirmation(
+        "This deletes the revisions, secrets and runs of the cluster from the server.");
+    clusters.delete(call.cluster());
+    audit.record(call, "cluster.remove", "");
+    onRemoved.accept(call.cluster());
+    try {
+      BundleCache.delete(workspaces.directory().caches().resolve(call.cluster()));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private void setSecret(Call call) {
+    String name =
+        workspaces
+            .secrets()
+            .set(
+                call.cluster(),
+                call.input().text("name"),
+                call.input().verbatim("value"),
+                call.caller().name());
+    audit.record(call, "secret.set", name);
+    recheck(call.cluster());
+  }
+
+  private void deleteSecret(Call call) {
+    workspaces.secrets().delete(call.cluster(), call.input().text("name"));
+    audit.record(call, "secret.delete", call.input().text("name"));
+  }
+
+  private void forgetHostKey(Call call) {
+    workspaces.stateFiles().forgetHostKey(call.cluster(), call.parameter("node"));
+    audit.record(call, "host-key.forget", call.parameter("node"));
+  }
+
+  private void recheck(String cluster) {
+    jobs.submit(Job.CHECK, cluster);
+    jobs.submit(Job.INSPECT, cluster);
+  }
+}

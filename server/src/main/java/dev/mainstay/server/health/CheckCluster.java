@@ -1,0 +1,174 @@
+package dev.mainstay.server.health;
+
+import dev.mainstay.cluster.certificates.CertificateError;
+import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.operations.StatusOperation;
+import dev.mainstay.operations.json.EtcdJson;
+import dev.mainstay.operations.json.ProblemJson;
+import dev.mainstay.operations.json.StatusJson;
+import dev.mainstay.server.clusters.Workspace;
+import dev.mainstay.server.clusters.Workspaces;
+import dev.mainstay.server.health.Observations.Reported;
+import dev.mainstay.server.notifications.Event;
+import dev.mainstay.server.notifications.Notifier;
+import dev.mainstay.server.runs.Runs;
+import dev.mainstay.server.storage.Words;
+import dev.mainstay.server.work.Job;
+import dev.mainstay.server.work.Jobs;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The worker of {@link Job#CHECK}. Webhooks hear of a problem only if two checks in a row find the
+ * cluster unhealthy and no run of this server explains it.
+ */
+public final class CheckCluster implements Jobs.Worker {
+  private static final Duration INTERVAL = Duration.ofMinutes(4);
+  private static final Duration CONFIRMATION = Duration.ofSeconds(20);
+  private static final Duration REMINDER = Duration.ofDays(1);
+  private static final Set<String> CERTIFICATE_CODES =
+      Set.of(CertificateError.CERTIFICATE_EXPIRING.id(), CertificateError.CERTIFICATE_EXPIRED.id());
+
+  private final Workspaces workspaces;
+  private final Observations observations;
+  private final Runs runs;
+  private final Notifier notifier;
+
+  public CheckCluster(
+      Workspaces workspaces, Observations observations, Runs runs, Notifier notifier) {
+    this.workspaces = workspaces;
+    this.observations = observations;
+    this.runs = runs;
+    this.notifier = notifier;
+  }
+
+  @Override
+  public Optional<Instant> run(String name) throws InterruptedException {
+    if (workspaces.clusters().find(name).isEmpty()) {
+      return Optional.empty();
+    }
+    Instant start = workspaces.clock().instant();
+    Optional<ClusterStatus> status = Optional.empty();
+    Check check;
+    try (Workspace workspace = workspaces.open(name)) {
+      try (SharedLogins logins = new SharedLogins(workspace.cluster())) {
+        StatusOperation operation = new StatusOperation(logins.cluster());
+        status = Optional.of(operation.show());
+        check = check(status.get(), operation, workspace);
+        workspace.saveAddresses();
+      } catch (Failure failure) {
+        check =
+            new Check(
+                start,
+                Health.UNREACHABLE,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.of(workspace.describe(failure)));
+      }
+    }
+    boolean isChanging = runs.wasRunningSince(name, start);
+    Reported reported =
+        isChanging ? observations.reported(name) : report(name, check, observations.reported(name));
+    observations.store(name, check, status, reported);
+    boolean isUnconfirmed = check.health() != Health.HEALTHY && !reported.isUnhealthy();
+    return Optional.of(
+        isChanging || isUnconfirmed
+            ? workspaces.clock().instant().plus(CONFIRMATION)
+            : start.plus(INTERVAL));
+  }
+
+  private Check check(ClusterStatus status, StatusOperation operation, Workspace workspace)
+      throws InterruptedException {
+    Instant now = workspaces.clock().instant();
+    boolean isReachable = status.nodes().stream().anyMatch(ClusterStatus.NodeStatus::reachable);
+    return new Check(
+        now,
+        isReachable ? Health.valueOf(status.state().name()) : Health.UNREACHABLE,
+        Optional.of(workspace.shown(StatusJson.of(status, now), StatusJson.class)),
+        status.etcd().members() == 0 ? Optional.empty() : members(operation),
+        status.spec().addons().stream().map(addon -> addon(addon, status)).toList(),
+        Optional.empty());
+  }
+
+  private static Optional<EtcdJson.Members> members(StatusOperation operation)
+      throws InterruptedException {
+    try {
+      return Optional.of(EtcdJson.of(operation.members()));
+    } catch (Failure unavailable) {
+      // The status already reports why.
+      return Optional.empty();
+    }
+  }
+
+  private static Check.Addon addon(AddonSpec addon, ClusterStatus status) {
+    String source =
+        switch (addon.source()) {
+          case AddonSource.BuiltIn _ -> "built in";
+          case AddonSource.LocalChart _ -> "chart";
+          case AddonSource.RemoteChart chart -> chart.chart() + " " + chart.version();
+          case AddonSource.LocalManifests _, AddonSource.RemoteManifests _ -> "manifests";
+          case AddonSource.None _ -> "images";
+        };
+    return new Check.Addon(
+        addon.name(),
+        addon.namespace(),
+        source,
+        status.problems().stream().filter(problem -> problem.where().equals(addon.key())).count());
+  }
+
+  private Reported report(String name, Check check, Reported before) {
+    String page = "/clusters/" + name;
+    boolean isHealthy = check.health() == Health.HEALTHY;
+    boolean isUnhealthy =
+        !isHealthy && before.health() != Health.HEALTHY && before.health() != Health.UNKNOWN;
+    if (isUnhealthy && (!before.isUnhealthy() || check.health().compareTo(before.health()) < 0)) {
+      String why =
+          check
+              .error()
+              .orElseGet(() ->
+                  lines(
+                      check.problems().stream()
+                          .sorted(Comparator.comparing(ProblemJson::severity))));
+      notifier.send(
+          Event.DEGRADED,
+          name,
+          "Cluster %s is %s.\n%s".formatted(name, Words.of(check.health()), why),
+          page);
+    } else if (isHealthy && before.isUnhealthy()) {
+      notifier.send(Event.DEGRADED, name, "Cluster " + name + " is healthy again.", page);
+    }
+    String due =
+        lines(
+            check.problems().stream()
+                .filter(problem -> CERTIFICATE_CODES.contains(problem.code())));
+    boolean reminds = !due.isEmpty() && before.certificatesAt().plus(REMINDER).isBefore(check.at());
+    if (reminds) {
+      notifier.send(
+          Event.CERTIFICATE_DUE,
+          name,
+          "Certificates of cluster " + name + " are due for renewal.\n" + due,
+          page);
+    }
+    return new Reported(
+        check.health(),
+        isUnhealthy || (!isHealthy && before.isUnhealthy()),
+        reminds ? check.at() : before.certificatesAt());
+  }
+
+  private static String lines(Stream<ProblemJson> problems) {
+    return problems
+        .limit(3)
+        .map(problem -> problem.where() + ": " + problem.what())
+        .collect(Collectors.joining("\n"));
+  }
+}

@@ -1,0 +1,38 @@
+package dev.mainstay.server.health;
+
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Host;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.KnownHosts;
+
+/** Lets several read-only operations use the same SSH connections, until it is closed. */
+final class SharedLogins implements AutoCloseable {
+  private final ManagedCluster original;
+  private final Hosts hosts;
+
+  SharedLogins(ManagedCluster cluster) {
+    this.original = cluster;
+    this.hosts = cluster.transport().apply(new KnownHosts(cluster.home().knownHosts()));
+  }
+
+  ManagedCluster cluster() {
+    Hosts borrowed =
+        new Hosts() {
+          @Override
+          public Host login(NodeSpec node) throws InterruptedException {
+            return hosts.login(node);
+          }
+
+          @Override
+          public void close() {}
+        };
+    return new ManagedCluster(
+        original.file(), original.spec(), _ -> borrowed, original.bundles(), original.clock());
+  }
+
+  @Override
+  public void close() {
+    hosts.close();
+  }
+}

@@ -1,0 +1,20 @@
+package dev.mainstay.server.http;
+
+/** What a user may do in a cluster. Each role includes the ones before it. */
+public enum Role {
+  VIEWER,
+  OPERATOR,
+  ADMIN;
+
+  public boolean includes(Role other) {
+    return compareTo(other) >= 0;
+  }
+
+  public static Role higher(Role a, Role b) {
+    return a.includes(b) ? a : b;
+  }
+
+  public static Role lower(Role a, Role b) {
+    return a.includes(b) ? b : a;
+  }
+}

@@ -1,0 +1,5 @@
+/** Webhooks and the delivery of their messages. */
+@NullMarked
+package dev.mainstay.server.notifications;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,33 @@
+package dev.mainstay.server.runs;
+
+import dev.mainstay.server.http.Role;
+
+/** What a run does. */
+public enum RunKind {
+  APPLY("Apply", Role.OPERATOR),
+  BACKUP("Back up etcd", Role.OPERATOR),
+  DRILL("Drill", Role.OPERATOR),
+  RENEW_CERTIFICATES("Renew certificates", Role.OPERATOR),
+  DEFRAGMENT("Defragment etcd", Role.OPERATOR),
+  RESTORE("Restore etcd", Role.ADMIN),
+  RECOVER("Recover etcd", Role.ADMIN),
+  UNDO("Undo a restore", Role.ADMIN),
+  RESET("Reset the cluster", Role.ADMIN);
+
+  private final String title;
+  private final Role role;
+
+  RunKind(String title, Role role) {
+    this.title = title;
+    this.role = role;
+  }
+
+  public String title() {
+    return title;
+  }
+
+  /** The role that is needed to request, approve or stop such a run. */
+  public Role role() {
+    return role;
+  }
+}

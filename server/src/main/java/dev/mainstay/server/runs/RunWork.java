@@ -1,0 +1,361 @@
+package dev.mainstay.server.runs;
+
+import dev.mainstay.cluster.changes.ChangeError;
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.drill.Drill;
+import dev.mainstay.cluster.drill.DrillReport;
+import dev.mainstay.cluster.drill.Fault;
+import dev.mainstay.cluster.drill.RunDrill;
+import dev.mainstay.cluster.etcd.BackupEtcd;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.RunListener;
+import dev.mainstay.engine.StepResult;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.operations.ApplyOperation;
+import dev.mainstay.operations.ApplyRequest;
+import dev.mainstay.operations.DefragOperation;
+import dev.mainstay.operations.DrillOperation;
+import dev.mainstay.operations.DrillRequest;
+import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.RecoverOperation;
+import dev.mainstay.operations.RenewOperation;
+import dev.mainstay.operations.ResetOperation;
+import dev.mainstay.operations.RestoreOperation;
+import dev.mainstay.operations.UndoOperation;
+import dev.mainstay.operations.json.PlanJson;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.server.clusters.Workspace;
+import dev.mainstay.server.storage.RandomText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Plans and performs one run by calling its operation. It knows nothing of queues or approvals. */
+final class RunWork {
+  private static final String FIRST_OF_SEVERAL =
+      "Another plan follows this one. It becomes a new run, which needs its own approval.";
+
+  private final RunRequest request;
+  private final Workspace workspace;
+  private final Backups backups;
+  private final Recorder recorder;
+  private final Map<String, String> unknownHostKeys = new ConcurrentHashMap<>();
+
+  /** {@code nothingToDo} is present if the plan has no steps. */
+  record Planned(Review review, Optional<String> nothingToDo, boolean reachedAllHosts) {}
+
+  /** How an attempt ended. {@code rest} is the run that must follow. */
+  record Outcome(
+      RunState state, String message, Optional<DrillResult> drill, Optional<RunRequest> rest) {
+    Outcome(RunState state, String message) {
+      this(state, message, Optional.empty(), Optional.empty());
+    }
+  }
+
+  RunWork(RunRequest request, Workspace workspace, Backups backups, Recorder recorder) {
+    this.request = request;
+    this.workspace = workspace;
+    this.backups = backups;
+    this.recorder = recorder;
+  }
+
+  /** The keys that hosts have presented so far and that are neither pinned nor trusted. */
+  Map<String, String> unknownHostKeys() {
+    return Map.copyOf(unknownHostKeys);
+  }
+
+  private ManagedCluster cluster() {
+    return workspace.cluster(this::trusts, recorder::note);
+  }
+
+  private boolean trusts(NodeSpec node, String fingerprint) {
+    if (fingerprint.equals(request.trust().get(node.name().value()))) {
+      return true;
+    }
+    unknownHostKeys.put(node.name().value(), fingerprint);
+    return false;
+  }
+
+  Planned plan() throws InterruptedException {
+    ManagedCluster cluster = cluster();
+    if (request.kind() == RunKind.DRILL) {
+      Drill drill = drill(cluster);
+      Review review =
+          new Review(
+              digest(drill),
+              Review.NO_STEPS,
+              List.of(),
+              Optional.of(DrillRequest.danger(drill)),
+              List.of(),
+              cluster.spec().kubernetes().toString(),
+              false,
+              Map.of());
+      return new Planned(review, Optional.empty(), true);
+    }
+    ApplyOperation.PlanWithDiff planned =
+        request.kind() == RunKind.APPLY
+            ? apply(cluster, List.of()).planWithDiff()
+            : new ApplyOperation.PlanWithDiff(operation(cluster, List.of()).plan());
+    Proposal proposal = planned.proposal();
+    boolean hasSequel =
+        request.kind() == RunKind.APPLY
+            && (planned.isPartial()
+                || !proposal.spec().kubernetes().equals(cluster.spec().kubernetes()));
+    Review review =
+        new Review(
+            proposal.digest(),
+            workspace.shown(PlanJson.of(proposal, Map.of()).with(planned.files()), PlanJson.class),
+            Stream.concat(
+                    proposal.notes().stream().map(workspace::shown),
+                    Stream.of(FIRST_OF_SEVERAL).filter(_ -> hasSequel))
+                .toList(),
+            proposal.danger().or(() -> danger(planned.removed())),
+            planned.removed(),
+            proposal.spec().kubernetes().toString(),
+            planned.isPartial(),
+            Map.of());
+    return new Planned(
+        review,
+        Optional.of(workspace.shown(proposal.wording().nothingToDo()))
+            .filter(_ -> proposal.plan().isEmpty()),
+        proposal.unreachable().isEmpty());
+  }
+
+  private Optional<String> danger(List<String> removed) {
+    List<String> names =
+        Stream.concat(removed.stream(), request.replace().stream()).distinct().toList();
+    return Optional.of(
+            "This removes "
+                + String.join(", ", names)
+                + " from the cluster, with any data stored there.")
+        .filter(_ -> !names.isEmpty());
+  }
+
+  /**
+   * Performs the run.
+   *
+   * @param review what was approved; empty for a backup
+   * @param isResumed whether an earlier attempt has started the approved plan. What is left of that
+   *     plan has another digest, and may remove only what the approved plan removes.
+   * @param onStart called before the first change
+   */
+  Outcome perform(Optional<Review> review, boolean isResumed, StopSignal stop, Runnable onStart)
+      throws InterruptedException {
+    ManagedCluster cluster = cluster();
+    if (request.kind() == RunKind.BACKUP) {
+      onStart.run();
+      return backUp(cluster);
+    }
+    Review approved = review.orElseThrow();
+    if (request.kind() == RunKind.DRILL) {
+      return runDrill(cluster, approved, stop, onStart);
+    }
+    Approval approval = isResumed ? Approval.AUTOMATIC : new Approval.Given(approved.digest());
+    AtomicBoolean isLaterPlan = new AtomicBoolean(isResumed);
+    AtomicBoolean needsApproval = new AtomicBoolean();
+    Consumer<Proposal> guard =
+        proposal -> {
+          if (isLaterPlan.getAndSet(true)
+              && request.kind() == RunKind.APPLY
+              && !FollowUp.isCovered(approved, proposal)) {
+            needsApproval.set(true);
+            stop.request();
+          }
+        };
+    Outcome withFollowUp =
+        new Outcome(
+            RunState.SUCCEEDED,
+            "More work is left, which needs its own approval.",
+            Optional.empty(),
+            Optional.of(FollowUp.rest(request, approved)));
+    PlanResult last;
+    try {
+      last =
+          operation(cluster, approved.removes())
+              .run(approval, observer(guard, onStart), stop)
+              .plans()
+              .getLast();
+    } catch (Failure.Refused refused) {
+      if (request.kind() == RunKind.APPLY && refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED) {
+        return withFollowUp;
+      }
+      throw refused;
+    }
+    if (needsApproval.get()) {
+      return withFollowUp;
+    }
+    if (last.isDone()) {
+      // An empty plan starts nothing, but its revision still becomes the current one.
+      onStart.run();
+    }
+    return outcome(last);
+  }
+
+  private Operation operation(ManagedCluster cluster, List<String> removable)
+      throws InterruptedException {
+    return switch (request.kind()) {
+      case APPLY -> apply(cluster, removable);
+      case RENEW_CERTIFICATES ->
+          request.all()
+              ? RenewOperation.all(cluster)
+              : RenewOperation.due(cluster, Optional.empty());
+      case DEFRAGMENT -> new DefragOperation(cluster);
+      case RESTORE ->
+          new RestoreOperation(
+              cluster,
+              backups.locate(cluster, request.backup().orElseThrow()),
+              workspace.ageIdentity(),
+              names(request.replace()));
+      case RECOVER -> new RecoverOperation(cluster, names(request.lost()));
+      case UNDO -> new UndoOperation(cluster, names(request.lost()));
+      case RESET -> new ResetOperation(cluster);
+      case BACKUP, DRILL -> throw new IllegalStateException(request.kind() + " has no plan");
+    };
+  }
+
+  private ApplyOperation apply(ManagedCluster cluster, List<String> removable) {
+    PlanChanges.Wishes wishes =
+        new PlanChanges.Wishes(
+            names(request.replace()),
+            PlanChanges.Wishes.NONE.drainTimeout(),
+            names(request.reboot()));
+    return new ApplyOperation(cluster, new ApplyRequest(wishes, names(removable), List.of()));
+  }
+
+  private static Set<NodeName> names(List<String> names) {
+    return NodeOptions.parse("node", names);
+  }
+
+  private RunObserver observer(Consumer<Proposal> onPlanned, Runnable onStart) {
+    return new RunObserver() {
+      @Override
+      public void planned(Proposal proposal) {
+        onPlanned.accept(proposal);
+      }
+
+      @Override
+      public List<RunListener<Action>> starting(Proposal proposal) {
+        onStart.run();
+        proposal.warnings().forEach(warning -> note(warning.report()));
+        proposal.unreachable().forEach(failure -> note(failure.report()));
+        recorder.planned(proposal.plan());
+        return List.of(recorder);
+      }
+
+      @Override
+      public void note(Message message) {
+        recorder.note(message.toString());
+      }
+    };
+  }
+
+  private Outcome outcome(PlanResult result) {
+    Proposal proposal = result.proposal();
+    if (result.outcome() == PlanResult.Outcome.INTERRUPTED) {
+      return new Outcome(RunState.STOPPED, "The run was stopped. The completed steps are kept.");
+    }
+    if (result.exitCode() == 0) {
+      return new Outcome(
+          RunState.SUCCEEDED,
+          workspace.shown(
+              proposal.plan().isEmpty()
+                  ? proposal.wording().nothingToDo()
+                  : proposal.wording().success()));
+    }
+    String why =
+        Stream.of(
+                result.steps().values().stream()
+                    .filter(step -> step.outcome() == StepResult.Outcome.FAILED)
+                    .map(StepResult::detail),
+                result.lostLock().stream().map(Failure::text),
+                proposal.unreachable().stream().map(Failure::text),
+                result.certificates().stream()
+                    .flatMap(proof -> proof.violations().stream())
+                    .map(String::valueOf))
+            .flatMap(texts -> texts)
+            .findFirst()
+            .orElse("Not all steps succeeded. See the log.");
+    return new Outcome(RunState.FAILED, workspace.shown(why));
+  }
+
+  private Outcome backUp(ManagedCluster cluster) throws InterruptedException {
+    BackupEtcd.Made made = backups.create(cluster);
+    made.failed().forEach(message -> recorder.note(message.toString()));
+    made.removed()
+        .forEach(old -> recorder.note("Deleted the old backup " + old.getFileName() + "."));
+    return new Outcome(
+        RunState.SUCCEEDED,
+        "Backed up revision %s of etcd as %s.%s"
+            .formatted(
+                made.record().revision(),
+                made.file().getFileName(),
+                made.record().encrypted().isPresent()
+                    ? ""
+                    : " The backup is not encrypted. To encrypt backups, set"
+                        + " etcd.backup.recipient."));
+  }
+
+  private Drill drill(ManagedCluster cluster) throws InterruptedException {
+    DrillRequest drill = request.drill();
+    return new DrillOperation(cluster).plan(drill.fault(), drill.target(), drill.duration());
+  }
+
+  /** The leader of etcd may change, which the confirmed sentence says. */
+  private static String digest(Drill drill) {
+    List<String> targets =
+        drill.fault() == Fault.ETCD_LEADER
+            ? List.of()
+            : drill.targets().stream().map(NodeSpec::label).toList();
+    return RandomText.digest(drill.word() + " " + targets + " " + drill.lasts());
+  }
+
+  private Outcome runDrill(
+      ManagedCluster cluster, Review approved, StopSignal stop, Runnable onStart)
+      throws InterruptedException {
+    Drill drill = drill(cluster);
+    if (!digest(drill).equals(approved.digest())) {
+      return new Outcome(
+          RunState.LAPSED,
+          "The targets of the drill have changed since it was approved. Nothing was changed.");
+    }
+    onStart.run();
+    RunDrill.Listener listener =
+        new RunDrill.Listener() {
+          @Override
+          public void happened(Duration at, String what) {
+            recorder.note(what);
+          }
+
+          @Override
+          public void looks(Duration at, List<RunDrill.View> views) {}
+        };
+    DrillReport report = new DrillOperation(cluster).run(drill, listener, stop);
+    DrillResult result = DrillResult.of(report);
+    return report.broken().isEmpty()
+        ? new Outcome(
+            RunState.SUCCEEDED,
+            "The fault was reverted, and the cluster is healthy.",
+            Optional.of(result),
+            Optional.empty())
+        : new Outcome(
+            stop.isRequested() ? RunState.STOPPED : RunState.FAILED,
+            workspace.shown(result.summary().broken()),
+            Optional.of(result),
+            Optional.empty());
+  }
+}

@@ -1,0 +1,326 @@
+package dev.mainstay.server.runs;
+
+import static dev.mainstay.server.http.Field.Type.NUMBER;
+import static dev.mainstay.server.http.Field.Type.TEXT;
+
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.server.audit.AuditLog;
+import dev.mainstay.server.clusters.Clusters;
+import dev.mainstay.server.clusters.Revisions;
+import dev.mainstay.server.http.Access;
+import dev.mainstay.server.http.Call;
+import dev.mainstay.server.http.Input;
+import dev.mainstay.server.http.Rejected;
+import dev.mainstay.server.http.Reply;
+import dev.mainstay.server.http.RequestError;
+import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.storage.Words;
+import dev.mainstay.server.work.Job;
+import java.util.List;
+import java.util.Optional;
+
+/** The operations that request, approve, stop and resume runs. */
+public final class RunsApi {
+  private static final String RUNS = "/clusters/{cluster}/runs";
+
+  private final RunContext context;
+  private final Runs runs;
+  private final Clusters clusters;
+  private final Revisions revisions;
+  private final AuditLog audit;
+
+  /** Runs, newest first. */
+  public record RunList(List<Run> runs) {}
+
+  /** A run with its plan, its progress and its log. */
+  public record RunDetails(
+      Run run,
+      Optional<Review> review,
+      List<Progress.RunStep> steps,
+      List<Progress.LogLine> log,
+      Optional<DrillResult> drill) {}
+
+  private enum Group {
+    MASTERS,
+    WORKERS
+  }
+
+  public RunsApi(RunContext context, Revisions revisions, AuditLog audit) {
+    this.context = context;
+    this.runs = context.runs();
+    this.clusters = context.workspaces().clusters();
+    this.revisions = revisions;
+    this.audit = audit;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .api("GET", RUNS, Access.VIEWER, "List up to 50 runs, newest first.")
+        .optional("before", NUMBER, "Only runs with a lower number.")
+        .returns(RunList.class, call -> new RunList(list(call, Optional.empty())));
+    routes
+        .api(
+            "GET",
+            RUNS + "/{number}",
+            Access.VIEWER,
+            "Show a run with its plan, its steps and its log.")
+        .returns(RunDetails.class, call -> details(run(call)));
+    routes
+        .api(
+            "POST",
+            RUNS,
+            Access.OPERATOR,
+            "Plan a run. Restore, recover, undo and reset need the role admin.")
+        .fields(RunRequest.FIELDS)
+        .optional(
+            "revision",
+            NUMBER,
+            "For apply and restore: the revision. The default is the current one.")
+        .returns(Run.class, this::create, (_, run) -> open(run));
+    routes
+        .api(
+            "POST",
+            RUNS + "/{number}/approve",
+            Access.OPERATOR,
+            "Approve the plan of a run, and queue the run.")
+        .required("digest", TEXT, "The digest of the plan that you have reviewed.")
+        .optional("confirm", TEXT, "The name of the cluster, if the review has a danger.")
+        .returns(Run.class, this::approve, (_, run) -> open(run));
+    routes
+        .api(
+            "POST",
+            RUNS + "/{number}/stop",
+            Access.OPERATOR,
+            "Cancel a run, or stop it after its current steps.")
+        .returns(Run.class, this::stop, (_, run) -> open(run));
+    routes
+        .api(
+            "POST",
+            RUNS + "/{number}/resume",
+            Access.OPERATOR,
+            "Plan what is left of a finished run, as a new run.")
+        .fields(List.of(RunRequest.TRUST))
+        .returns(Run.class, this::resume, (_, run) -> open(run));
+    addChanges(routes);
+  }
+
+  private void addChanges(Routes routes) {
+    routes
+        .api(
+            "POST",
+            "/clusters/{cluster}/changes",
+            Access.OPERATOR,
+            "Store edited files as a revision, and plan its apply.")
+        .fields(Revisions.EDIT)
+        .fields(List.of(RunRequest.TRUST))
+        .acceptsBytes(Revisions.MAX_REQUEST)
+        .returns(
+            Run.class,
+            call -> request(call, apply(call), Optional.of(revisions.fromEdit(call))),
+            (_, run) -> open(run));
+    routes
+        .api(
+            "POST",
+            "/clusters/{cluster}/changes/add-node",
+            Access.OPERATOR,
+            "Add a node to the cluster file, and plan the apply.")
+        .required("group", TEXT, "masters or workers.")
+        .required("name", TEXT, "The name of the node.")
+        .required("address", TEXT, "Its IP address or DNS name.")
+        .returns(Run.class, this::addNode, (_, run) -> open(run));
+    routes
+        .api(
+            "POST",
+            "/clusters/{cluster}/changes/replace-node",
+            Access.OPERATOR,
+            "Plan to reinstall a node on a machine.")
+        .required("name", TEXT, "The name of the node.")
+        .optional(
+            "address", TEXT, "The address of the new machine. The default is the node's address.")
+        .returns(Run.class, this::replaceNode, (_, run) -> open(run));
+    routes
+        .api(
+            "POST",
+            "/clusters/{cluster}/changes/upgrade",
+            Access.OPERATOR,
+            "Set the Kubernetes version, and plan the apply.")
+        .required("version", TEXT, "The new version, such as " + KubernetesVersion.DEFAULT + ".")
+        .returns(
+            Run.class,
+            call ->
+                request(
+                    call,
+                    apply(call),
+                    Optional.of(revisions.setVersion(call, call.input().text("version")))),
+            (_, run) -> open(run));
+  }
+
+  private static Reply open(Run run) {
+    return Reply.redirect(run.path());
+  }
+
+  public List<Run> list(Call call, Optional<RunKind> kind) {
+    return runs.list(call.cluster(), kind, call.input().number("before").orElse(Long.MAX_VALUE));
+  }
+
+  /** The run in the path. */
+  public Run run(Call call) {
+    return runs.get(call.cluster(), call.number("run"));
+  }
+
+  public RunDetails details(Run run) {
+    return new RunDetails(
+        run,
+        runs.review(run),
+        context.progress().steps(run),
+        context.progress().log(run),
+        runs.drillResult(run));
+  }
+
+  private static RunRequest apply(Call call) {
+    return RunRequest.of(RunKind.APPLY, call.input());
+  }
+
+  private Run create(Call call) {
+    RunRequest request = RunRequest.of(call.input().choice("kind", RunKind.class), call.input());
+    Optional<Long> revision =
+        call.input()
+            .number("revision")
+            .map(number -> clusters.revision(call.cluster(), number).number());
+    if (revision.isPresent()
+        && request.kind() != RunKind.APPLY
+        && request.kind() != RunKind.RESTORE) {
+      throw Rejected.invalid(
+          "only an apply or a restore can use another revision", "Remove the field revision.");
+    }
+    return request(call, request, revision);
+  }
+
+  private Run addNode(Call call) {
+    Input input = call.input();
+    return request(
+        call,
+        apply(call),
+        Optional.of(
+            revisions.addNode(
+                call,
+                Words.of(input.choice("group", Group.class)),
+                input.text("name"),
+                input.text("address"))));
+  }
+
+  private Run replaceNode(Call call) {
+    String name = call.input().text("name");
+    return request(
+        call,
+        apply(call).replacing(name),
+        call.input().optional("address").map(address -> revisions.setAddress(call, name, address)));
+  }
+
+  private Run resume(Call call) {
+    Run earlier = run(call);
+    if (!earlier.state().isFinal()) {
+      throw Rejected.conflict(
+          "run " + earlier.number() + " is not finished",
+          "Wait until it finishes, or stop it first.");
+    }
+    // A run that only applied the current revision must not revert later changes.
+    Optional<Long> revision =
+        Optional.of(earlier.revision())
+            .filter(number -> number != earlier.baseRevision() && earlier.startedAt().isEmpty());
+    if (revision.isPresent() && clusters.get(call.cluster()).revision() != earlier.baseRevision()) {
+      throw Rejected.conflict(
+          "the cluster file has changed since run "
+              + earlier.number()
+              + " was requested, and its revision would revert that change",
+          "Make the change again on the Change page.");
+    }
+    return request(call, earlier.request().trusting(call.input()), revision);
+  }
+
+  private Run request(Call call, RunRequest request, Optional<Long> revision) {
+    call.caller().require(request.kind().role(), call.cluster());
+    Run run = submit(call.cluster(), request, revision, call.caller().name());
+    audit.record(
+        call,
+        "run.request",
+        "%s: %s of revision %s %s"
+            .formatted(run.number(), Words.of(request.kind()), run.revision(), request.options())
+            .strip());
+    return run;
+  }
+
+  /** Creates a run and starts to plan it. The caller has checked the user's role. */
+  public Run submit(String cluster, RunRequest request, Optional<Long> revision, String user) {
+    Run run = runs.create(cluster, request, revision, user);
+    context.jobs().submit(Job.PLAN, run.id());
+    return run;
+  }
+
+  /**
+   * Whether the cluster's rule about a second person allows {@code user} to approve {@code run}.
+   */
+  public boolean mayApprove(String user, Run run) {
+    boolean isAuthor =
+        user.equals(run.requestedBy())
+            || (run.revision() != run.baseRevision()
+                && user.equals(clusters.revision(run.cluster(), run.revision()).author()));
+    return !isAuthor || !clusters.get(run.cluster()).needsSecondPerson();
+  }
+
+  private Run approve(Call call) {
+    Run run = run(call);
+    call.caller().require(run.request().kind().role(), call.cluster());
+    if (run.state() != RunState.AWAITING_APPROVAL) {
+      throw notAwaiting(run);
+    }
+    Review review = runs.review(run).orElseThrow();
+    if (!review.digest().equals(call.input().text("digest"))) {
+      throw Rejected.conflict(
+          "the digest is not that of this run's plan",
+          "Review the plan of this run, and send its digest.");
+    }
+    if (!mayApprove(call.caller().name(), run)) {
+      throw new Rejected(
+          RequestError.SECOND_PERSON_REQUIRED,
+          "you requested this run or wrote its revision, so you cannot approve it",
+          "Ask another operator to review the plan.");
+    }
+    review.danger().ifPresent(call::requireConfirmation);
+    if (!runs.approve(run, call.caller().name())) {
+      throw notAwaiting(run);
+    }
+    audit.record(call, "run.approve", run.number() + ": plan " + review.digest());
+    context.jobs().submit(Job.EXECUTE, run.id());
+    return run(call);
+  }
+
+  private static Rejected notAwaiting(Run run) {
+    return Rejected.conflict(
+        "run " + run.number() + " is not awaiting approval", "Reload the run to see its state.");
+  }
+
+  private Run stop(Call call) {
+    Run run = run(call);
+    call.caller().require(run.request().kind().role(), call.cluster());
+    // The state may change between reading and writing it.
+    while (!run.state().isFinal() && !stop(run, call.caller().name())) {
+      run = run(call);
+    }
+    if (run.state().isFinal()) {
+      throw Rejected.conflict(
+          "run " + run.number() + " has already finished", "Reload the run to see its state.");
+    }
+    audit.record(call, "run.stop", String.valueOf(run.number()));
+    return run(call);
+  }
+
+  private boolean stop(Run run, String user) {
+    return run.state() == RunState.RUNNING
+        ? runs.requestStop(run)
+        : runs.move(
+            run,
+            run.startedAt().isPresent() ? RunState.STOPPED : RunState.CANCELED,
+            user + " canceled the run.");
+  }
+}

@@ -1,0 +1,14 @@
+@import dev.mainstay.server.pages.Show
+@import dev.mainstay.server.runs.Backups
+@import java.util.List
+@import java.util.Optional
+@param List<Backups.StoredBackup> backups
+@param boolean showsNames
+@template.parts.table(label = "Backups", columns = showsNames ? List.of("Taken", "Stored on", "Size", "Encrypted", "Name") : List.of("Taken", "Stored on", "Size", "Encrypted"), rows = @`
+  @for(Backups.StoredBackup backup : backups)
+    <tr>
+      <td>@template.parts.time(at = Optional.of(backup.takenAt()))</td><td>${backup.location()}</td><td>${Show.bytes(backup.bytes())}</td><td>${backup.isEncrypted() ? "yes" : "no"}</td>
+      @if(showsNames)<td><code>${backup.reference()}</code></td>@endif
+    </tr>
+  @endfor
+`)

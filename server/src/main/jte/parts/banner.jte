@@ -1,0 +1,24 @@
+@import dev.mainstay.operations.json.StatusJson
+@import dev.mainstay.server.health.Check
+@import dev.mainstay.server.health.Observations
+@import dev.mainstay.server.pages.FleetPages
+@import dev.mainstay.server.pages.Frame
+@import dev.mainstay.server.pages.Show
+@import dev.mainstay.server.runs.Run
+@import java.util.Locale
+@import java.util.Optional
+@param Frame frame
+@param FleetPages.StateView view
+!{Observations.Summary summary = view.state().summary();}
+!{Optional<StatusJson> status = view.state().check().flatMap(Check::status);}
+<dl class="facts">
+  <div><dt>Health at last check</dt><dd>@template.parts.badge(state = summary.health())</dd></div>
+  <div><dt>Kubernetes</dt><dd>${summary.version().orElse("–")}</dd></div>
+  <div><dt>Nodes ready</dt><dd>${status.map(its -> its.nodes().stream().filter(StatusJson.NodeJson::ready).count() + " of " + its.nodes().size()).orElse("–")}</dd></div>
+  <div><dt>etcd can lose</dt><dd>${status.filter(its -> its.etcd().members() > 0).map(its -> Show.count(its.etcd().canLose(), "member")).orElse("–")}</dd></div>
+  <div><dt>Last backup</dt><dd>@template.parts.time(at = summary.backupAt(), missing = "none known")</dd></div>
+  <div><dt>Checked</dt><dd>@template.parts.time(at = summary.checkedAt(), missing = "not yet")</dd></div>
+</dl>
+@for(Run run : view.runs().stream().limit(5).toList())
+  <p class="notice ${Show.tone(run.state())}"><a href="${run.path()}">#${run.number()} ${run.request().kind().title()}</a>, requested by ${run.requestedBy()}, is ${Show.label(run.state()).toLowerCase(Locale.ROOT)}.</p>
+@endfor

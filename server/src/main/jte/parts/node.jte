@@ -1,0 +1,13 @@
+@import dev.mainstay.operations.json.StatusJson
+@import dev.mainstay.server.health.LiveMaps
+@import dev.mainstay.server.pages.Show
+@param LiveMaps.LiveNode node
+@param boolean isMaster
+<li class="node ${Show.tone(node.state())}" data-node="${node.name()}">
+  <strong>${node.name()}</strong>
+  <span class="muted small address">${node.address()}</span>
+  @template.parts.badge(state = node.state())
+  @if(!isMaster)
+    <span class="backends">@for(StatusJson.Backend backend : node.backends())<span class="${backend.up() ? "up" : "down"}">${backend.name()}<span class="visually-hidden"> is ${backend.up() ? "up" : "down"}</span></span>@endfor</span>
+  @endif
+</li>
