@@ -12,6 +12,11 @@
   <name>Mainstay: cli</name>
   <description>The command line</description>
 
+  <properties>
+    <!-- Only "serve" has these on its class path, because each jar slows the start of a command. -->
+    <server.groups>io.helidon,gg.jte,org.webjars,org.xerial,org.postgresql,org.checkerframework,org.jdbi,io.leangen,com.zaxxer,org.flywaydb,com.github.kagkarlsson,com.nimbusds,com.github.stephenc,net.minidev,org.ow2,io.prometheus</server.groups>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.mainstay</groupId>
@@ -40,6 +45,10 @@
     <dependency>
       <groupId>dev.mainstay</groupId>
       <artifactId>mainstay-operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-server</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.mainstay</groupId>
@@ -86,7 +95,20 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${server.groups}</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>server-lib</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${server.groups}</includeGroupIds>
+              <outputDirectory>${project.build.directory}/lib/server</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -22,6 +22,14 @@ class_path() {
   local LC_ALL=C IFS=: jars
   jars=("$1"/mainstay-cli-*.jar "$1"/lib/*.jar)
   CLASS_PATH="${jars[*]}"
+  SERVER_LIBRARIES=$1/lib/server
+}
+
+# Adds what only the server needs to JVM and CLASS_PATH, if one of the arguments is "serve". SQLite's driver loads a native library.
+add_server() {
+  [[ " $* " = *" serve "* ]] || return 0
+  JVM+=(--enable-native-access=ALL-UNNAMED)
+  CLASS_PATH+=":$SERVER_LIBRARIES/*"
 }
 
 # Becomes the program, called as $0, with the arguments given.
@@ -30,5 +38,6 @@ run_program() {
   if [ -t 0 ] && [ -t 2 ]; then JVM+=(-Dmainstay.person=yes); fi
   # commands in messages are to work when they are copied
   [ "$(type -P mainstay || true)" -ef "$0" ] || JVM+=("-Dmainstay.program=$0")
+  add_server "$@"
   exec "${JVM[@]}" -cp "$CLASS_PATH" dev.mainstay.cli.Main "$@"
 }

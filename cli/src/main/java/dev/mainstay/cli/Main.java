@@ -17,6 +17,7 @@ import dev.mainstay.cli.commands.SecretsCommand;
 import dev.mainstay.cli.commands.StatusCommand;
 import dev.mainstay.cli.commands.etcd.EtcdCommand;
 import dev.mainstay.cli.commands.playground.PlaygroundCommand;
+import dev.mainstay.cli.commands.serve.ServeCommand;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.terminal.CrashLog;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -227,6 +228,7 @@ public final class Main {
     all.put("secrets", () -> SecretsCommand.commands(session));
     all.put("runs", () -> RunsCommand.commands(session));
     all.put("reset", () -> new ResetCommand(session));
+    all.put("serve", () -> ServeCommand.commands(session));
     all.put("bundle", () -> BundleCommand.commands(session));
     all.put("playground", () -> PlaygroundCommand.commands(session));
     all.put("schema", () -> new SchemaCommand(session));

@@ -47,6 +47,8 @@ final class ArchitectureTest {
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("dev.mainstay");
 
+  private static final String[] FRONT_ENDS = {"dev.mainstay.cli..", "dev.mainstay.server.."};
+
   /** What each package may know of the others. */
   private static final Map<String, List<String>> KNOWS =
       Map.of(
@@ -66,7 +68,9 @@ final class ArchitectureTest {
           "cluster",
           List.of("model", "engine", "ssh", "endpoint", "bundle"),
           "operations",
-          List.of("model", "engine", "ssh", "endpoint", "bundle", "cluster"));
+          List.of("model", "engine", "ssh", "endpoint", "bundle", "cluster"),
+          "server",
+          List.of("model", "engine", "ssh", "bundle", "cluster", "operations"));
 
   @Test
   void arrowsRunOnlyDownward() {
@@ -80,6 +84,7 @@ final class ArchitectureTest {
               "bundle",
               "cluster",
               "operations",
+              "server",
               "playground",
               "cli")) {
         if (!to.equals(from) && !KNOWS.getOrDefault(from, List.of()).contains(to)) {
@@ -256,7 +261,7 @@ final class ArchitectureTest {
   void frontEndsUseFeaturesAndNotWhatTheseAreMadeOf() {
     noClasses()
         .that()
-        .resideInAPackage("dev.mainstay.cli..")
+        .resideInAnyPackage(FRONT_ENDS)
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
@@ -270,10 +275,10 @@ final class ArchitectureTest {
 
   /** A front end that could reach these could change a cluster without the lock or a journal. */
   @Test
-  void theCommandLineTakesNoLockAndOrdersNoSteps() {
+  void frontEndsTakeNoLockAndOrderNoSteps() {
     noClasses()
         .that()
-        .resideInAPackage("dev.mainstay.cli..")
+        .resideInAnyPackage(FRONT_ENDS)
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.mainstay.cluster.lock")
@@ -289,7 +294,7 @@ final class ArchitectureTest {
         .check(CLASSES);
     noClasses()
         .that()
-        .resideInAPackage("dev.mainstay.cli..")
+        .resideInAnyPackage(FRONT_ENDS)
         .should()
         .callMethod(ManagedCluster.class, "lock", Hosts.class)
         .orShould()
@@ -313,12 +318,26 @@ final class ArchitectureTest {
             Step.class);
     noClasses()
         .that()
-        .resideInAPackage("dev.mainstay.cli..")
+        .resideInAnyPackage(FRONT_ENDS)
         .should()
         .callConstructorWhere(
             DescribedPredicate.describe(
                 "it makes or runs a plan",
                 call -> runners.stream().anyMatch(call.getTargetOwner()::isEquivalentTo)))
+        .check(CLASSES);
+  }
+
+  /** Other commands run without the server's libraries. */
+  @Test
+  void oneClassOfTheCommandLineUsesTheServer() {
+    noClasses()
+        .that()
+        .resideInAPackage("dev.mainstay.cli..")
+        .and()
+        .doNotHaveSimpleName("RunServer")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.mainstay.server..")
         .check(CLASSES);
   }
 

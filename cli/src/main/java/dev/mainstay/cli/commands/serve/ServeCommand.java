@@ -1,0 +1,172 @@
+package dev.mainstay.cli.commands.serve;
+
+import dev.mainstay.cli.terminal.Session;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Mutable (filled by picocli): the options of {@code serve}. */
+@Command(
+    name = "serve",
+    description = {
+      "Serve web pages and a REST API for all your clusters.",
+      "",
+      "The server imports cluster.yaml if it exists, and prints a link that signs you in. Clusters"
+          + " and the other commands work without it."
+    })
+public final class ServeCommand implements Callable<Integer> {
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "Import this cluster file with its keys and secrets. Can be repeated.")
+  List<Path> files = List.of();
+
+  @Option(names = "--playground", paramLabel = "NAME", description = "Import the playground NAME.")
+  @Nullable String playground;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "ADDRESS:PORT",
+      defaultValue = "127.0.0.1:8440",
+      description =
+          "Where to listen (default: 127.0.0.1:8440). An address other than loopback needs TLS or"
+              + " --proxy.")
+  String listen = "";
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description = "The server's certificate and its chain, in PEM format.")
+  @Nullable Path certificate;
+
+  @Option(
+      names = "--tls-key",
+      paramLabel = "FILE",
+      description = "The private key of the certificate, in PEM format.")
+  @Nullable Path key;
+
+  @Option(
+      names = "--proxy",
+      paramLabel = "ADDRESS",
+      description =
+          "The IP address or CIDR of a reverse proxy that terminates TLS. Other clients are"
+              + " rejected. Can be repeated.")
+  List<String> proxies = List.of();
+
+  @Option(
+      names = "--public-url",
+      paramLabel = "URL",
+      description = "The URL that users open. It is used in links and for OpenID Connect.")
+  @Nullable String publicUrl;
+
+  @Option(
+      names = "--oidc-issuer",
+      paramLabel = "URL",
+      description = "Let users sign in with this OpenID Connect provider.")
+  @Nullable String issuer;
+
+  @Option(
+      names = "--oidc-client-id",
+      paramLabel = "ID",
+      description = "The client ID. Set the client secret in MAINSTAY_OIDC_CLIENT_SECRET.")
+  @Nullable String clientId;
+
+  @Mixin StorageOptions storage = new StorageOptions();
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description =
+          "The key that encrypts secrets in the database (default: secret.key in the server's"
+              + " directory).")
+  @Nullable Path keyFile;
+
+  @Option(
+      names = "--backups",
+      paramLabel = "DIR",
+      description = "Where to store etcd backups (default: backups in the server's directory).")
+  @Nullable Path backups;
+
+  @Option(
+      names = "--allow-mirror",
+      paramLabel = "HOST=URL",
+      description =
+          "Let cluster files use this entry of upstream.mirrors. The server runs programs that it"
+              + " downloads from there. Can be repeated.")
+  List<String> mirrors = List.of();
+
+  @Option(
+      names = "--allow-own-machine",
+      description = "Let cluster files name the machine that the server runs on as a node.")
+  boolean allowsOwnMachine;
+
+  private final Session session;
+
+  private ServeCommand(Session session) {
+    this.session = session;
+  }
+
+  public static CommandLine commands(Session session) {
+    return new CommandLine(new ServeCommand(session))
+        .addSubcommand(new LoginCommand(session))
+        .addSubcommand(new MigrateCommand(session));
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    return new RunServer(session).serve(this);
+  }
+
+  @Command(
+      name = "login",
+      description =
+          "Print a one-time link that signs you in. Run it on the server, as the server's user.")
+  static final class LoginCommand implements Callable<Integer> {
+    @Mixin StorageOptions storage = new StorageOptions();
+
+    @Option(
+        names = "--user",
+        paramLabel = "NAME",
+        defaultValue = "admin",
+        description =
+            "The user to sign in as (default: admin). The user admin is recreated if it is"
+                + " missing.")
+    String user = "";
+
+    private final Session session;
+
+    LoginCommand(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+      return new RunServer(session).printLink(storage, user);
+    }
+  }
+
+  @Command(
+      name = "migrate",
+      description =
+          "Copy the server's data from SQLite to the empty PostgreSQL database that --database"
+              + " names. Stop the server first.")
+  static final class MigrateCommand implements Callable<Integer> {
+    @Mixin StorageOptions storage = new StorageOptions();
+
+    private final Session session;
+
+    MigrateCommand(Session session) {
+      this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+      return new RunServer(session).migrate(storage);
+    }
+  }
+}
