@@ -36,7 +36,8 @@ final class StartClasses {
     Collection<String> lines = new TreeSet<>(Files.readAllLines(Path.of(arguments[0])));
     SortedMap<String, ClassModel> classes = new TreeMap<>();
     for (String jar : List.of(arguments).subList(1, arguments.length)) {
-      boolean own = Path.of(jar).getFileName().toString().startsWith("mainstay-");
+      // The server's classes need libraries that are not on the class path of other commands.
+      boolean own = Path.of(jar).getFileName().toString().matches("mainstay-(?!server-).*");
       try (FileSystem zip = FileSystems.newFileSystem(Path.of(jar))) {
         add(zip.getPath("/"), own ? null : lines, classes);
       }

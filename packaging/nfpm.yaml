@@ -23,6 +23,12 @@ contents:
     dst: /usr/bin/mainstay
     type: symlink
     file_info: {owner: root, group: root}
+  - src: packaging/mainstay.service
+    dst: /usr/lib/systemd/system/mainstay.service
+    file_info: {owner: root, group: root, mode: 0644}
+scripts:
+  postinstall: packaging/postinstall.sh
+  preremove: packaging/preremove.sh
 overrides:
   deb:
     depends: [bash, "libc6 (>= ${GLIBC})", libstdc++6, zlib1g]

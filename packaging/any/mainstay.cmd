@@ -2,4 +2,4 @@
 @setlocal
 @set "java=java"
 @if defined JAVA_HOME set "java=%JAVA_HOME%\bin\java"
-@"%java%" -Xmx2g -cp "%~dp0lib\*" dev.mainstay.cli.Main %*
+@"%java%" -Xmx2g --enable-native-access=ALL-UNNAMED -cp "%~dp0lib\*;%~dp0lib\server\*" dev.mainstay.cli.Main %*
