@@ -362,6 +362,7 @@ final class EtcdE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(7)
   void aRestoreThatFailsBeforeMastersStartIsUndone() {
     kubectlOn("m1", "create configmap kept --from-literal=value=yes");

@@ -2,11 +2,19 @@ package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.playground.HostOptions;
+import dev.mainstay.playground.PlaygroundProgress;
+import dev.mainstay.playground.PlaygroundSpec;
+import dev.mainstay.server.ApiClient;
+import dev.mainstay.server.FormClient;
+import dev.mainstay.server.Postgres;
+import dev.mainstay.server.RunningServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -143,8 +151,9 @@ final class PackageE2E {
   void everyPartIsListedWithItsLicence() throws IOException {
     String licences = Files.readString(installed.resolve("share/doc/mainstay/LICENCES"));
     String sbom = Files.readString(installed.resolve("share/doc/mainstay/sbom.cdx.json"));
-    try (Stream<Path> jars = Files.list(installed.resolve("lib"))) {
-      jars.map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
+    try (Stream<Path> jars = Files.walk(installed.resolve("lib"))) {
+      jars.filter(Files::isRegularFile)
+          .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
           .forEach(part -> {
             assertThat(sbom).contains("\"" + part + "\"");
             assertThat(part.startsWith("mainstay-") || licences.contains(part + " "))
@@ -153,6 +162,40 @@ final class PackageE2E {
           });
     }
     assertThat(licences).contains("openjdk ");
+  }
+
+  /** The packaged Java has fewer modules than the JDK of the other tests. */
+  @Test
+  void servesPagesAndSignsInWithItsOwnJava() throws IOException {
+    Program packaged =
+        new Program(Map.of(), _ -> List.of(installed.resolve("bin/mainstay").toString()));
+    for (List<String> options :
+        List.of(List.<String>of(), List.of("--database", Postgres.newDatabase()))) {
+      try (ServerProcess server =
+          ServerProcess.start(
+              packaged,
+              Files.createTempDirectory(folder, "data"),
+              options.toArray(String[]::new))) {
+        ApiClient api = FormClient.of(server.link()).api();
+        api.post("/users", "name", "bob", "password", RunningServer.PASSWORD);
+        api.post(
+            "/clusters",
+            "files",
+            Map.of("cluster.yaml", RunningServer.unreachableCluster("demo")),
+            "sshKey",
+            RunningServer.newSshKey());
+        api.post(
+            "/clusters/demo/schedules",
+            "task",
+            "backup",
+            "cron",
+            "0 0 1 1 *",
+            "timeZone",
+            "Europe/Berlin");
+        api.settled(api.post("/clusters/demo/runs", "kind", "apply"), "plan-failed");
+        assertThat(api.send("GET", "/metrics", "").body()).contains("demo");
+      }
+    }
   }
 
   @Test
@@ -194,15 +237,20 @@ final class PackageE2E {
     String said =
         apart(
             """
-            mkdir "$1/proc"
+            mkdir -p "$1/proc" "$1/dev"
             mount -t proc proc "$1/proc"
+            mount --rbind /dev "$1/dev"
             chroot --userspec=1000:1000 "$1" /usr/bin/env -i "$2" "$3" JAVA_TOOL_OPTIONS=-Xshare:on \\
-              sh -c 'cd; mainstay --version; mainstay init; mainstay check --file-only'
+              sh -c 'cd; mainstay --version
+                mainstay serve --listen 127.0.0.1:0 > link & until [ -s link ] || ! kill -0 $!; do sleep 0.2; done; kill $!; wait
+                mainstay init; mainstay check --file-only'
             """,
             root.toString(),
             config.path("Env").path(0).asString(""),
             config.path("Env").path(1).asString(""));
-    assertThat(said).contains("(" + commit + ")").endsWith("The cluster file is valid.\n");
+    assertThat(said)
+        .contains("(" + commit + ")", "The server is listening")
+        .endsWith("The cluster file is valid.\n");
   }
 
   /** Runs a script whose mounts and processes end with it. */
@@ -237,6 +285,53 @@ final class PackageE2E {
       assertThat(Files.mismatch(first.get(i), second.get(i)))
           .describedAs("%s", first.get(i))
           .isEqualTo(-1);
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void theServiceOfTheDebPackageKeepsItsDataAcrossAnUpgrade() {
+    Path file = make(ROOT, "deb").getFirst();
+    Cluster hosts = new Cluster("service");
+    hosts.down();
+    try {
+      hosts.playground.up(
+          PlaygroundSpec.DEFAULT
+              .withMasters(1)
+              .withWorkers(0)
+              .withOptions(HostOptions.DEFAULT.withPackages("curl")),
+          PlaygroundProgress.SILENT);
+      Program.local(
+          "scp",
+          "-qO",
+          "-i" + hosts.playground.keyFile(),
+          "-oStrictHostKeyChecking=no",
+          "-oUserKnownHostsFile=/dev/null",
+          file.toString(),
+          "root@" + hosts.playground.hosts().getFirst().address() + ":/root/mainstay.deb");
+      String page =
+          hosts.on(
+              "m1",
+              """
+              set -e
+              get() { curl -fsSL --retry 30 --retry-delay 1 --retry-connrefused -b /root/jar -c /root/jar "$1"; }
+              dpkg -i /root/mainstay.deb >&2
+              if systemctl is-active -q mainstay; then exit 1; fi
+              echo 'OPTIONS="--listen 127.0.0.1:80"' > /etc/default/mainstay
+              systemctl enable --now mainstay
+              get http://127.0.0.1/healthz >&2
+              get "$(runuser -u mainstay -- mainstay serve login --data /var/lib/mainstay-server)" >&2
+              before=$(systemctl show -P MainPID mainstay)
+              dpkg -i /root/mainstay.deb >&2
+              test "$(systemctl show -P MainPID mainstay)" != "$before"
+              get http://127.0.0.1/account
+              dpkg -r mainstay >&2
+              if pgrep -u mainstay >&2; then exit 1; fi
+              test -n "$(ls /var/lib/mainstay-server)"
+              """);
+      assertThat(page).contains("Account: admin");
+    } finally {
+      hosts.down();
     }
   }
 

@@ -42,7 +42,7 @@ final class Program {
       """
       set -eu
       . dev/jdk.sh; . dev/java.sh; . dev/learn.sh
-      find_jdk; learn_if_stale "$PWD" 2> /dev/null; jvm "$1"; class_path "$PWD/cli/target"
+      find_jdk; learn_if_stale "$PWD" 2> /dev/null; jvm "$1"; class_path "$PWD/cli/target"; add_server "$1"
       cache=$PWD/cli/target/mainstay.aot
       [ ! -f "$cache" ] || JVM+=(-XX:AOTCache="$cache" '-Xlog:aot*=off,cds*=off')
       printf '%s\n' "${JVM[@]}" -cp "$CLASS_PATH" dev.mainstay.cli.Main

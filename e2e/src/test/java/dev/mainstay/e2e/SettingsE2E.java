@@ -141,6 +141,7 @@ final class SettingsE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(3)
   void aFlagThatAComponentRefusesStopsNothing() throws IOException {
     String running = controlPlane();

@@ -2,7 +2,6 @@ package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import dev.mainstay.playground.IpFamilies;
@@ -14,6 +13,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -81,29 +82,50 @@ final class SharedCluster implements BeforeAllCallback {
    */
   static void isAsBefore(String host) {
     if (BEFORE.containsKey(host)) {
-      assertThat(CLUSTER.on(host, SNAPSHOT)).as(host).isEqualTo(BEFORE.get(host));
+      String before = BEFORE.get(host);
+      String now = CLUSTER.on(host, SNAPSHOT);
+      // A summary of failed tests keeps only the first line of a message.
+      assertThat(now)
+          .as("%s gained %s and lost %s", host, linesOnlyIn(now, before), linesOnlyIn(before, now))
+          .isEqualTo(before);
     }
+  }
+
+  private static List<String> linesOnlyIn(String text, String other) {
+    Set<String> known = other.lines().collect(Collectors.toSet());
+    return text.lines().filter(line -> !known.contains(line)).limit(10).toList();
   }
 
   /** Adds the worker w2, for classes in which workers leave, move and are drained. */
   static void withSecondWorker() throws IOException {
-    NodeName second = new NodeName("w2");
+    Path file = CLUSTER.playground.clusterFile();
+    if (!Files.readString(file).contains("\n  w2: ")) {
+      Files.writeString(file, fileWithSecondWorker());
+      CLUSTER.succeeds("apply", "--yes", "--accept-new-host-keys");
+    }
+  }
+
+  /** Removes the worker w2, if a long test has added it. */
+  static void withoutSecondWorker() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
     String text = Files.readString(file);
     if (text.contains("\n  w2: ")) {
-      return;
+      Files.writeString(file, text.replaceFirst("(?m)^  w2: .*\n", ""));
+      CLUSTER.succeeds("apply", "--yes", "--remove", "w2");
     }
+  }
+
+  /** Creates an empty host for w2, and returns the text of the cluster file with that node. */
+  static String fileWithSecondWorker() throws IOException {
+    NodeName second = new NodeName("w2");
+    String text = Files.readString(CLUSTER.playground.clusterFile());
     if (CLUSTER.playground.hosts().stream().anyMatch(host -> host.name().equals(second))) {
       // it was a node before
       CLUSTER.anotherMachine("w2");
     } else {
       CLUSTER.playground.add(Role.WORKER, second, PreparedHost.OPTIONS);
     }
-    Files.writeString(
-        file,
-        text.replace(
-            "workers:\n", "workers:\n  " + CLUSTER.playground.line(second).strip() + "\n"));
-    Result joined = CLUSTER.mainstay("apply", "--yes", "--accept-new-host-keys");
-    assertThat(joined.exit()).as(joined.toString()).isZero();
+    return text.replace(
+        "workers:\n", "workers:\n  " + CLUSTER.playground.line(second).strip() + "\n");
   }
 }
