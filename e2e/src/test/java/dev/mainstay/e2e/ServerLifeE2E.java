@@ -291,11 +291,12 @@ final class ServerLifeE2E {
         approve(request("recover", "lost", List.of("m2", "m3")), "confirm", "served"), "succeeded");
     assertThat(CLUSTER.kubectlOn("m1", "get configmaps")).contains("survivor");
 
-    CLUSTER.playground.start(new NodeName("m2"));
+    CLUSTER.anotherMachine("m2");
+    author.call("DELETE", PATH + "/host-keys/m2");
     CLUSTER.anotherMachine("m3");
     JsonNode untrusted = author.post(PATH + "/changes/replace-node", "name", "m3");
     JsonNode keys = author.settled(untrusted, "plan-failed").at("/review/unknownHostKeys");
-    assertThat(keys.propertyNames()).containsExactly("m3");
+    assertThat(keys.propertyNames()).containsExactly("m2", "m3");
     JsonNode run = author.post(ApiClient.pathOf(untrusted) + "/resume", "trust", keys);
     author.settled(approve(run, "confirm", "served"), "succeeded");
     assertThat(CLUSTER.on("m3", Cluster.etcdctl("member list")).lines()).hasSize(3);
