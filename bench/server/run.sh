@@ -14,7 +14,7 @@ name=served-bench
 work=$(mktemp -d)
 playground=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
 server=
-trap '[ -z "$server" ] || kill $server; exec 8>&- 9>&-; wait; ./mainstay playground down --name $name --yes > /dev/null; rm -rf "$work"' EXIT
+trap '[ -z "$server" ] || kill $server || true; exec 8>&- 9>&-; wait; ./mainstay playground down --name $name --yes > /dev/null; rm -rf "$work"' EXIT
 java=("$JAVA_HOME/bin/java" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
   -cp "e2e/target/test-classes:server/target/test-classes:cli/target/lib/*:cli/target/lib/server/*")
 
@@ -22,7 +22,7 @@ java=("$JAVA_HOME/bin/java" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
 mvn -q -pl e2e -am $UNCHECKED -DskipTests package >&2
 ./mainstay playground up --name $name --masters 3 --workers 1 >&2
 file=$work/played/cluster.yaml
-exec 8> >(exec "${java[@]}" dev.mainstay.e2e.scale.ReplayServer "$playground/cluster.yaml" "$work/recorded" 10 "$work/played" >&2)
+exec 8> >(exec "${java[@]}" dev.mainstay.e2e.scale.ReplayServer "$playground/cluster.yaml" "$work/recorded" 10 "$work/played" 2> "$work/replay.log")
 until [ -e "$file" ]; do kill -0 $!; sleep 0.2; done
 # The played hosts record their answers to everything that the server asks.
 for command in status 'etcd members' 'etcd backups' 'certs list' plan; do

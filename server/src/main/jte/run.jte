@@ -20,7 +20,7 @@
   <div class="heading">
     <div>
       <h2 class="title">#${run.number()} ${run.request().kind().title()} <span class="muted">${run.request().options()}</span></h2>
-      <span class="muted">Revision ${run.revision()}. Requested by ${run.requestedBy()}, @template.parts.time(at = Optional.of(run.requestedAt()), style = "absolute").@if(run.approvedBy().isPresent()) Approved by ${run.approvedBy().get()}.@endif</span>
+      <span class="muted">Revision ${run.revision()}. Requested by ${run.requestedBy()}, @template.parts.time(at = Optional.of(run.requestedAt()), style = "absolute").@if(run.reviewer().isPresent()) Approved by ${run.reviewer().get()}.@endif</span>
     </div>
     @if(mayAct && !run.state().isFinal())
       @template.parts.form(frame = frame, action = run.path() + "/stop", button = run.approvedBy().isPresent() ? "Stop" : "Cancel", look = "plain", layout = "inline")

@@ -26,7 +26,7 @@
               <span class="${days < 7 ? "badge bad" : days < 30 ? "badge warn" : "plain"}">${cluster.certificatesExpireAt().get().isBefore(view.now()) ? "Expired" : Show.count(days, "day")}</span>
             @else–@endif
           </td>
-          <td data-label="Last backup">@template.parts.time(at = cluster.backupAt(), missing = "none known")</td>
+          <td data-label="Last backup">@template.parts.time(at = cluster.backupAt(), missing = "none found")</td>
           <td data-label="Drift">@if(cluster.drift().isEmpty())<span class="muted">unknown</span>@elseif(cluster.drift().get() == 0)none@else<span class="badge warn">${Show.count(cluster.drift().get(), "step")}</span>@endif</td>
           <td data-label="Last seen">@template.parts.time(at = cluster.seenAt(), missing = "never")</td>
         </tr>

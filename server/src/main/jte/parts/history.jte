@@ -16,7 +16,7 @@
         <td><a href="${run.path()}">#${run.number()} ${run.request().kind().title()}</a> <span class="muted">${run.request().options()}@if(run.revision() != run.baseRevision()) revision ${run.revision()}@endif</span></td>
         <td>@template.parts.badge(state = run.state())</td>
         <td>@template.parts.time(at = Optional.of(run.requestedAt())) <span class="muted">by ${run.requestedBy()}</span></td>
-        <td>${run.approvedBy().orElse("–")}</td>
+        <td>${run.reviewer().orElse("–")}</td>
         <td>${run.startedAt().flatMap(start -> run.finishedAt().map(end -> Show.duration(Duration.between(start, end)))).orElse("–")}</td>
       </tr>
     @endfor

@@ -166,35 +166,45 @@ final class PackageE2E {
 
   /** The packaged Java has fewer modules than the JDK of the other tests. */
   @Test
-  void servesPagesAndSignsInWithItsOwnJava() throws IOException {
+  void servesWithItsOwnJavaAndMovesFromSqliteToPostgres() throws IOException {
     Program packaged =
         new Program(Map.of(), _ -> List.of(installed.resolve("bin/mainstay").toString()));
-    for (List<String> options :
-        List.of(List.<String>of(), List.of("--database", Postgres.newDatabase()))) {
-      try (ServerProcess server =
-          ServerProcess.start(
-              packaged,
-              Files.createTempDirectory(folder, "data"),
-              options.toArray(String[]::new))) {
-        ApiClient api = FormClient.of(server.link()).api();
-        api.post("/users", "name", "bob", "password", RunningServer.PASSWORD);
-        api.post(
-            "/clusters",
-            "files",
-            Map.of("cluster.yaml", RunningServer.unreachableCluster("demo")),
-            "sshKey",
-            RunningServer.newSshKey());
-        api.post(
-            "/clusters/demo/schedules",
-            "task",
-            "backup",
-            "cron",
-            "0 0 1 1 *",
-            "timeZone",
-            "Europe/Berlin");
-        api.settled(api.post("/clusters/demo/runs", "kind", "apply"), "plan-failed");
-        assertThat(api.send("GET", "/metrics", "").body()).contains("demo");
-      }
+    Path data = Files.createTempDirectory(folder, "data");
+    ApiClient api;
+    try (ServerProcess server = ServerProcess.start(packaged, data)) {
+      api = FormClient.of(server.link()).api();
+      api.post("/users", "name", "bob", "password", RunningServer.PASSWORD);
+      api.post(
+          "/clusters",
+          "files",
+          Map.of("cluster.yaml", RunningServer.unreachableCluster("demo")),
+          "sshKey",
+          RunningServer.newSshKey());
+      api.post(
+          "/clusters/demo/schedules",
+          "task",
+          "backup",
+          "cron",
+          "0 0 1 1 *",
+          "timeZone",
+          "Europe/Berlin");
+      api.settled(api.post("/clusters/demo/runs", "kind", "apply"), "plan-failed");
+    }
+    assertThat(Files.getPosixFilePermissions(data.resolve("mainstay.db"))).hasSize(2);
+    String database = Postgres.newDatabase();
+    assertThat(
+            packaged
+                .run("serve", "--data", data.toString(), "migrate", "--database", database)
+                .exit())
+        .isZero();
+    try (ServerProcess server = ServerProcess.start(packaged, data, "--database", database)) {
+      api = new ApiClient(server.url(), api.token());
+      assertThat(
+              api.settled(api.post("/clusters/demo/runs", "kind", "apply"), "plan-failed")
+                  .at("/run/number")
+                  .asInt())
+          .isEqualTo(2);
+      assertThat(api.send("GET", "/metrics", "").body()).contains("demo");
     }
   }
 

@@ -138,7 +138,8 @@ public final class Server implements AutoCloseable {
     settings
         .oidc()
         .ifPresent(oidc -> signIn.addTo(routes, new Oidc(oidc, network), vault, this::url));
-    new AccountsApi(accounts, audit).addTo(routes, token -> templates.part("parts/token", token));
+    new AccountsApi(accounts, audit, this::hasCluster)
+        .addTo(routes, token -> templates.part("parts/token", token));
     revisions.addTo(routes, validation -> templates.part("parts/validation", validation));
     webhooks.addTo(routes, notifier, this::hasCluster);
     clustersApi.addTo(routes);
@@ -214,6 +215,7 @@ public final class Server implements AutoCloseable {
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("sweep").factory());
     resources.push(sweeper);
+    resources.push(sweeper::shutdownNow);
     sweeps.forEach(sweep -> {
       var _ =
           sweeper.scheduleWithFixedDelay(
@@ -225,7 +227,9 @@ public final class Server implements AutoCloseable {
     try {
       sweep.run();
     } catch (RuntimeException failed) {
-      settings.log().line("Background work failed and will be retried: " + failed);
+      if (!Thread.currentThread().isInterrupted()) {
+        settings.log().line("Background work failed and will be retried: " + failed);
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The operations on users, roles and tokens. */
 public final class AccountsApi {
@@ -25,6 +26,7 @@ public final class AccountsApi {
 
   private final Accounts accounts;
   private final AuditLog audit;
+  private final Predicate<String> clusterExists;
 
   /** All users, sorted by name. */
   public record UserList(List<Users.User> users) {}
@@ -35,7 +37,8 @@ public final class AccountsApi {
   /** The caller's tokens that have not expired. */
   public record TokenList(List<Credentials.Token> tokens) {}
 
-  public AccountsApi(Accounts accounts, AuditLog audit) {
+  public AccountsApi(Accounts accounts, AuditLog audit, Predicate<String> clusterExists) {
+    this.clusterExists = clusterExists;
     this.accounts = accounts;
     this.audit = audit;
   }
@@ -124,6 +127,9 @@ public final class AccountsApi {
     String cluster = input.optional("cluster").orElse(Caller.ALL);
     if (!cluster.equals(Caller.ALL)) {
       call.caller().require(Role.VIEWER, cluster);
+      if (!clusterExists.test(cluster)) {
+        throw Rejected.notFound("cluster " + cluster);
+      }
     }
     Credentials.NewToken created =
         accounts

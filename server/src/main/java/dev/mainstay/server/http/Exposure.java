@@ -38,7 +38,7 @@ public record Exposure(
     if (publicUrl.filter(url -> !url.matches("https?://[\\w.:\\[\\]-]+")).isPresent()) {
       throw new Failure.Usage(
           GeneralError.USAGE,
-          "--public-url is not a URL without a path",
+          "--public-url must start with https:// or http://, and must not have a path",
           "Use a value such as https://mainstay.example.com.");
     }
     if (!proxies.isEmpty() && publicUrl.filter(url -> url.startsWith("https://")).isEmpty()) {

@@ -90,7 +90,10 @@ public final class Listener implements AutoCloseable {
         send(
             request,
             response,
-            failure(request, Rejected.notFound("this address"), isApi(request))));
+            failure(
+                request,
+                Rejected.notFound("this combination of method and path"),
+                isApi(request))));
     WebServerConfig.Builder config =
         WebServer.builder()
             .host(exposure.address().value())
@@ -138,7 +141,8 @@ public final class Listener implements AutoCloseable {
           ListenError.TLS_FILES_UNUSABLE,
           "cannot use the certificate %s with the key %s: %s"
               .formatted(files.certificate(), files.key(), FileErrors.reason(unusable)),
-          "Both files must be in PEM format. The key must not have a passphrase.");
+          "Both files must exist, be readable, and be in PEM format. The key must not have a"
+              + " passphrase.");
     }
   }
 

@@ -69,7 +69,13 @@ public final class Notifier {
   }
 
   void test(Webhooks.Webhook webhook) throws InterruptedException {
-    post(webhook.id(), payload("test", "", "This is a test message from Mainstay.", "/"));
+    post(
+        webhook.id(),
+        payload(
+            "test",
+            webhook.cluster().replace(Caller.ALL, ""),
+            "This is a test message from Mainstay.",
+            "/"));
   }
 
   private String payload(String event, String cluster, String text, String path) {

@@ -42,4 +42,9 @@ public record Run(
   String label() {
     return "Run %s (%s) of cluster %s".formatted(number, Words.of(request.kind()), cluster);
   }
+
+  /** Who approved the plan; empty for a backup, which has none. */
+  public Optional<String> reviewer() {
+    return approvedBy.filter(_ -> request.kind() != RunKind.BACKUP);
+  }
 }

@@ -44,7 +44,11 @@ record Cron(String expression, String timeZone) {
       // reported below
     }
     throw Rejected.invalid(
-        "\"" + expression + "\" is not a cron expression that matches a future time",
+        "\""
+            + expression
+            + (expression.strip().split("\\s+", -1).length == 5
+                ? "\" has an invalid field, or a date that does not exist"
+                : "\" does not have five fields"),
         "Use five fields: minute, hour, day, month and weekday. For example, 30 2 * * * is every"
             + " day at 02:30.");
   }

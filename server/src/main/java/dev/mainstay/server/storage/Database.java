@@ -6,7 +6,10 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.storage.FileModes;
+import java.io.IOException;
 import java.net.URLDecoder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -52,6 +55,12 @@ public final class Database implements AutoCloseable {
   public static Database sqlite(Path file) {
     // The driver unpacks a library, and /tmp often forbids execution.
     System.setProperty("org.sqlite.tmpdir", String.valueOf(file.toAbsolutePath().getParent()));
+    try {
+      // SQLite gives its log files the permissions of this one.
+      Files.createFile(file, FileModes.of(file, "rw-------"));
+    } catch (IOException presentOrUnusable) {
+      // The driver reports a file that it cannot use.
+    }
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
     config.setTransactionMode(SQLiteConfig.TransactionMode.IMMEDIATE);

@@ -122,7 +122,10 @@ public final class Jobs implements AutoCloseable {
                 "SELECT task_instance FROM " + job.lane.table + " WHERE task_name = ?",
                 row -> row.text("task_instance"),
                 job));
-    ids.stream().filter(id -> !present.contains(id)).forEach(id -> submit(job, id));
+    ids.stream()
+        .filter(id -> !present.contains(id))
+        .takeWhile(_ -> !Thread.currentThread().isInterrupted())
+        .forEach(id -> submit(job, id));
   }
 
   /** Whether this instance is shutting down. A long job should then return soon. */

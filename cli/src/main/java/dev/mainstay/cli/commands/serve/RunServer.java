@@ -51,7 +51,7 @@ final class RunServer {
             oidc(options),
             Optional.ofNullable(options.backups),
             new Allowances(
-                options.mirrors,
+                options.mirrors.stream().map(RunServer::mirror).toList(),
                 Optional.of(Path.of("/etc/ssh")).filter(_ -> !options.allowsOwnMachine)),
             session.clock(),
             line -> terminal.err().println(session.clock().instant() + " " + line));
@@ -176,6 +176,15 @@ final class RunServer {
         tls,
         options.proxies.stream().map(RunServer::network).toList(),
         Optional.ofNullable(options.publicUrl));
+  }
+
+  private static String mirror(String text) {
+    if (!text.matches("[\\w.-]+=https?://.+")) {
+      throw Usage.error(
+          "--allow-mirror: \"" + text + "\" is not HOST=URL",
+          "Use a value such as github.com=https://mirror.example.com/github.");
+    }
+    return text;
   }
 
   private static Cidr network(String text) {

@@ -112,9 +112,10 @@ public final class ServeCommand implements Callable<Integer> {
   }
 
   public static CommandLine commands(Session session) {
-    return new CommandLine(new ServeCommand(session))
-        .addSubcommand(new LoginCommand(session))
-        .addSubcommand(new MigrateCommand(session));
+    ServeCommand serve = new ServeCommand(session);
+    return new CommandLine(serve)
+        .addSubcommand(new LoginCommand(session, serve.storage))
+        .addSubcommand(new MigrateCommand(session, serve.storage));
   }
 
   @Override
@@ -139,14 +140,16 @@ public final class ServeCommand implements Callable<Integer> {
     String user = "";
 
     private final Session session;
+    private final StorageOptions ofParent;
 
-    LoginCommand(Session session) {
+    LoginCommand(Session session, StorageOptions ofParent) {
+      this.ofParent = ofParent;
       this.session = session;
     }
 
     @Override
     public Integer call() {
-      return new RunServer(session).printLink(storage, user);
+      return new RunServer(session).printLink(storage.orElse(ofParent), user);
     }
   }
 
@@ -159,14 +162,16 @@ public final class ServeCommand implements Callable<Integer> {
     @Mixin StorageOptions storage = new StorageOptions();
 
     private final Session session;
+    private final StorageOptions ofParent;
 
-    MigrateCommand(Session session) {
+    MigrateCommand(Session session, StorageOptions ofParent) {
+      this.ofParent = ofParent;
       this.session = session;
     }
 
     @Override
     public Integer call() {
-      return new RunServer(session).migrate(storage);
+      return new RunServer(session).migrate(storage.orElse(ofParent));
     }
   }
 }

@@ -21,6 +21,14 @@ final class StorageOptions {
               + " MAINSTAY_DATABASE_PASSWORD.")
   @Nullable String database;
 
+  /** These options, with those before the subcommand as their defaults. */
+  StorageOptions orElse(StorageOptions earlier) {
+    StorageOptions both = new StorageOptions();
+    both.data = data == null ? earlier.data : data;
+    both.database = database == null ? earlier.database : database;
+    return both;
+  }
+
   Path directory(Session session) {
     Path base = Path.of(session.environment().getOrDefault("XDG_DATA_HOME", ""));
     return data != null
