@@ -29,6 +29,10 @@ class_path() {
 add_server() {
   [[ " $* " = *" serve "* ]] || return 0
   JVM+=(--enable-native-access=ALL-UNNAMED)
+  # With only one carrier thread per core, a page would wait behind the checks of all clusters.
+  JVM+=(-Djdk.virtualThreadScheduler.parallelism=32)
+  # A long-running JVM fills its whole heap before it collects old objects. The checks of 1,000 clusters keep 35 MB alive.
+  JVM+=(-Xmn96m -Xmx512m -XX:+ExitOnOutOfMemoryError)
   CLASS_PATH+=":$SERVER_LIBRARIES/*"
 }
 

@@ -9,7 +9,7 @@ cd "$root"
 find_jdk
 find_tool curl curl "to request pages"
 find_tool jq jq "to read the API"
-clusters=${1:-1000} seconds=${2:-540}
+clusters=${1:-1000} seconds=${2:-360}
 name=served-bench
 work=$(mktemp -d)
 playground=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
