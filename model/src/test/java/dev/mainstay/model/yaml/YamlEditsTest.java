@@ -14,12 +14,15 @@ final class YamlEditsTest {
   void addsAnEntryInTheStyleOfItsMapping() {
     assertThat(added("workers:\n    w1: # 😀\n      address: a # last\n\n# next\nssh: {}\n"))
         .isEqualTo(
-            "workers:\n"
-                + "    w1: # 😀\n"
-                + "      address: a # last\n"
-                + "    w2: 10.0.0.2\n\n"
-                + "# next\n"
-                + "ssh: {}\n");
+            """
+            workers:
+                w1: # 😀
+                  address: a # last
+                w2: 10.0.0.2
+
+            # next
+            ssh: {}
+            """);
     assertThat(added("workers: {w1: a, } # all\n"))
         .isEqualTo("workers: {w1: a, w2: 10.0.0.2, } # all\n");
     assertThat(added("workers: {}")).isEqualTo("workers: {w2: 10.0.0.2}");
