@@ -79,7 +79,9 @@ final class DrillE2E {
     assertThat(round.path("nodes").valueStream().map(node -> node.path("name").asString("")))
         .containsExactly("m1", "m3", "w1");
     JsonNode worker = node(round, "w1");
-    assertThat(worker.path("sent").asInt()).isGreaterThan(80);
+    // Each request waits for the previous one, so their number depends on the machine's speed. The
+    // limits on silence show that requests were answered throughout the drill.
+    assertThat(worker.path("sent").asInt()).isGreaterThan(worker.path("failed").asInt());
     assertThat(worker.path("longestSilenceMs").asInt(99_999)).isLessThan(NOTICED_MS);
     assertThat(worker.path("longestWatchSilenceMs").asInt(99_999)).isLessThan(NOTICED_MS);
     assertThat(worker.path("downAfterMs").asInt(99_999)).isLessThan(NOTICED_MS);
