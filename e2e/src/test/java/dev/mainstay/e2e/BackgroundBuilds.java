@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,20 @@ final class BackgroundBuilds implements AutoCloseable {
             made.completeExceptionally(failed);
           }
         });
+  }
+
+  /**
+   * Waits for these builds, and for the checks that ./check runs in parallel. Neither has to
+   * succeed.
+   */
+  static void awaitIdleMachine() {
+    Optional.ofNullable(PACKAGES.get()).ifPresent(builds -> builds.handle((_, _) -> "").join());
+    Optional.ofNullable(System.getenv("MAINSTAY_OTHER_CHECKS"))
+        .map(Long::parseLong)
+        .flatMap(ProcessHandle::of)
+        // the ID of a finished process may have been reused
+        .filter(checks -> checks.info().commandLine().orElse("").endsWith("/check --fast"))
+        .ifPresent(checks -> checks.onExit().join());
   }
 
   private static Program packager() {

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** A drill measures the effect of its fault, and the fault is reverted even if the drill fails. */
-// It measures seconds, so it runs after the parallel checks and builds have released the CPUs.
 @Order(SharedCluster.ORDER + 5)
 @ExtendWith(SharedCluster.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

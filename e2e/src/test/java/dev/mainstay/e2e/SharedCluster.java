@@ -64,6 +64,9 @@ final class SharedCluster implements BeforeAllCallback {
   /** Makes the hosts anew, with the options of {@code spec}. */
   static void makeHosts(PlaygroundSpec spec) {
     if (!isMade) {
+      // Even an idle cluster of this size uses almost one core, so other work is cheaper before it
+      // starts. Its tests also count failed requests, which an overloaded machine would cause.
+      BackgroundBuilds.awaitIdleMachine();
       Runtime.getRuntime().addShutdownHook(new Thread(CLUSTER::down));
     }
     CLUSTER.down();
