@@ -22,7 +22,10 @@ rm -f $staged/pki/$cross_ca
 # The controller manager signs only with a file that has a single certificate.
 openssl x509 -in $staged/pki/ca.crt -out $staged/pki/signing-ca.pem
 [ "$aspect" != signer ] || issue_staged "$input" all
-for kubeconfig in "$staged"/*.conf; do trust_in_kubeconfig "$kubeconfig" $staged/pki/ca.crt; done
+# Other kubeconfigs in that directory belong to the host's owner, and may be for other servers.
+for kubeconfig in "$staged"/{admin,super-admin,controller-manager,scheduler,kubelet}.conf; do
+  [ ! -e "$kubeconfig" ] || trust_in_kubeconfig "$kubeconfig" $staged/pki/ca.crt
+done
 
 # Makes the controller manager sign with file $1 instead of $2.
 sign_with() {
