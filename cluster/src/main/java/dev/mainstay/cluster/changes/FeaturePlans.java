@@ -306,9 +306,14 @@ final class FeaturePlans {
     return finishesFirstMaster() ? Set.of(joins.foundersFinish()) : lastReconfiguration();
   }
 
-  /** Empty if an API server already responds. */
+  /** Empty if an API server responds throughout the plan. */
   Set<String> firstApiServer() {
-    return finishesFirstMaster() || amendments.quorumIsLost() ? existingMastersServe() : Set.of();
+    boolean stopsApi =
+        draft.steps(PlanAmendments.MASTERS).stream()
+            .anyMatch(step -> step.disrupts() == Disruption.CONTROL_PLANE);
+    return finishesFirstMaster() || amendments.quorumIsLost() || stopsApi
+        ? existingMastersServe()
+        : Set.of();
   }
 
   private boolean finishesFirstMaster() {
