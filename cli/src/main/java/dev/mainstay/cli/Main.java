@@ -1,5 +1,6 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.cli.commands.AdoptCommand;
 import dev.mainstay.cli.commands.ApplyCommand;
 import dev.mainstay.cli.commands.BundleCommand;
 import dev.mainstay.cli.commands.CertsCommand;
@@ -10,6 +11,7 @@ import dev.mainstay.cli.commands.DrillCommand;
 import dev.mainstay.cli.commands.InitCommand;
 import dev.mainstay.cli.commands.KubeconfigCommand;
 import dev.mainstay.cli.commands.PlanCommand;
+import dev.mainstay.cli.commands.ReleaseCommand;
 import dev.mainstay.cli.commands.ResetCommand;
 import dev.mainstay.cli.commands.RunsCommand;
 import dev.mainstay.cli.commands.SchemaCommand;
@@ -216,6 +218,7 @@ public final class Main {
   private static CommandLine commands(Session session, List<String> words) {
     Map<String, Supplier<Object>> all = new LinkedHashMap<>();
     all.put("init", () -> new InitCommand(session));
+    all.put("adopt", () -> new AdoptCommand(session));
     all.put("check", () -> new CheckCommand(session));
     all.put("plan", () -> new PlanCommand(session));
     all.put("apply", () -> new ApplyCommand(session));
@@ -227,6 +230,7 @@ public final class Main {
     all.put("etcd", () -> EtcdCommand.commands(session));
     all.put("secrets", () -> SecretsCommand.commands(session));
     all.put("runs", () -> RunsCommand.commands(session));
+    all.put("release", () -> new ReleaseCommand(session));
     all.put("reset", () -> new ResetCommand(session));
     all.put("serve", () -> ServeCommand.commands(session));
     all.put("bundle", () -> BundleCommand.commands(session));

@@ -20,6 +20,7 @@ import dev.mainstay.cluster.etcd.RecoverEtcd;
 import dev.mainstay.cluster.etcd.RestoreEtcd;
 import dev.mainstay.cluster.etcd.UndoEtcd;
 import dev.mainstay.cluster.nodes.ResetCluster;
+import dev.mainstay.cluster.release.ReleaseCluster;
 import dev.mainstay.cluster.rotation.RotateCas;
 import dev.mainstay.cluster.secrets.RotateKey;
 import dev.mainstay.engine.Apply;
@@ -171,10 +172,25 @@ final class ArchitectureTest {
               "diff",
               List.of(
                   "proxy", "upgrade", "nodes", "plan", "observe", "hosts", "kubeadm", "remote")),
+          Map.entry(
+              "adopt",
+              List.of(
+                  "provision",
+                  "nodes",
+                  "certificates",
+                  "stored",
+                  "plan",
+                  "observe",
+                  "proxy",
+                  "hosts",
+                  "kubeadm",
+                  "remote")),
+          Map.entry("release", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
           Map.entry("access", List.of("certificates", "remote")),
           Map.entry(
               "changes",
               List.of(
+                  "adopt",
                   "virtualip",
                   "diff",
                   "containerd",
@@ -311,6 +327,7 @@ final class ArchitectureTest {
             RotateKey.class,
             RenewCertificates.class,
             RotateCas.class,
+            ReleaseCluster.class,
             ResetCluster.class,
             RunDrill.class,
             Plan.class,
@@ -359,7 +376,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|VirtualIp|Renewal|Rotation|Restore|Recovery|Encryption))")
+                + "|Plan(Adoption|Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|VirtualIp|Renewal|Rotation|Restore|Recovery|Encryption))")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")

@@ -92,6 +92,9 @@ final class ScriptsTest {
           "provision/reach",
           "provision/stop-listening",
           "provision/sync-time", // writes into a file of its own, and takes it away
+          "adopt/await-api",
+          "adopt/inspect",
+          "adopt/read-files",
           "access/sign-user",
           "addons/edits",
           "addons/initialized-nodes",

@@ -302,7 +302,7 @@ final class MoveE2E {
             "scheduler.conf points to the wrong server",
             "kubelet.conf points to the wrong server",
             "etcd0+strategic.yaml is missing",
-            "the kube-apiserver manifest has an outdated address or outdated probes");
+            "the kube-apiserver manifest has an outdated address, or outdated probes or volumes");
     Result applied = apply();
     assertThat(applied.out()).contains("masters/amend/m1", "STATIC_POD_DIFFERS");
     assertThat(CLUSTER.on("w2", "systemctl is-enabled kubelet; systemctl is-active kubelet"))

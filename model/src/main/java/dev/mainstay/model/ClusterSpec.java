@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param addons in file order
  * @param host the preparation of every host
  * @param pools by name
+ * @param adopt the SHA-256 of the CA certificate file of the kubeadm cluster that may be adopted
  */
 public record ClusterSpec(
     ClusterName name,
@@ -30,7 +31,9 @@ public record ClusterSpec(
     HostSpec host,
     Map<String, PoolSpec> pools,
     EndpointSpec endpoints,
-    CloudProvider cloudProvider) {
+    CloudProvider cloudProvider,
+    NodeNaming nodeNames,
+    Optional<String> adopt) {
 
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
@@ -86,7 +89,9 @@ public record ClusterSpec(
         HostSpec.NONE,
         Map.of(),
         EndpointSpec.NONE,
-        CloudProvider.NONE);
+        CloudProvider.NONE,
+        NodeNaming.FULL,
+        Optional.empty());
   }
 
   /** With the defaults for backups of etcd, upgrades and delivery. */
@@ -113,25 +118,31 @@ public record ClusterSpec(
 
   /** The same cluster with {@code version}. */
   public ClusterSpec with(KubernetesVersion version) {
-    return copy(version, settings, security, addons, endpoints);
+    return copy(nodes, version, settings, security, addons, endpoints);
   }
 
   /** The same with other settings of components. */
   public ClusterSpec with(ComponentSettings others) {
-    return copy(kubernetes, others, security, addons, endpoints);
+    return copy(nodes, kubernetes, others, security, addons, endpoints);
   }
 
   /** The same cluster with other security settings. */
   public ClusterSpec with(SecuritySpec other) {
-    return copy(kubernetes, settings, other, addons, endpoints);
+    return copy(nodes, kubernetes, settings, other, addons, endpoints);
   }
 
   /** The same cluster without the entries of {@code addons}, and without the API addresses. */
   public ClusterSpec withoutAddons() {
-    return copy(kubernetes, settings, security, List.of(), EndpointSpec.NONE);
+    return copy(nodes, kubernetes, settings, security, List.of(), EndpointSpec.NONE);
+  }
+
+  /** The same cluster with other nodes. */
+  public ClusterSpec withNodes(List<NodeSpec> others) {
+    return copy(others, kubernetes, settings, security, addons, endpoints);
   }
 
   private ClusterSpec copy(
+      List<NodeSpec> members,
       KubernetesVersion version,
       ComponentSettings components,
       SecuritySpec secured,
@@ -141,7 +152,7 @@ public record ClusterSpec(
         name,
         domain,
         version,
-        nodes,
+        members,
         network,
         components,
         certificates,
@@ -153,7 +164,9 @@ public record ClusterSpec(
         host,
         pools,
         addresses,
-        cloudProvider);
+        cloudProvider,
+        nodeNames,
+        adopt);
   }
 
   /**
@@ -215,12 +228,24 @@ public record ClusterSpec(
 
   /** The name of the node's Node object, and of its etcd member if it is a master. */
   public KubernetesName kubernetesName(NodeSpec node) {
-    return new KubernetesName(node.name().in(domain));
+    return new KubernetesName(node.name() + nodeNames.suffix(domain));
+  }
+
+  /**
+   * The inverse of {@link #kubernetesName}; empty if no node of this cluster can have that name.
+   */
+  public Optional<NodeName> nodeNameOf(String kubernetesName) {
+    String suffix = nodeNames.suffix(domain);
+    return Optional.of(kubernetesName)
+        .filter(full -> full.endsWith(suffix))
+        .map(full -> full.substring(0, full.length() - suffix.length()))
+        .filter(NodeName::isValid)
+        .map(NodeName::new);
   }
 
   /** The name that resolves to the node's address: {@code m1.demo.internal}. */
   public DnsName dnsName(NodeSpec node) {
-    return new DnsName(node.name().in(domain));
+    return new DnsName(node.name() + nodeNames.suffix(domain));
   }
 
   /**
@@ -231,7 +256,7 @@ public record ClusterSpec(
   @Deprecated
   @SuppressWarnings("InlineMeSuggester") // the caller has to choose between two replacements
   public String fullName(NodeSpec node) {
-    return node.name().in(domain);
+    return dnsName(node).value();
   }
 
   /** The names and addresses that the cluster file adds to the API server certificate. */

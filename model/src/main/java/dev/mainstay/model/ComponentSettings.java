@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param containerd registry mirrors and the proxy
  * @param etcd flags of etcd, without the leading dashes
  * @param controllers flags without the leading dashes, for each controller that has any
+ * @param apiServerVolumes the additional volumes of kube-apiserver, in file order
  */
 public record ComponentSettings(
     Map<String, Object> kubelet,
@@ -29,7 +30,8 @@ public record ComponentSettings(
     Map<String, Object> kubeProxy,
     ContainerdSettings containerd,
     Map<String, String> etcd,
-    Map<Controller, Map<String, String>> controllers) {
+    Map<Controller, Map<String, String>> controllers,
+    List<HostVolume> apiServerVolumes) {
   public static final ComponentSettings NONE =
       new ComponentSettings(Map.of(), Map.of(), ContainerdSettings.NONE);
 
@@ -39,11 +41,24 @@ public record ComponentSettings(
     apiServerFiles = Map.copyOf(apiServerFiles);
     kubeProxy = Map.copyOf(kubeProxy);
     etcd = Map.copyOf(etcd);
+    apiServerVolumes = List.copyOf(apiServerVolumes);
     controllers =
         controllers.entrySet().stream()
             .filter(its -> !its.getValue().isEmpty())
             .collect(
                 Collectors.toUnmodifiableMap(Map.Entry::getKey, its -> Map.copyOf(its.getValue())));
+  }
+
+  /** Settings without additional volumes. */
+  public ComponentSettings(
+      Map<String, Object> kubelet,
+      Map<String, String> apiServer,
+      Map<String, String> apiServerFiles,
+      Map<String, Object> kubeProxy,
+      ContainerdSettings containerd,
+      Map<String, String> etcd,
+      Map<Controller, Map<String, String>> controllers) {
+    this(kubelet, apiServer, apiServerFiles, kubeProxy, containerd, etcd, controllers, List.of());
   }
 
   /** Settings without flags of etcd and of controllers. */
@@ -77,7 +92,8 @@ public record ComponentSettings(
         Overrides.merge(defaults.kubeProxy, kubeProxy),
         containerd,
         Overrides.merge(defaults.etcd, etcd),
-        flags);
+        flags,
+        apiServerVolumes);
   }
 
   /** The flags of {@code controller}; empty where it has none. */

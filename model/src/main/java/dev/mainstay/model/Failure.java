@@ -234,6 +234,15 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
   /** Refused because quorum or data would be lost; exit code 6. */
   public static final class Refused extends Failure {
+    private final List<Problem> problems;
+
+    /** A refusal for several reasons. */
+    public Refused(
+        ErrorCode code, CharSequence message, CharSequence advice, List<Problem> problems) {
+      super(code, "", message, advice, 6, false);
+      this.problems = List.copyOf(problems);
+    }
+
     public Refused(ErrorCode code, CharSequence message, CharSequence advice) {
       this(code, "", message, advice);
     }
@@ -241,6 +250,12 @@ public sealed class Failure extends RuntimeException implements Reportable {
     /** A refusal on one host. */
     public Refused(ErrorCode code, String host, CharSequence what, CharSequence advice) {
       super(code, host, what, advice, 6, false);
+      this.problems = List.of();
+    }
+
+    @Override
+    public List<Problem> problems() {
+      return problems;
     }
 
     @Deprecated

@@ -36,12 +36,12 @@ import java.util.stream.Stream;
  * Makes the cluster match its cluster file. This can take several plans:
  *
  * <pre>
- * 1. A partial plan (repairs only, or made without the API) is followed by another plan.
+ * 1. A partial plan (repairs, part of an adoption, or made without the API) is followed by another plan.
  * 2. An upgrade across several minor versions has one plan for each version.
  * </pre>
  */
 public final class ApplyOperation implements Operation {
-  private static final int MAX_PLANS_PER_VERSION = 4;
+  private static final int MAX_PLANS_PER_VERSION = 6;
 
   private final ManagedCluster cluster;
   private final ApplyRequest request;

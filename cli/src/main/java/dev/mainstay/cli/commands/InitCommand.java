@@ -3,26 +3,20 @@ package dev.mainstay.cli.commands;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.SshOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.Counts;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.HostNames;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.components.ApiServerFlags;
 import dev.mainstay.operations.InitOperation;
 import dev.mainstay.operations.json.InitJson;
 import dev.mainstay.operations.json.Json;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,13 +28,6 @@ import picocli.CommandLine.Option;
         "Write a commented template for a cluster file, or recreate the cluster file of a running"
             + " cluster. An existing file is never overwritten.")
 public final class InitCommand implements Callable<Integer> {
-  /** An IPv6 address with a port is in brackets. */
-  private static final Pattern JUMP =
-      Pattern.compile(
-          "((?<user>[^@:]+)@)?((?<address>[^@:]+|\\[[^]]+])(:(?<port>[1-9][0-9]{0,4}))?|(?<ipv6>[0-9a-fA-F:]+))");
-
-  private static final int SSH_PORT = 22;
-
   @Mixin GlobalOptions options = new GlobalOptions();
 
   @Option(
@@ -51,31 +38,7 @@ public final class InitCommand implements Callable<Integer> {
               + " ADDRESS is the address of one of its masters.")
   @Nullable String fromCluster;
 
-  @Option(
-      names = "--ssh-user",
-      paramLabel = "USER",
-      description = "The SSH user for ADDRESS (default: root).")
-  @Nullable String sshUser;
-
-  @Option(
-      names = "--ssh-port",
-      paramLabel = "PORT",
-      description = "The SSH port of ADDRESS (default: 22).")
-  @Nullable Integer sshPort;
-
-  @Option(
-      names = "--ssh-key",
-      paramLabel = "FILE",
-      description = "The SSH private key (default: the keys in the agent and in ~/.ssh).")
-  @Nullable Path sshKey;
-
-  @Option(
-      names = "--ssh-jump",
-      paramLabel = "[USER@]ADDRESS[:PORT]",
-      description =
-          "The jump host through which to reach the master given with --from-cluster. Mainstay uses"
-              + " the same SSH key for the jump host and the master.")
-  @Nullable String sshJump;
+  @Mixin SshOptions ssh = new SshOptions();
 
   private final Session session;
 
@@ -88,16 +51,14 @@ public final class InitCommand implements Callable<Integer> {
     Path file = options.clusterFile(session);
     InitOperation init = new InitOperation(file);
     if (fromCluster != null) {
+      SshOptions.requireHost("--from-cluster", fromCluster);
       show(
           file,
           init.writeFromCluster(
-              fromCluster,
-              ssh(fromCluster),
-              known -> options.hosts(session, known),
-              session.home()));
+              fromCluster, ssh.spec(), known -> options.hosts(session, known), session.home()));
       return ExitCode.DONE;
     }
-    if (sshUser != null || sshPort != null || sshKey != null || sshJump != null) {
+    if (ssh.areGiven()) {
       throw Usage.error(
           "the --ssh-* options require --from-cluster",
           "For a new cluster, set `ssh` in the cluster file instead.");
@@ -138,55 +99,5 @@ public final class InitCommand implements Callable<Integer> {
             "    Next, run %s. It asks you to confirm the SSH host keys of the other hosts, and"
                 + " should report no changes.",
             mainstay("plan")));
-  }
-
-  private SshSpec ssh(String address) {
-    if (host(address).isEmpty()) {
-      throw Usage.error(
-          "--from-cluster: \"" + address + "\" is not an IP address or a host name",
-          "Give the address of one of the masters.");
-    }
-    Optional<Path> key = Optional.ofNullable(sshKey).map(path -> path.toAbsolutePath().normalize());
-    return new SshSpec(
-            user(), key, sshPort == null ? SSH_PORT : sshPort, jump(key), Optional.empty())
-        .with(new SshSpec.Defaults(sshUser == null, sshPort == null));
-  }
-
-  private String user() {
-    return sshUser == null ? "root" : sshUser;
-  }
-
-  private Optional<SshSpec.Jump> jump(Optional<Path> key) {
-    String given = sshJump;
-    if (given == null) {
-      return Optional.empty();
-    }
-    Matcher parts = JUMP.matcher(given);
-    Optional<String> address =
-        parts.matches()
-            ? host(
-                Objects.requireNonNullElseGet(parts.group("ipv6"), () -> parts.group("address"))
-                    .replaceAll("[\\[\\]]", ""))
-            : Optional.empty();
-    if (address.isEmpty()) {
-      throw Usage.error(
-          "--ssh-jump: \"" + given + "\" is not [USER@]ADDRESS[:PORT]",
-          "Use a value such as ops@192.0.2.1:22.");
-    }
-    return Optional.of(
-        new SshSpec.Jump(
-            address.get(),
-            Optional.ofNullable(parts.group("user")).orElse(user()),
-            Optional.ofNullable(parts.group("port")).map(Integer::parseInt).orElse(SSH_PORT),
-            key,
-            new SshSpec.Defaults(
-                parts.group("user") == null && sshUser == null, parts.group("port") == null)));
-  }
-
-  /** An IP address in its canonical form, a DNS name or an ssh_config alias. */
-  private static Optional<String> host(String text) {
-    return Address.parse(text)
-        .map(Address::value)
-        .or(() -> Optional.of(text).filter(HostNames::isNameOrAlias));
   }
 }

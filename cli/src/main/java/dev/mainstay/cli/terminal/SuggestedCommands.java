@@ -27,6 +27,7 @@ public record SuggestedCommands(String program, String file) {
           "etcd",
           "kubeconfig",
           "plan",
+          "release",
           "reset",
           "runs",
           "secrets",

@@ -196,6 +196,7 @@ public final class PlanAddons {
 
   private boolean hasSameFlags(ClusterSpec before) {
     return before.settings().apiServer().equals(spec.settings().apiServer())
+        && before.settings().apiServerVolumes().equals(spec.settings().apiServerVolumes())
         && before.settings().controllers().equals(spec.settings().controllers())
         && before.settings().etcd().equals(spec.settings().etcd())
         // a flag can outlast the setting that implied it, and only an upload records that

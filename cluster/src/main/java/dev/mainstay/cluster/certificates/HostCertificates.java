@@ -81,7 +81,7 @@ public record HostCertificates(
    *
    * @throws IllegalArgumentException if the text is torn
    */
-  static HostCertificates parse(String text) {
+  public static HostCertificates parse(String text) {
     Map<String, Certificate> onDisk = new TreeMap<>();
     Map<Integer, Certificate> served = new TreeMap<>();
     Set<String> keys = new HashSet<>();

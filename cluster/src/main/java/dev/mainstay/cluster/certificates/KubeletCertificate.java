@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.certificates;
 
 /** The kubelet certificates that Mainstay renews when the kubelet does not. */
-enum KubeletCertificate {
+public enum KubeletCertificate {
   /** By which it speaks to the API; kubelet renews it itself as long as it and the API work. */
   CLIENT("client", HostCertificates.KUBELET_CLIENT),
   /** What its own port serves; signed by kubelet itself, for a year, and never renewed by it. */

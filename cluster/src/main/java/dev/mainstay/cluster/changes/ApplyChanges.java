@@ -252,7 +252,7 @@ public final class ApplyChanges {
         }
       }
       removable.removeIf(name -> changes.removedAddons().contains(name.value()));
-      if (!changes.isOfRepairs()) {
+      if (!changes.isPreparatory()) {
         replaced.clear();
       }
       return new Request(
@@ -290,11 +290,10 @@ public final class ApplyChanges {
               lock);
       Map<Step<Action>, StepResult> results =
           new Apply<>(steps, listeners, stop, WINDOW, System::nanoTime).run(changes.plan());
-      // a plan of repairs removes and replaces no node
-      if (!changes.isOfRepairs()) {
+      if (!changes.isPreparatory()) {
         forgetRemoved(results);
       }
-      if (!changes.isOfRepairs()
+      if (!changes.isPreparatory()
           && request.only().isEmpty()
           && results.values().stream().allMatch(StepResult::isDone)) {
         logins.remember(changes.spec(), Set.of());

@@ -27,6 +27,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -85,8 +86,8 @@ final class ChangeGuard {
           });
     }
     facts.hosts().values().forEach(this::refuseOtherDomain);
-    facts.api().ifPresent(this::refuseOtherNodes);
     refuseOtherMaking();
+    facts.api().ifPresent(this::refuseOtherNodes);
     LastingSettings.refuseSuddenEncryption(spec, facts);
     facts.api().ifPresent(this::refuseOtherMachines);
     refuseDoubled();
@@ -151,12 +152,14 @@ final class ChangeGuard {
 
   private void refuseOtherNodes(ClusterApi api) {
     for (ClusterApi.KubeNode node : api.nodes()) {
-      if (!node.name().endsWith("." + spec.domain().value())) {
+      if (spec.nodeNameOf(node.name()).isEmpty()) {
         throw new Failure.Refused(
             ChangeError.UNMANAGED_NODE,
             node.name()
-                + " is a node that Mainstay did not create: its name is not in the domain "
-                + spec.domain().value(),
+                + " is a node that Mainstay did not create: its name is not "
+                + (spec.nodeNames() == NodeNaming.FULL
+                    ? "in the domain " + spec.domain()
+                    : "a short name"),
             "Nothing was changed. Mainstay cannot apply changes while this node is in the cluster. If the machine no longer exists, run `kubectl delete node %s`."
                 .formatted(node.name()));
       }

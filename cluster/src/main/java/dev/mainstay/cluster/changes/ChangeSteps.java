@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.AddonSteps;
 import dev.mainstay.cluster.addons.PlanAddons;
+import dev.mainstay.cluster.adopt.AdoptSteps;
 import dev.mainstay.cluster.certificates.CertificateSteps;
 import dev.mainstay.cluster.charts.ChartSteps;
 import dev.mainstay.cluster.containerd.RuntimeClasses;
@@ -44,6 +45,7 @@ public final class ChangeSteps implements StepRunner<Action> {
   private final SecretsSteps secrets;
   private final PolicySteps policies;
   private final VirtualIpSteps virtualIp;
+  private final AdoptSteps adoption;
   private final RemoteScripts remote;
   private final ControlPlane controlPlane;
   private final CommonSteps common;
@@ -92,6 +94,7 @@ public final class ChangeSteps implements StepRunner<Action> {
     this.secrets = new SecretsSteps(spec, facts, remote, controlPlane, nodes);
     this.policies = new PolicySteps(spec, remote, controlPlane);
     this.virtualIp = new VirtualIpSteps(spec, facts, remote);
+    this.adoption = new AdoptSteps(spec, facts, remote, nodes);
     this.common = new CommonSteps(spec, remote, observe.clock());
     this.verify = new VerifyCluster(spec, facts, remote, controlPlane, observe);
   }
@@ -112,10 +115,11 @@ public final class ChangeSteps implements StepRunner<Action> {
       case Action.OfSecrets action -> secrets.run(action, progress);
       case Action.OfPolicies action -> policies.run(action, progress);
       case Action.OfVirtualIp action -> virtualIp.run(action, progress);
+      case Action.OfAdoption action -> adoption.run(action, progress);
       case Action.RegisterNode(NodeSpec node) -> common.register(node);
       case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
       case Action.Verify() -> verify.await(progress);
-      case Action.OfEtcd _, Action.OfRotation _ ->
+      case Action.OfEtcd _, Action.OfRotation _, Action.OfRelease _ ->
           throw new IllegalArgumentException("a plan of changes cannot contain " + step.action());
     };
   }

@@ -7,6 +7,8 @@ import dev.mainstay.cluster.charts.PlanCharts;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.nodes.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -43,7 +46,9 @@ public final class Changes {
 
   private final Plan<Action> plan;
   private final List<Problem> problems;
-  private final boolean isOfRepairs;
+
+  /** What the plan is limited to, if it only prepares the nodes for another plan. */
+  private final Optional<String> limit;
 
   Changes(
       ClusterSpec spec,
@@ -52,7 +57,7 @@ public final class Changes {
       List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems) {
-    this(spec, facts, bundle, inputs, plan, problems, false);
+    this(spec, facts, bundle, inputs, plan, problems, Optional.empty());
   }
 
   private Changes(
@@ -62,8 +67,8 @@ public final class Changes {
       List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems,
-      boolean isOfRepairs) {
-    this.isOfRepairs = isOfRepairs;
+      Optional<String> limit) {
+    this.limit = limit;
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
@@ -80,20 +85,70 @@ public final class Changes {
       List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems) {
-    return new Changes(spec, facts, bundle, inputs, plan, problems, true);
+    return new Changes(
+        spec,
+        facts,
+        bundle,
+        inputs,
+        plan,
+        problems,
+        Optional.of("the repairs that the nodes need to start"));
+  }
+
+  /** Changes that only adopt the running nodes, and leave the rest to another plan. */
+  static Changes ofAdoption(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Bundle bundle,
+      Plan<Action> plan,
+      List<Problem> problems) {
+    return new Changes(
+        spec,
+        facts,
+        bundle,
+        List.of(),
+        plan,
+        problems,
+        Optional.of("the first part of the adoption"));
   }
 
   /**
    * Whether the cluster may still differ from the file after this plan has succeeded: the plan was
-   * made while no API server responded, it only repairs certificates or images, or kubelets need
-   * their certificates before the API servers can verify them. Plan again then.
+   * made while no API server responded, it only repairs certificates or images, an adoption
+   * continues, or kubelets need their certificates before the API servers can verify them. Plan
+   * again then.
    */
   public boolean isPartial() {
-    return isOfRepairs || isApiDown() || EffectiveSpec.postponesKubeletVerification(spec);
+    return whyPartial().isPresent();
   }
 
-  boolean isOfRepairs() {
-    return isOfRepairs;
+  private Optional<String> whyPartial() {
+    if (limit.isPresent()) {
+      return limit.map("this plan contains only "::concat);
+    }
+    if (isApiDown()) {
+      return Optional.of("no API server responds, so this plan may be incomplete");
+    }
+    if (EffectiveSpec.postponesKubeletVerification(spec)) {
+      return Optional.of(
+          "the API servers can verify the kubelets only after this plan has given the kubelets"
+              + " their serving certificates");
+    }
+    return postponesAdoptedMasters()
+        ? Optional.of(
+            "the adopted masters restart only after all masters have joined and are healthy")
+        : Optional.empty();
+  }
+
+  private boolean postponesAdoptedMasters() {
+    return !plan.isEmpty()
+        && facts.hosts().values().stream().anyMatch(NodeDrift::awaitsFirstRestart)
+        && plan.steps().stream().noneMatch(step -> step.action() instanceof NodeAction.AmendMaster);
+  }
+
+  /** Whether the plan only prepares the nodes for another plan. It removes and replaces none. */
+  boolean isPreparatory() {
+    return limit.isPresent();
   }
 
   private boolean isApiDown() {
@@ -218,7 +273,7 @@ public final class Changes {
                     mainstay("plan")));
           });
     }
-    return new Changes(spec, facts, bundle, inputs, plan.only(part), problems, isOfRepairs);
+    return new Changes(spec, facts, bundle, inputs, plan.only(part), problems, limit);
   }
 
   /** What is worth knowing and stops nothing. */
@@ -230,12 +285,7 @@ public final class Changes {
         Problem.warning(
             ChangeError.PLAN_INCOMPLETE,
             spec.name().value(),
-            isOfRepairs
-                ? "this plan contains only the repairs that the nodes need to start"
-                : isApiDown()
-                    ? "no API server responds, so this plan may be incomplete"
-                    : "the API servers can verify the kubelets only after this plan has given the"
-                        + " kubelets their serving certificates",
+            whyPartial().orElseThrow(),
             Message.of("After these steps, %s plans the remaining changes.", mainstay("apply")));
     return Stream.concat(problems.stream(), Stream.of(partial)).toList();
   }

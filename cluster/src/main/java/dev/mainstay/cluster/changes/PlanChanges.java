@@ -9,6 +9,7 @@ import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cluster.addons.NetworkManifests;
+import dev.mainstay.cluster.adopt.PlanAdoption;
 import dev.mainstay.cluster.certificates.FindServingRequests;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
@@ -76,12 +77,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Inspects the hosts and plans the changes that make them match the cluster file. */
 public final class PlanChanges {
   /** The paths of all phases that a plan may have. */
-  public static final Set<String> PHASES = PlanOrder.paths();
+  public static final Set<String> PHASES =
+      Stream.concat(PlanOrder.paths().stream(), PlanAdoption.PHASES.stream())
+          .collect(Collectors.toUnmodifiableSet());
 
   /**
    * The planning options that are not part of the cluster file.
@@ -258,6 +262,10 @@ public final class PlanChanges {
       throws InterruptedException {
     ClusterFacts all = observe.all(wanted);
     StoredFormat.refuseNewer(all);
+    if (wishes.backup().isEmpty()
+        && all.hosts().values().stream().anyMatch(host -> host.awaitsAdoption(wanted))) {
+      return new AdoptionChanges(hosts, observe.clock()).plan(wanted, all, source);
+    }
     Optional<Rebuild> rebuild =
         wishes.backup().map(backup -> Rebuild.of(readingSecretsOf(backup, wanted), all, backup));
     rebuild.ifPresent(from ->

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.hosts;
 
 import dev.mainstay.model.Profile;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -22,6 +23,11 @@ public final class ClusterIds {
     StringBuilder id = new StringBuilder(UUID.randomUUID().toString());
     id.setCharAt(VERSION_INDEX, VERSION);
     return id.toString();
+  }
+
+  /** The ID of an adopted cluster. It is the same in a resumed run, and implies no profile. */
+  public static String ofAdopted(String caDigest) {
+    return UUID.nameUUIDFromBytes(caDigest.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
   /** The profile that the cluster with this ID has unless its file selects one. */

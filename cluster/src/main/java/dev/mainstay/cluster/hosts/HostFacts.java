@@ -288,6 +288,16 @@ public record HostFacts(
     return stage.compareTo(Stage.JOINED) >= 0;
   }
 
+  /** Whether the host is a node of the cluster that {@code spec} adopts, and is not managed yet. */
+  public boolean awaitsAdoption(ClusterSpec spec) {
+    return identity.isEmpty()
+        && stage == Stage.EMPTY
+        && bindings.kubeconfigs().containsKey("kubelet")
+        && spec.adopt()
+            .filter(ca -> ca.equals(bindings.fingerprints().get("/etc/kubernetes/pki/ca.crt")))
+            .isPresent();
+  }
+
   public boolean isProvisioned() {
     return stage == Stage.PROVISIONED;
   }

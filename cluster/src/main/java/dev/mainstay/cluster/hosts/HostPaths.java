@@ -32,6 +32,9 @@ public final class HostPaths {
   /** The token with which a worker's kubelet replaces an expired client certificate. */
   public static final String RECOVERY_TOKEN = "/etc/kubernetes/pki/kubelet-recovery.token";
 
+  /** Tells the scripts on a node that Nodes are named without the domain. */
+  public static final String SHORT_NAMES = "/etc/mainstay/short-names";
+
   /** The settings of the virtual IP on a master. */
   public static final String VIRTUAL_IP_SETTINGS = "/etc/mainstay/virtual-ip.conf";
 
@@ -88,6 +91,7 @@ public final class HostPaths {
                   "/etc/systemd/system/mainstay-etcd-backup.service",
                   "/etc/systemd/system/mainstay-etcd-backup.timer",
                   RECOVERY_TOKEN,
+                  SHORT_NAMES,
                   "/etc/systemd/system/mainstay-proxy.service"),
               HostService.ALL.stream().flatMap(service -> service.paths().stream()))
           .toList();

@@ -68,7 +68,7 @@ public record HostsBlock(
     lines.add("127.0.0.1 " + spec.domain().endpointName());
     names.put(spec.domain().endpointName(), "127.0.0.1");
     for (NodeSpec node : spec.nodes()) {
-      String dnsName = spec.dnsName(node).value();
+      String dnsName = node.name().in(spec.domain());
       String address = kept.getOrDefault(node.name(), node.address().value());
       lines.add(address + " " + dnsName + " " + node.name());
       names.put(dnsName, address);

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.kubeadm;
 
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.components.ApiServerFlags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,16 +51,34 @@ public record ApiServerSettings(
     volumes = List.copyOf(volumes);
   }
 
-  /** A host directory that is mounted at the same path in the pod. */
-  public record Volume(String name, String path, boolean readOnly) {
+  /**
+   * A hostPath volume.
+   *
+   * @param type its {@code hostPath.type}; empty for any kind of file
+   */
+  public record Volume(
+      String name, String hostPath, String mountPath, boolean readOnly, String type) {
+    /** The prefix of the names of those that the cluster file lists. */
+    static final String LISTED = "mainstay-volume-";
+
+    /** A directory that is mounted at the same path in the pod. */
+    Volume(String name, String path, boolean readOnly) {
+      this(name, path, path, readOnly, "DirectoryOrCreate");
+    }
+
+    static Volume of(HostVolume listed) {
+      String name = LISTED + HostFile.sha256(listed.mountPath()).substring(0, 8);
+      return new Volume(name, listed.hostPath(), listed.mountPath(), listed.readOnly(), "");
+    }
+
     /** As kubeadm's extraVolumes have it. */
     Map<String, Object> forKubeadm() {
       Map<String, Object> volume = new LinkedHashMap<>();
       volume.put("name", name);
-      volume.put("hostPath", path);
-      volume.put("mountPath", path);
+      volume.put("hostPath", hostPath);
+      volume.put("mountPath", mountPath);
       volume.put("readOnly", readOnly);
-      volume.put("pathType", "DirectoryOrCreate");
+      volume.put("pathType", type);
       return volume;
     }
   }
@@ -79,7 +98,9 @@ public record ApiServerSettings(
       volumes.add(new Volume("mainstay-files", ApiServerFlags.FOLDER, true));
     }
     String log = flags.getOrDefault("audit-log-path", "-");
-    if (log.lastIndexOf('/') > 0) {
+    List<HostVolume> listed = spec.settings().apiServerVolumes();
+    listed.forEach(volume -> volumes.add(Volume.of(volume)));
+    if (log.lastIndexOf('/') > 0 && listed.stream().noneMatch(volume -> volume.contains(log))) {
       volumes.add(new Volume("mainstay-audit-log", log.substring(0, log.lastIndexOf('/')), false));
     }
     StringBuilder contents = new StringBuilder();
@@ -95,6 +116,14 @@ public record ApiServerSettings(
         .entrySet().stream()
             .map(file -> new HostFile(ApiServerFlags.path(file.getKey()), "600", file.getValue()))
             .toList();
+  }
+
+  /** The same for an API server that kubeadm alone has set up, which has no shutdown delay. */
+  public ApiServerSettings withShutdownDelay() {
+    Set<String> defaulted = new TreeSet<>(dropped);
+    defaulted.add("shutdown-delay-duration");
+    defaulted.removeAll(flags.keySet());
+    return new ApiServerSettings(flags, defaulted, volumes, digest);
   }
 
   /** The same with files of another digest. */

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 public final class KubeadmConfig {
   public static final String PATCHES = "/etc/mainstay/patches";
   public static final String DISCOVERY = "/etc/mainstay/kubeadm/discovery.conf";
+  static final String ETCD_PEERS = "https://0.0.0.0:2380";
   static final String CRI_SOCKET = "unix:///run/containerd/containerd.sock";
 
   /**
@@ -317,14 +318,11 @@ public final class KubeadmConfig {
             cluster.put(controller.key(), Map.of("extraArgs", arguments(new TreeMap<>(its)))));
 
     Map<String, String> etcdFlags = new TreeMap<>(spec.settings().etcd());
-    etcdFlags.put("listen-peer-urls", "https://0.0.0.0:2380");
-    etcdFlags.put("listen-client-urls", "https://0.0.0.0:2379");
+    etcdFlags.putAll(etcdUrls("$(NODE_NAME)"));
     if (spec.masters().getFirst().address().isIpv6()) {
       // where its health is asked for; kubeadm would take [::1]
       etcdFlags.putIfAbsent(EtcdMetricsUrls.FLAG, EtcdMetricsUrls.DEFAULT);
     }
-    etcdFlags.put("advertise-client-urls", "https://$(NODE_NAME):2379");
-    etcdFlags.put("initial-advertise-peer-urls", "https://$(NODE_NAME):2380");
     Map<String, Object> etcd = new LinkedHashMap<>();
     etcd.put("dataDir", "/var/lib/etcd");
     etcd.put("serverCertSANs", List.of(wildcard));
@@ -340,6 +338,19 @@ public final class KubeadmConfig {
     etcd.put("extraArgs", arguments(etcdFlags));
     cluster.put("etcd", Map.of("local", etcd));
     return cluster;
+  }
+
+  /** The flags with which etcd listens on every address, and is known as {@code name}. */
+  static Map<String, String> etcdUrls(String name) {
+    return Map.of(
+        "listen-peer-urls",
+        ETCD_PEERS,
+        "listen-client-urls",
+        "https://0.0.0.0:2379",
+        "advertise-client-urls",
+        "https://" + name + ":2379",
+        "initial-advertise-peer-urls",
+        "https://" + name + ":2380");
   }
 
   private static Map<String, Object> kubelet(ClusterSpec spec, HostTraits traits) {

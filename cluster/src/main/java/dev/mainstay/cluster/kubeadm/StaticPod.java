@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -57,6 +58,9 @@ public final class StaticPod {
           } else {
             annotations(pod).put(ApiServerSettings.ANNOTATION, settings.digest());
           }
+          map(pod, "spec").ifPresent(spec -> removeUnlisted(spec.get("volumes"), settings));
+          containers(pod)
+              .forEach(container -> removeUnlisted(container.get("volumeMounts"), settings));
           settings.volumes().forEach(volume -> mount(pod, volume));
           for (Map<String, Object> container : containers(pod)) {
             if (container.get("command") instanceof List<?> command) {
@@ -135,6 +139,30 @@ public final class StaticPod {
         Optional.of(flags.names()));
   }
 
+  /** Whether etcd listens only on its host's current address, as it does after plain kubeadm. */
+  public static boolean bindsEtcdToAddress(String text) {
+    return !text.contains("--listen-peer-urls=" + KubeadmConfig.ETCD_PEERS)
+        && text.contains("--listen-peer-urls=");
+  }
+
+  /** etcd's manifest with URLs that stay valid when the address changes; empty if it has them. */
+  public static Optional<String> etcdByName(String text, DnsName name) {
+    if (!bindsEtcdToAddress(text)) {
+      return Optional.empty();
+    }
+    ComponentFlags urls =
+        new ComponentFlags(KubeadmConfig.etcdUrls(name.value()), Set.of(), Map.of());
+    return amended(
+        text,
+        pod -> {
+          for (Map<String, Object> container : containers(pod)) {
+            if (container.get("command") instanceof List<?> command) {
+              container.put("command", urls.applyTo(command, Set.of()));
+            }
+          }
+        });
+  }
+
   /**
    * etcd's manifest with a cluster that exists: that of the first master would found an empty one
    * for nodes to obey, should its data ever be lost. Empty where {@code text} is so already, or is
@@ -211,17 +239,28 @@ public final class StaticPod {
         .orElse("");
   }
 
+  /** Removes the volumes or mounts that only an earlier cluster file listed. */
+  private static void removeUnlisted(@Nullable Object list, ApiServerSettings settings) {
+    if (list instanceof List<?> items) {
+      items.removeIf(item ->
+          item instanceof Map<?, ?> entry
+              && entry.get("name") instanceof String name
+              && name.startsWith(ApiServerSettings.Volume.LISTED)
+              && settings.volumes().stream().noneMatch(volume -> volume.name().equals(name)));
+    }
+  }
+
   /** Mounts {@code volume} as kubeadm does it. */
   private static void mount(Map<String, Object> pod, ApiServerSettings.Volume volume) {
     Map<String, Object> hostPath = new LinkedHashMap<>();
-    hostPath.put("path", volume.path());
-    hostPath.put("type", "DirectoryOrCreate");
+    hostPath.put("path", volume.hostPath());
+    hostPath.put("type", volume.type());
     Map<String, Object> its = new LinkedHashMap<>();
     its.put("name", volume.name());
     its.put("hostPath", hostPath);
     Map<String, Object> mount = new LinkedHashMap<>();
     mount.put("name", volume.name());
-    mount.put("mountPath", volume.path());
+    mount.put("mountPath", volume.mountPath());
     if (volume.readOnly()) {
       mount.put("readOnly", true);
     }

@@ -143,7 +143,7 @@ public final class ExpectedRemovals {
       ClusterSpec spec, ClusterFacts facts, ClusterApi api) {
     Map<NodeName, NodeSpec> known = new TreeMap<>();
     SshSpec ssh = spec.masters().getFirst().ssh().ofAnotherHost();
-    String suffix = "." + spec.domain().value();
+    String suffix = spec.nodeNames().suffix(spec.domain());
     Set<String> members = new HashSet<>();
     api.members().forEach(member -> members.add(member.name()));
     // newer blocks override older ones
@@ -157,14 +157,9 @@ public final class ExpectedRemovals {
             .forEach((name, address) ->
                 learn(known, name, address, members.contains(name + suffix), ssh)));
     for (ClusterApi.KubeNode node : api.nodes()) {
-      if (node.name().endsWith(suffix)) {
-        learn(
-            known,
-            node.name().substring(0, node.name().length() - suffix.length()),
-            node.internalIp(),
-            members.contains(node.name()),
-            ssh);
-      }
+      spec.nodeNameOf(node.name())
+          .ifPresent(name ->
+              learn(known, name.value(), node.internalIp(), members.contains(node.name()), ssh));
     }
     for (NodeSpec node : ClusterDescription.nodesIn(api.description(), ssh)) {
       NodeSpec seen = known.get(node.name());

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.components.EncryptionFile;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,11 @@ public final class LastingSettings {
   static List<String> otherwise(ClusterSpec spec, Map<String, String> manifests) {
     String apiserver = manifests.getOrDefault("kube-apiserver", "");
     return Stream.of(
+            otherwise(
+                "nodeNames",
+                spec.nodeNames().word(),
+                StaticPod.flag(manifests.getOrDefault("etcd", ""), "name")
+                    .map(name -> (name.contains(".") ? NodeNaming.FULL : NodeNaming.SHORT).word())),
             otherwise(
                 "network.pods",
                 spec.network().pods(),

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Controller;
@@ -55,8 +56,21 @@ public record NodeDrift(
   /** Kubeconfigs of a master that lead to its own apiserver; the others lead to the endpoint. */
   private static final Set<String> OWN = Set.of("kubelet", "controller-manager", "scheduler");
 
+  private static final Set<String> ADMINISTRATORS = Set.of("admin", "super-admin");
+
   private static final String FOUNDS =
       "the etcd manifest is missing --initial-cluster-state=existing";
+
+  private static final String ADOPTED =
+      "the static pods of this adopted master still depend on its IP address";
+
+  /**
+   * Whether {@code host} is an adopted master whose static pods are still those of plain kubeadm.
+   */
+  public static boolean awaitsFirstRestart(HostFacts host) {
+    return host.isProvisioned()
+        && StaticPod.bindsEtcdToAddress(host.bindings().manifests().getOrDefault("etcd", ""));
+  }
 
   /** What differs on {@code host}, which is a node already: joined or finished. */
   public static NodeDrift of(
@@ -93,6 +107,8 @@ public record NodeDrift(
         movedFrom(spec, node, host, api).map(from -> new Move(from, node.address().value()));
     List<HostFile> manifests = new ArrayList<>();
     Set<String> containers = new TreeSet<>(bindings.amending());
+    String etcd = bindings.manifests().getOrDefault("etcd", "");
+    boolean isAdopted = awaitsFirstRestart(host);
     if (node.isMaster()) {
       String apiserver = bindings.manifests().getOrDefault("kube-apiserver", "");
       ComponentSettings before =
@@ -102,7 +118,8 @@ public record NodeDrift(
       ApiServerSettings wanted = ApiServerSettings.of(spec, before.apiServer().keySet());
       ApiServerSettings settings =
           keepsFiles ? wanted.withFiles(StaticPod.filesOf(apiserver)) : wanted;
-      StaticPod.apiserver(apiserver, node.address(), settings)
+      StaticPod.apiserver(
+              apiserver, node.address(), isAdopted ? settings.withShutdownDelay() : settings)
           .ifPresent(text -> {
             boolean hasOtherFiles = !StaticPod.filesOf(apiserver).equals(settings.digest());
             if (hasOtherFiles) {
@@ -117,8 +134,8 @@ public record NodeDrift(
                       ? otherSettings("kube-apiserver", flags)
                       : hasOtherFiles
                           ? "a file that kube-apiserver reads has changed"
-                          : "the kube-apiserver manifest has an outdated address or outdated"
-                              + " probes");
+                          : "the kube-apiserver manifest has an outdated address, or outdated"
+                              + " probes or volumes");
             }
           });
       for (Controller controller : Controller.values()) {
@@ -132,10 +149,13 @@ public record NodeDrift(
               differs.add(otherSettings(component, StaticPod.changedFlags(manifest, text)));
             });
       }
-      String etcd = bindings.manifests().getOrDefault("etcd", "");
+      Optional<String> unbound = StaticPod.etcdByName(etcd, spec.dnsName(node));
       Optional<String> named =
           StaticPod.etcd(
-              etcd, spec.dnsName(node), ComponentFlags.ofEtcd(spec, before.etcd().keySet()));
+                  unbound.orElse(etcd),
+                  spec.dnsName(node),
+                  ComponentFlags.ofEtcd(spec, before.etcd().keySet()))
+              .or(() -> unbound);
       named.ifPresent(text -> {
         List<String> flags = StaticPod.changedFlags(etcd, text);
         differs.add(
@@ -166,6 +186,13 @@ public record NodeDrift(
         // it for two minutes before it starts etcd
         containers.add("kube-apiserver");
       }
+      if (isAdopted
+          && api.flatMap(ClusterApi::recorded)
+              .filter(recorded -> StoredSettings.of(recorded).equals(StoredSettings.of(spec)))
+              .isPresent()) {
+        differs.clear();
+        differs.add(ADOPTED);
+      }
       if (!bindings.amending().isEmpty()) {
         differs.add("an earlier run was interrupted");
       }
@@ -176,7 +203,7 @@ public record NodeDrift(
         containers,
         host.isProvisioned() ? astray(spec, node, bindings) : List.of(),
         differs,
-        move.isEmpty() && differs.equals(List.of(FOUNDS)),
+        move.isEmpty() && (differs.equals(List.of(FOUNDS)) || differs.equals(List.of(ADOPTED))),
         move.isEmpty() && bindings.amending().isEmpty() && !bindings.etcdSeesOtherHosts());
   }
 
@@ -221,7 +248,11 @@ public record NodeDrift(
           node.isMaster() && OWN.contains(kubeconfig.getKey())
               ? "https://127.0.0.1:6443"
               : "https://" + spec.endpoint();
-      if (!kubeconfig.getValue().equals(wanted)) {
+      // other files in that directory belong to the host's owner
+      boolean isOfKubeadm =
+          OWN.contains(kubeconfig.getKey())
+              || (node.isMaster() && ADMINISTRATORS.contains(kubeconfig.getKey()));
+      if (isOfKubeadm && !kubeconfig.getValue().equals(wanted)) {
         astray.add(kubeconfig.getKey());
       }
     }

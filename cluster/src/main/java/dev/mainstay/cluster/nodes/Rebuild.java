@@ -75,7 +75,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     refuseOtherCa(seen, backup);
     List<String> otherwise = new ArrayList<>(LastingSettings.otherwise(spec, backup.manifests()));
     StaticPod.flag(backup.manifests().getOrDefault("etcd", ""), "name")
-        .filter(name -> !name.endsWith("." + spec.domain()))
+        .filter(name -> name.contains(".") && !name.endsWith("." + spec.domain()))
         .ifPresent(name ->
             otherwise.add(
                 "domain: %s instead of %s"

@@ -73,6 +73,13 @@ public final class ResetCluster {
         continue;
       }
       host.get().identity().ifPresent(identity -> refuseOthers(spec, node, identity));
+      if (host.get().kubernetes().foreignNode().isPresent() && host.get().stage() == Stage.EMPTY) {
+        throw new Failure.Refused(
+            NodeError.RESET_WRONG_HOST,
+            node.label() + " is a node of a cluster that Mainstay does not manage",
+            "Nothing was changed. If the cluster was released or is only partly adopted, adopt it"
+                + " first, or run `kubeadm reset` on its nodes.");
+      }
       steps.add(
           new Step<>(
               "hosts/reset/" + node.name(),

@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Parses the responses of the Kubernetes API and etcd that {@code cluster.sh} prints. */
-final class ClusterAnswers {
+public final class ClusterAnswers {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** What they must have; how members are, dead ones do not tell. */
@@ -175,7 +175,8 @@ final class ClusterAnswers {
     }
   }
 
-  private static List<KubeNode> nodes(JsonNode list) {
+  /** The Nodes in a NodeList. */
+  public static List<KubeNode> nodes(JsonNode list) {
     List<KubeNode> nodes = new ArrayList<>();
     for (JsonNode node : list.path("items")) {
       boolean ready = isReady(node);

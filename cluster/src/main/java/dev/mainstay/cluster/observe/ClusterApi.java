@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -329,9 +330,9 @@ public record ClusterApi(
 
   /** Whether {@code master} is a member of its etcd, as far as names and who answers there say. */
   boolean hasMember(NodeName master) {
-    String start = master + ".";
-    return members.stream().anyMatch(member -> member.name().startsWith(start))
-        && strangers.stream().noneMatch(name -> name.startsWith(start));
+    Predicate<String> isMaster = name -> (name + ".").startsWith(master + ".");
+    return members.stream().map(Member::name).anyMatch(isMaster)
+        && strangers.stream().noneMatch(isMaster);
   }
 
   /** The cluster file that {@code description} contains; empty where it has none. */

@@ -245,6 +245,7 @@ public final class Observe {
     settings.nameserverFile().filter(file -> file.startsWith("/")).ifPresent(arguments::add);
     if (node.isMaster()) {
       arguments.addAll(ApiServerFlags.onHosts(spec.settings().apiServer()).values());
+      spec.settings().apiServerVolumes().forEach(volume -> arguments.add(volume.hostPath()));
     }
     spec.masters().stream()
         .filter(master -> !master.name().equals(node.name()))

@@ -73,6 +73,12 @@ public sealed interface Action {
   /** Actions that set up and remove the virtual IP. */
   non-sealed interface OfVirtualIp extends Action {}
 
+  /** Actions that adopt a kubeadm cluster. */
+  non-sealed interface OfAdoption extends Action {}
+
+  /** Actions that release a cluster. They never appear in a plan of {@code apply}. */
+  non-sealed interface OfRelease extends Action {}
+
   /** Actions that renew certificates. */
   non-sealed interface OfCertificates extends Action {}
 

@@ -98,6 +98,10 @@ public enum StepReason implements Reason {
   ENCRYPTION_DIFFERS,
   /** The user wants Secrets encrypted with a new key. */
   KEY_ROTATION_ASKED,
+  /** The node belongs to a kubeadm cluster that Mainstay does not manage yet. */
+  NODE_NOT_ADOPTED,
+  /** The user wants to run the cluster without Mainstay. */
+  RELEASE_ASKED,
   /** The user wants the host back. */
   RESET_ASKED
 }

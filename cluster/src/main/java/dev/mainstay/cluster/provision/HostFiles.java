@@ -21,6 +21,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.HostSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
+import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
@@ -125,6 +126,10 @@ public final class HostFiles {
     }
     if (spec.network().pods().of(true).isPresent()) {
       files.add(new HostFile(IPV6, "755", Scripts.onHost("provision/ipv6")));
+    }
+    if (spec.nodeNames() == NodeNaming.SHORT) {
+      files.add(
+          new HostFile(HostPaths.SHORT_NAMES, "644", "Nodes are named without the domain.\n"));
     }
     files.addAll(MtuFiles.of(spec.network()));
     files.add(proxyUnit());

@@ -305,7 +305,8 @@ public final class PlanHosts {
             spec,
             node,
             host,
-            HostFiles.of(spec, node, host, clusterId, Optional.of(pauseImage()), mode(node, host)),
+            HostFiles.of(
+                spec, node, host, clusterId, Optional.of(pauseImage(bundle)), mode(node, host)),
             block,
             generation);
     if (drift.isEmpty()) {
@@ -351,7 +352,8 @@ public final class PlanHosts {
     return node.equals(facts.founder(spec)) ? ProxyConfig.Mode.BOOTSTRAP : ProxyConfig.Mode.OTHERS;
   }
 
-  private String pauseImage() {
+  /** The reference of the image that pod sandboxes run. */
+  public static String pauseImage(Bundle bundle) {
     return bundle.manifest().artifacts().stream()
         .filter(artifact -> artifact.kind() == Kind.IMAGE && artifact.name().endsWith("/pause"))
         .map(Artifact::reference)

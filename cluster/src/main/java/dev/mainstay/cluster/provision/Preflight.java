@@ -15,7 +15,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import dev.mainstay.model.components.ApiServerFlags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,6 +56,7 @@ public final class Preflight {
       Set.of("/usr/local/bin", "/usr/local/lib", "/opt/cni/bin", "/var/lib/containerd");
   private static final List<Integer> MASTER_PORTS =
       List.of(6443, 7443, 7444, 7445, 2379, 2380, 2381, 10248, 10249, 10250, 10256, 10257, 10259);
+  private static final List<Integer> PROXY_PORTS = List.of(7443, 7444, 7445);
   private static final List<Integer> WORKER_PORTS = List.of(7443, 7445, 10248, 10249, 10250, 10256);
 
   private Preflight() {}
@@ -73,7 +73,9 @@ public final class Preflight {
       }
       String where = node.name() + " (" + node.address() + ")";
       HostFacts seen = host.get();
-      checkOwner(spec, node, seen, where, problems);
+      if (!seen.awaitsAdoption(spec)) {
+        checkOwner(spec, node, seen, where, problems);
+      }
       NodeSpec twin = machineIds.putIfAbsent(seen.machine().machineId(), node);
       if (twin != null) {
         problems.add(
@@ -119,7 +121,8 @@ public final class Preflight {
         checkNameservers(seen, isLeftOut(spec, seen, facts), where, ofMachine);
       }
       if (node.isMaster()) {
-        checkFilesOfApiServer(spec, seen, where, ofMachine);
+        ApiServerPaths.checkFiles(spec, seen, where, ofMachine);
+        ApiServerPaths.checkVolumes(spec, seen, where, ofMachine);
       }
       // a node that is there must not keep the others from being repaired
       ofMachine.forEach(problem -> problems.add(seen.isNode() ? problem.asWarning() : problem));
@@ -128,8 +131,14 @@ public final class Preflight {
       if (seen.stage() == Stage.EMPTY || node.ssh().name().isPresent()) {
         HostAddresses.checkAddress(node, seen, where, problems);
       }
-      if (seen.stage() == Stage.EMPTY) {
+      if (seen.awaitsAdoption(spec)) {
         checkRoom(node, seen, where, problems);
+        checkPorts(PROXY_PORTS, seen, where, problems);
+      } else if (seen.stage() == Stage.EMPTY) {
+        checkRoom(node, seen, where, problems);
+        if (seen.kubernetes().foreignNode().isEmpty()) {
+          checkPorts(node.isMaster() ? MASTER_PORTS : WORKER_PORTS, seen, where, problems);
+        }
         HostHazards.check(spec, seen, where, problems);
         if (seen.os().wantsReboot()) {
           problems.add(
@@ -192,8 +201,11 @@ public final class Preflight {
               ProvisionError.HOST_IN_OTHER_CLUSTER,
               where,
               "is a node of another running cluster" + (about.isEmpty() ? "" : " (" + about + ")"),
-              "Use a host that is not in a cluster. To reuse this host, drain and delete its node"
-                  + " in the other cluster, then stop Kubernetes on this host."));
+              Message.of(
+                  "Use a host that is not in a cluster. To reuse this host, drain and delete its"
+                      + " node in the other cluster, then stop Kubernetes on this host. To manage"
+                      + " that cluster with Mainstay instead, run %s.",
+                  mainstay("adopt ADDRESS"))));
     } else if (!seen.traces().conflictingWith(node).isEmpty()) {
       problems.add(
           Problem.error(
@@ -206,9 +218,12 @@ public final class Preflight {
                   + ": "
                   + String.join(
                       ", ", seen.traces().conflictingWith(node).stream().limit(3).toList()),
-              "If these files are no longer needed, run `kubeadm reset -f` on the host. If a tool"
-                  + " other than kubeadm created them, run its uninstaller instead. Then delete"
-                  + " what remains of these paths."));
+              Message.of(
+                  "If these files are no longer needed, run `kubeadm reset -f` on the host. If a"
+                      + " tool other than kubeadm created them, run its uninstaller instead. Then"
+                      + " delete what remains of these paths. To keep that cluster and manage it"
+                      + " with Mainstay, run %s.",
+                  mainstay("adopt ADDRESS"))));
     }
   }
 
@@ -332,24 +347,6 @@ public final class Preflight {
     }
   }
 
-  private static void checkFilesOfApiServer(
-      ClusterSpec spec, HostFacts seen, String where, List<Problem> problems) {
-    ApiServerFlags.onHosts(spec.settings().apiServer())
-        .forEach((flag, file) -> {
-          if (!seen.installed().files().containsKey(file)) {
-            problems.add(
-                Problem.error(
-                    ProvisionError.APISERVER_FILE_MISSING,
-                    where,
-                    "%s does not exist, but the kube-apiserver flag %s refers to it"
-                        .formatted(file, flag),
-                    "Put the file on every master. Alternatively, set the flag in the cluster file"
-                        + " to a file on the machine where you run Mainstay. Mainstay then copies"
-                        + " that file to the masters."));
-          }
-        });
-  }
-
   private static void checkNameservers(
       HostFacts seen, boolean isLeftOut, String where, List<Problem> problems) {
     Optional<String> own = seen.settings().loopbackNameserver();
@@ -459,11 +456,12 @@ public final class Preflight {
                     .formatted(mount.point())));
       }
     }
-    if (seen.kubernetes().foreignNode().isPresent()) {
-      return; // whoever has the ports is in use
-    }
+  }
+
+  private static void checkPorts(
+      List<Integer> ports, HostFacts seen, String where, List<Problem> problems) {
     boolean ourProxy = seen.installed().isActive("mainstay-proxy");
-    for (int port : node.isMaster() ? MASTER_PORTS : WORKER_PORTS) {
+    for (int port : ports) {
       String listener = seen.network().listeners().get(port);
       if (listener != null
           && !listener.equals(CheckPorts.LISTENER)

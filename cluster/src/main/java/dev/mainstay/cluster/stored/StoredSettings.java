@@ -5,6 +5,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.yaml.KubernetesYaml;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,6 +28,13 @@ public final class StoredSettings {
     settings
         .controllers()
         .forEach((controller, flags) -> controlPlane.put(controller.key(), new TreeMap<>(flags)));
+    if (!settings.apiServerVolumes().isEmpty()) {
+      controlPlane.put(
+          "apiServerVolumes",
+          settings.apiServerVolumes().stream()
+              .map(volume -> List.of(volume.hostPath(), volume.mountPath(), volume.readOnly()))
+              .toList());
+    }
     return new Stored(
         digest(controlPlane), digest(settings.kubelet()), digest(settings.kubeProxy()));
   }

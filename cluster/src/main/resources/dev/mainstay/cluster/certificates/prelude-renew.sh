@@ -72,9 +72,9 @@ leaf_of() { certificate_in "$1" | sed '/^-----END CERTIFICATE-----/q'; }
 # Prints what is wrong with the staged certificates $@, which are named as for renew_master. Each openssl process handles many
 # certificates, because it starts slowly.
 verify_staged() {
-  local work=$staged.verify name names=() file ca signed old new domain=''
+  local work=$staged.verify name names=() file ca signed old new own='' domain=''
   case " $* " in *' all '*) set -- "${kubeadm_certificates[@]}" "$@" ;; esac
-  case " $* " in *' apiserver-for-more-names '*) domain=$(own_name) ;; esac
+  case " $* " in *' apiserver-for-more-names '*) own=$(own_name) domain=$(cluster_domain) ;; esac
   rm -rf $work
   mkdir -p $work/{old,new}
   for name in "${@%-for-more-names}"; do
@@ -98,7 +98,7 @@ verify_staged() {
   new=$(identities $work/new "${names[@]}")
   [ -n "$old" ] || echo "openssl cannot read the certificates"
   # A name that is no longer in the cluster file may disappear when the API server certificate gets more names.
-  grep -vxF "$new" <<< "$old" | awk -v own="$domain" -v domain="${domain#*.}" '
+  grep -vxF "$new" <<< "$old" | awk -v own="$own" -v domain="$domain" '
     domain == "" || !/^apiserver DNS:/ || /DNS:(localhost$|kubernetes($|[.]default))/ || $2 == "DNS:" own || $2 == "DNS:api." domain || $2 == "DNS:*." domain {sub(/ /, " lost "); print}'
   grep -vxF "$old" <<< "$new" | sed '/ DNS:/d; s/ / gained /'
   rm -r $work

@@ -36,11 +36,14 @@ fi
 [ "$containers" = - ] || for container in $containers; do echo "$container" >> $amending; done
 # backwards: controllers give up their leases while the apiserver serves, and that ends well before its etcd does
 restarted=$(sort -ru $amending 2> /dev/null) || restarted=
+# Sets the state that this master's proxy reports to the other nodes: "drain", or "ready" for the result of its own checks.
+announce() { echo "set server ready/self state $1" | timeout 5 socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock > /dev/null 2>&1 || true; }
 # Stops kubelet and the containers that follow, and lays the files in folder $1 into their places. kubelet starts them again.
 swap() {
-  local from=$1 path container
+  local from=$1 path container drain=
   shift
   case " $* " in *' kube-apiserver '* | *' etcd '*) hand_over_virtual_ip ;; esac
+  [ "$was" != - ] || [ ${#others[@]} = 0 ] || [ -n "$(flag_of kube-apiserver shutdown-delay-duration)" ] || drain=yes
   trap 'rm -rf "$input" "$folder"; systemctl start kubelet.service' EXIT
   systemctl stop kubelet.service
   for path in "${paths[@]}"; do
@@ -52,7 +55,12 @@ swap() {
   done
   for container; do
     case $container in
-      kube-apiserver) static_containers kube-apiserver | xargs -r crictl stop -t "$grace" > /dev/null ;;
+      kube-apiserver)
+        # An adopted API server has no shutdown delay yet. Its proxy announces the shutdown instead, for as long as that delay would last.
+        if [ -n "$drain" ]; then announce drain && sleep 5; fi
+        static_containers kube-apiserver | xargs -r crictl stop -t "$grace" > /dev/null || { announce ready; exit 1; }
+        announce ready
+        ;;
       etcd)
         # etcd drops writes while it hands over: by now this master sends none
         if [ "$was" = - ] && [ ${#others[@]} -gt 0 ]; then yield_leadership; fi

@@ -190,8 +190,13 @@ hosts_around_known_block() {
   say hosts-file "$(head -n "$begin" /etc/hosts | base64 -w0) $sum $(tail -n "+$end" /etc/hosts | base64 -w0)"
 }
 hosts_around_known_block 2> /dev/null || content hosts-file /etc/hosts
-content node-json /etc/mainstay/node.json
-content stage /etc/mainstay/stage
+# A node that was released, or whose adoption has not finished, belongs to its owner.
+if [ -e $unmanaged ]; then
+  [ ! -e /etc/kubernetes/kubelet.conf ] || running=unmanaged
+else
+  content node-json /etc/mainstay/node.json
+  content stage /etc/mainstay/stage
+fi
 # few processes: on a host under load each start of one counts
 sha256sum "${paths[@]}" 2>/dev/null | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
@@ -237,7 +242,7 @@ ls /var/lib/mainstay/retired/*.yaml > /dev/null 2>&1 && say trace /var/lib/mains
 [ -e /var/lib/mainstay/etcd-restore/hold ] && say trace /var/lib/mainstay/etcd-restore/hold
 grep -qsE ' (stopped|swapped|started)$' /var/lib/mainstay/etcd-restore/state && say trace /var/lib/mainstay/etcd-restore/state
 # somebody's who is using it?
-[ -e /etc/mainstay/node.json ] || running=$(pgrep -lx 'kubelet|kube-apiserver|k3s(-server|-agent)?|rke2|k0s|kubelite' | head -n 1)
+[ -e /etc/mainstay/node.json ] || [ -e $unmanaged ] || running=$(pgrep -lx 'kubelet|kube-apiserver|k3s(-server|-agent)?|rke2|k0s|kubelite' | head -n 1)
 # that of Kubernetes' packages begins anew every ten seconds until kubeadm gives it a cluster
 if [[ ${running:-} = *kubelet ]] && [ ! -e /etc/kubernetes/kubelet.conf ]; then
   age=$(ps -o etimes= -p "${running%% *}" 2> /dev/null)

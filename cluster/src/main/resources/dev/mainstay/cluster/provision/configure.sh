@@ -28,6 +28,8 @@ keep_theirs() {
   cp -pL "$1" "$kept$1.mainstay-new"
   replace_file "$kept$1"
 }
+# The owner has reset a released node, which now joins as a new one.
+[ -e /etc/kubernetes/kubelet.conf ] || rm -f $unmanaged
 # before the first cluster of ours brings its own
 if [ ! -e /etc/mainstay/node.json ] && [ ! -e $cni_before ]; then
   theirs=$(find /etc/cni/net.d /opt/cni/bin -mindepth 1 -maxdepth 1 2> /dev/null |

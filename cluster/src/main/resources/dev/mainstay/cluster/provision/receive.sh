@@ -2,7 +2,7 @@
 # line, then those whose STATE is "send", one after the other, as take_artifact has them. Each is checked before it is used; what was
 # received whole stays if the rest never comes. $1: binaries-wait where the node's upgrade installs them. $2: share where other hosts
 # want them, too: what came over a slow line is kept for share.sh.
-# Needs: leftovers provision/artifacts step-lock
+# Needs: leftovers ownership provision/artifacts step-lock
 one_at_a_time
 mkdir -p "$store"
 rm -f "$store"/*.part
@@ -65,5 +65,6 @@ install_archives
 install_binaries "${tools%/*}/"
 if [ "${1:-}" != binaries-wait ]; then
   install_binaries /
-  restart_replaced
+  # During an adoption, containerd restarts later, together with its new configuration.
+  [ -e $unmanaged ] || restart_replaced
 fi

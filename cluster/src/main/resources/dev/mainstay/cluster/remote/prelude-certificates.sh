@@ -40,7 +40,10 @@ certificates_here() {
 }
 # Prints the certificate (DER in base64) that port $1 of this host presents. Prints nothing if there is none.
 served_on() {
-  timeout 3 openssl s_client -connect "127.0.0.1:$1" -servername kubernetes < /dev/null 2> /dev/null | first_certificate
+  local host=
+  # Until an adopted etcd has restarted, its peer port is open only at the host's address.
+  [ "$1" != 2380 ] || host=$(sed -n '/\/0\.0\.0\.0:/d; s|^ *- --listen-peer-urls=https://\([^,]*\):2380.*|\1|p' /etc/kubernetes/manifests/etcd.yaml 2> /dev/null) || true
+  timeout 3 openssl s_client -connect "${host:-127.0.0.1}:$1" -servername kubernetes < /dev/null 2> /dev/null | first_certificate
 }
 # Prints the first certificate (DER in base64) on standard input.
 first_certificate() { awk '/^-----END CERTIFICATE-----/ {exit} inside {printf "%s", $0} /^-----BEGIN CERTIFICATE-----/ {inside = 1}'; }

@@ -7,3 +7,5 @@ registry_mirrors() { grep -lsxF "$mark" /etc/containerd/certs.d/*/hosts.toml || 
 kept=/etc/mainstay/kept
 # The file that lists what the CNI directories contained before Mainstay, one path per line. It does not exist if they were empty.
 cni_before=/etc/mainstay/cni-before
+# This file exists from the start of an adoption until the node belongs to Mainstay, and again after the node is released.
+unmanaged=/etc/mainstay/unmanaged

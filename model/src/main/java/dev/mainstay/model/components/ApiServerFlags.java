@@ -1,6 +1,7 @@
 package dev.mainstay.model.components;
 
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import dev.mainstay.model.yaml.YamlFile;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -86,6 +88,7 @@ public final class ApiServerFlags {
   private final YamlFile yaml;
   private final Function<String, Path> path;
   private final boolean readsFiles;
+  private final List<HostVolume> volumes;
 
   /**
    * Reads nothing yet.
@@ -93,7 +96,9 @@ public final class ApiServerFlags {
    * @param path finds what a text in the cluster file names on this machine
    * @param readsFiles whether the cluster file lies on this machine; else the files it names do not
    */
-  public ApiServerFlags(YamlFile yaml, Function<String, Path> path, boolean readsFiles) {
+  public ApiServerFlags(
+      YamlFile yaml, Function<String, Path> path, boolean readsFiles, List<HostVolume> volumes) {
+    this.volumes = volumes;
     this.yaml = yaml;
     this.path = path;
     this.readsFiles = readsFiles;
@@ -102,6 +107,21 @@ public final class ApiServerFlags {
   /** Where a master has the file of {@code flag}. */
   public static String path(String flag) {
     return FOLDER + "/" + flag;
+  }
+
+  /** The flags whose file Mainstay can copy to the masters. */
+  public static Set<String> withFiles() {
+    return FILES.keySet();
+  }
+
+  /** Whether kubeadm creates the certificate or key {@code file} on every master. */
+  public static boolean isOfKubeadm(String file) {
+    return OF_KUBEADM.matcher(file).matches();
+  }
+
+  /** Whether kubeadm or Mainstay may mount a volume at {@code directory} in the API server. */
+  public static boolean isMountPoint(String directory) {
+    return MOUNTED.contains(directory + "/") || SEEN_TOO.contains(directory + "/");
   }
 
   /** Whether the file of {@code flag} holds no secrets, so that the cluster may keep a copy. */
@@ -115,7 +135,7 @@ public final class ApiServerFlags {
     flags.forEach((flag, file) -> {
       if (FILES.containsKey(flag)
           && MOUNTED.stream().anyMatch(file::startsWith)
-          && !OF_KUBEADM.matcher(file).matches()) {
+          && !isOfKubeadm(file)) {
         files.put(flag, file);
       }
     });
@@ -210,6 +230,7 @@ public final class ApiServerFlags {
       String further = named.group(2);
       boolean isNone = further.equals("null") || further.equals("~");
       if (!isNone
+          && volumes.stream().noneMatch(volume -> volume.contains(further))
           && Stream.of(MOUNTED, SEEN_TOO).flatMap(List::stream).noneMatch(further::startsWith)) {
         yaml.error(
             ClusterFileError.NESTED_FILE_REFERENCE,

@@ -84,6 +84,29 @@ public final class ClusterFileText {
         .dumpToString(key.isPresent() ? withJumpKey(top, key.get()) : top);
   }
 
+  /**
+   * The value of the top-level key {@code ssh} with which every host is reached as by {@code
+   * login}.
+   */
+  public static Map<String, Object> sshOf(SshSpec login) {
+    Map<String, Object> ssh = new LinkedHashMap<>();
+    if (!login.defaults().user()) {
+      ssh.put("user", login.user());
+    }
+    if (!login.defaults().port()) {
+      ssh.put("port", login.port());
+    }
+    login.key().ifPresent(path -> ssh.put("key", path.toString()));
+    login
+        .jump()
+        .ifPresent(host -> {
+          Map<String, Object> jump = Key.write(SshKeys.JUMP, host);
+          host.key().ifPresent(path -> jump.put("key", path.toString()));
+          ssh.put("jump", jump);
+        });
+    return ssh;
+  }
+
   /** A copy of {@code mapping} in which every {@code ssh.jump} uses {@code key}. */
   private static Map<Object, Object> withJumpKey(Map<?, ?> mapping, Path key) {
     Map<Object, Object> copy = new LinkedHashMap<>(mapping);

@@ -173,7 +173,26 @@ final class ClusterKeys {
           EndpointKeys.VIRTUAL_IP,
           NodeKeys.CLOUD_PROVIDER,
           PoolKeys.POOLS,
-          HostKeys.HOST);
+          HostKeys.HOST,
+          VolumeKeys.API_SERVER,
+          key(
+                  "nodeNames",
+                  Type.choice(List.of("full", "short")),
+                  "With `full`, the Kubernetes name of node `m1` is `m1.DOMAIN`. With `short`, it"
+                      + " is `m1`, as in most clusters that were created with kubeadm alone.")
+              .byDefault("full")
+              .example("nodeNames: short")
+              .onChange(IMMUTABLE)
+              .storedAs(spec -> spec.nodeNames().word()),
+          key(
+                  "adopt",
+                  Type.matching("`sha256:` and 64 hexadecimal digits", "^sha256:[0-9a-f]{64}$"),
+                  "Allows `mainstay apply` to [adopt](../tasks/adopt.md) the running kubeadm"
+                      + " cluster whose `/etc/kubernetes/pki/ca.crt` has this digest. `mainstay"
+                      + " adopt` writes the key.")
+              .example("adopt: sha256:" + "0123456789abcdef".repeat(4))
+              .onChange("You can remove the key once the cluster is adopted.")
+              .notStored());
 
   private ClusterKeys() {}
 }

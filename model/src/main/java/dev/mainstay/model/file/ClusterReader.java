@@ -24,6 +24,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NameResolver;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.Problem;
@@ -228,7 +229,14 @@ public final class ClusterReader {
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
     EndpointSpec endpoints = new EndpointReader(yaml, nodes, network, addons).read(entries);
     nodesReader.refuseLoopback(nodes);
-    domain.ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
+    NodeNaming naming =
+        entries.text("nodeNames").filter("short"::equals).isPresent()
+            ? NodeNaming.SHORT
+            : NodeNaming.FULL;
+    Optional<String> adopt = entries.text("adopt").map(text -> text.replace("sha256:", ""));
+    domain
+        .filter(_ -> naming == NodeNaming.FULL)
+        .ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
     if (name.isEmpty() || domain.isEmpty() || version.isEmpty() || !hasMaster) {
       return Optional.empty();
@@ -250,7 +258,9 @@ public final class ClusterReader {
             host,
             pools,
             endpoints,
-            cloud));
+            cloud,
+            naming,
+            adopt));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

@@ -38,7 +38,7 @@ final class ComponentKeys {
               """
               Flags of kube-apiserver, without the leading dashes.
 
-              If a flag takes a configuration file, specify a path on the machine that runs Mainstay. Mainstay copies that file to the masters and mounts it in the API server pod. You can also specify a file that is already on the masters, if it is in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`). A configuration file can refer to other files, for example in a `kubeConfigFile` field. Mainstay does not copy those other files, so put them in one of the mounted directories on every master.
+              If a flag takes a configuration file, specify a path on the machine that runs Mainstay. Mainstay copies that file to the masters and mounts it in the API server pod. You can also specify a file that is already on the masters, if it is in a directory that kubeadm mounts (`/etc/kubernetes/pki`, `/etc/ssl/certs`). A configuration file can refer to other files, for example in a `kubeConfigFile` field. Mainstay does not copy those other files, so put them in one of the mounted directories on every master, or mount them with `apiServerVolumes`.
 
               To set up OIDC, use the flags `oidc-issuer-url`, `oidc-client-id`, `oidc-username-claim`, `oidc-groups-claim` and `oidc-ca-file`. The masters must be able to reach the issuer without a proxy.\
               """)

@@ -3,6 +3,7 @@ package dev.mainstay.model.file;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Controller;
+import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.References;
 import dev.mainstay.model.components.ApiServerFlags;
@@ -59,11 +60,12 @@ final class SettingsReader {
                         Component.KUBELET, componentYaml, version, managed.kubelet())
                     .read(value))
             .orElse(Map.of());
+    List<HostVolume> volumes = VolumeKeys.read(yaml, entries);
     ApiServerFlags.Flags apiServer =
         entries
             .get("apiServer")
             .map(value ->
-                new ApiServerFlags(yaml, references::file, isOnDisk)
+                new ApiServerFlags(yaml, references::file, isOnDisk, volumes)
                     .read(value, managed.apiServer()))
             .orElse(new ApiServerFlags.Flags(Map.of(), Map.of()));
     Map<String, Object> kubeProxy =
@@ -87,7 +89,8 @@ final class SettingsReader {
         kubeProxy,
         new ContainerdReader(yaml, new Fields(yaml, references, isOnDisk)).read(entries),
         etcd,
-        controllers);
+        controllers,
+        volumes);
   }
 
   private Map<String, Object> kubeProxy(Value value, Optional<KubernetesVersion> version) {

@@ -1,0 +1,30 @@
+package dev.mainstay.cluster.adopt;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.NodeSpec;
+import java.util.List;
+
+/** The actions that only an adoption needs. */
+sealed interface AdoptAction extends Action.OfAdoption {
+  /** Copies the cluster's configuration on a node, and the files at {@code paths}. */
+  record BackUp(NodeSpec node, List<String> paths) implements AdoptAction {}
+
+  /** Waits for the API server of a master whose certificates had expired. */
+  record AwaitApi(NodeSpec node) implements AdoptAction {}
+
+  /**
+   * Writes the drop-ins with the owner's settings. They may contain passwords, so no diff shows
+   * them.
+   */
+  record KeepSettings(NodeSpec node, List<HostFile> files) implements AdoptAction {}
+
+  /** Verifies containerd, the kubelet and the local proxy. */
+  record CheckHost(NodeSpec node) implements AdoptAction {}
+
+  /** Changes the endpoint in the cluster's ConfigMaps, and stores the cluster file. */
+  record SetEndpoint(NodeSpec master, String storedConfiguration) implements AdoptAction {}
+
+  /** Points a node's kubeconfigs to the new endpoint, and marks the node as managed. */
+  record Finish(NodeSpec node) implements AdoptAction {}
+}

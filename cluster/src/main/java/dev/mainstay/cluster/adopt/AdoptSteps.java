@@ -1,0 +1,95 @@
+package dev.mainstay.cluster.adopt;
+
+import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.nodes.NodeSteps;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.Stdin;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Runs the steps that only an adoption needs. */
+public final class AdoptSteps {
+  private static final Duration DEADLINE = Duration.ofMinutes(20);
+
+  private final ClusterSpec spec;
+  private final ClusterFacts facts;
+  private final RemoteScripts remote;
+  private final NodeSteps nodes;
+
+  public AdoptSteps(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote, NodeSteps nodes) {
+    this.spec = spec;
+    this.facts = facts;
+    this.remote = remote;
+    this.nodes = nodes;
+  }
+
+  /** Runs {@code action}, which always counts as a change. */
+  public boolean run(Action.OfAdoption action, Progress progress) throws InterruptedException {
+    List<String> endpoint = List.of("https://" + spec.endpoint());
+    switch ((AdoptAction) action) {
+      case AdoptAction.BackUp(NodeSpec node, List<String> paths) ->
+          script(node, "copying the original files", "adopt/back-up", paths);
+      case AdoptAction.AwaitApi(NodeSpec node) ->
+          script(node, "waiting for the API server", "adopt/await-api", List.of());
+      case AdoptAction.KeepSettings(NodeSpec node, List<HostFile> files) ->
+          remote.feed(
+              node,
+              "writing the drop-ins",
+              "adopt/keep-settings",
+              Secret.of(files.stream().map(HostFile::line).collect(Collectors.joining())),
+              List.of(),
+              DEADLINE);
+      case AdoptAction.CheckHost(NodeSpec node) ->
+          script(node, "verifying the node", "adopt/check-host", endpoint);
+      case AdoptAction.SetEndpoint(NodeSpec master, String stored) -> {
+        remote.feed(
+            master,
+            "changing the cluster's endpoint",
+            "adopt/set-endpoint",
+            Secret.of(KubeadmConfig.ofKubelet(spec, master, NodeSteps.traits(facts))),
+            endpoint,
+            DEADLINE);
+        remote.feed(
+            master,
+            "storing the configuration",
+            "addons/apply-manifest",
+            Secret.of(stored),
+            List.of(),
+            DEADLINE);
+      }
+      case AdoptAction.Finish(NodeSpec node) -> finish(node, progress);
+    }
+    return true;
+  }
+
+  private void finish(NodeSpec node, Progress progress) throws InterruptedException {
+    if (node.isMaster()) {
+      nodes.run(new NodeAction.FinishMaster(node), progress);
+    } else {
+      nodes.run(new NodeAction.PointKubelet(node), progress);
+      script(node, "checking the kubelet", "nodes/joined-worker", List.of(node.address().value()));
+    }
+    remote.feed(
+        node,
+        "marking the node as managed",
+        "adopt/finish",
+        Secret.of(KubeletSettings.file(spec, node.name()).content()),
+        List.of(),
+        DEADLINE);
+  }
+
+  private void script(NodeSpec node, String doing, String script, List<String> arguments)
+      throws InterruptedException {
+    remote.run(node, doing, script, arguments, Stdin.EMPTY, DEADLINE);
+  }
+}
