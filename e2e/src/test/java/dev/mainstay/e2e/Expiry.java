@@ -9,6 +9,11 @@ final class Expiry {
 
   /** Gives a kubelet an expired client certificate and restarts it, as after a reboot. */
   static void ofKubelet(Cluster cluster, String node) {
+    ofKubelet(cluster, node, node + "." + SharedCluster.DOMAIN);
+  }
+
+  /** The same in any cluster. */
+  static void ofKubelet(Cluster cluster, String node, String kubernetesName) {
     String pair =
         cluster.on(
             "m1",
@@ -19,13 +24,13 @@ final class Expiry {
             kubernetesVersion: v1.36.3
             controlPlaneEndpoint: api.shared.internal:7443
             END
-            config=$(kubeadm kubeconfig user --config /root/user.yaml --client-name system:node:%s.shared.internal \\
+            config=$(kubeadm kubeconfig user --config /root/user.yaml --client-name system:node:%s \\
               --org system:nodes --validity-period 1s)
             for part in client-certificate-data client-key-data; do
               printf '%%s\\n' "$config" | sed -n "s/^ *$part: //p" | base64 -d
             done
             """
-                .formatted(node));
+                .formatted(kubernetesName));
     cluster.on(
         node,
         """

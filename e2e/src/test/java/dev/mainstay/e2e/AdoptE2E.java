@@ -1,0 +1,205 @@
+package dev.mainstay.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.playground.HostOptions;
+import dev.mainstay.playground.PlaygroundProgress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * One master without a controlPlaneEndpoint is adopted, grows to three, and is then an ordinary
+ * cluster.
+ */
+// Joining masters needs the CPUs that the parallel checks use at the start of a run.
+@Order(SharedCluster.ORDER + 10)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class AdoptE2E {
+  private static final Cluster CLUSTER = new Cluster("adopted", Program.here());
+  private static final PlainCluster PLAIN = new PlainCluster(CLUSTER, "adopted");
+  private static final String FILES =
+      "find /etc /opt /usr/local /var/lib/mainstay -type f -printf '%p %s %T@\\n' 2> /dev/null |"
+          + " sort";
+
+  @BeforeAll
+  static void createCluster() {
+    CLUSTER.down();
+    CLUSTER.playground.up(
+        PreparedHost.SPEC
+            .withWorkers(1)
+            .with(new NodeName("m1"), HostOptions.DEFAULT)
+            .with(new NodeName("w1"), HostOptions.DEFAULT),
+        PlaygroundProgress.SILENT);
+    PLAIN.create(
+        Map.of(
+            "CLUSTER",
+            "apiServer: {certSANs: [k8s.example.com], extraArgs: [{name: event-ttl, value: 2h}]}",
+            "KUBELET",
+            "maxPods: 77"),
+        "m1",
+        "w1");
+    CLUSTER.kubectl("label node w1 team=blue");
+  }
+
+  @AfterAll
+  static void removeHosts() {
+    CLUSTER.down();
+  }
+
+  @Test
+  @Order(1)
+  void describesTheClusterWithoutChangingIt() throws IOException {
+    Result unadopted = CLUSTER.mainstay("apply", "--yes");
+    assertThat(unadopted.exit()).as(unadopted.toString()).isEqualTo(5);
+    assertThat(unadopted.err()).contains("adopt ADDRESS");
+    String before = CLUSTER.on("m1", FILES);
+
+    assertThat(PLAIN.adopt("m1")).contains("1 master and 1 worker", "They join first.");
+
+    assertThat(PLAIN.file())
+        .content()
+        .contains(
+            "nodeNames: short",
+            "event-ttl: 2h",
+            "maxPods: 77",
+            "team: blue",
+            "k8s.example.com",
+            "plugin: none");
+    assertThat(CLUSTER.on("m1", FILES)).isEqualTo(before);
+  }
+
+  @Test
+  @Order(2)
+  void growsToThreeMastersAlthoughTheFirstRunIsKilled() throws IOException {
+    PLAIN.addMaster("m2");
+    PLAIN.addMaster("m3");
+    assertThat(CLUSTER.killWhen("adopt/nodes/m1")).isTrue();
+    String apiServer = CLUSTER.on("m1", "pgrep -x kube-apiserver");
+    CLUSTER.succeeds("apply", "--yes", "--only", "adopt");
+    assertThat(CLUSTER.on("m1", "pgrep -x kube-apiserver")).isEqualTo(apiServer);
+
+    CLUSTER.applyTwice();
+
+    // the first master restarted only in the last plan, after the joins
+    assertThat(CLUSTER.journalOfLastRun())
+        .contains("masters/amend/m1")
+        .doesNotContain("masters/join");
+    PLAIN.isUndisturbed();
+    assertThat(PLAIN.nodesByOldKubeconfig()).containsExactly("m1", "m2", "m3", "w1");
+    assertThat(CLUSTER.isHealthy().path("etcd").path("canLose").asInt()).isEqualTo(1);
+    hasTheOwnersSettings();
+    assertThat(
+            CLUSTER.on(
+                "m1",
+                "cd /var/lib/mainstay/backup; ls etcd-before-adoption-*/before.db; cat"
+                    + " before-adoption/etc/kubernetes/admin.conf | grep server:"))
+        .contains("before.db", PLAIN.address("m1") + ":6443");
+  }
+
+  private static void hasTheOwnersSettings() {
+    for (String master : SharedCluster.MASTERS) {
+      assertThat(CLUSTER.on(master, "pgrep -ax kube-apiserver")).contains("--event-ttl=2h");
+      assertThat(
+              CLUSTER.on(
+                  master,
+                  "openssl s_client -connect 127.0.0.1:6443 < /dev/null | openssl x509 -noout -ext"
+                      + " subjectAltName"))
+          .contains("k8s.example.com");
+    }
+    assertThat(CLUSTER.kubectl("get nodes -o jsonpath='{.items[*].status.capacity.pods}'"))
+        .isEqualTo("77 77 77 77");
+  }
+
+  @Test
+  @Tag("long")
+  @Order(3)
+  void movesToNewAddresses() {
+    CLUSTER.kubectl("delete pod client server");
+    Map<NodeName, Address> addresses = new HashMap<>();
+    CLUSTER
+        .playground
+        .hosts()
+        .forEach(host ->
+            addresses.put(
+                host.name(),
+                new Address(host.address().value().replaceFirst("\\.(\\d+)$", ".1$1"))));
+    CLUSTER.playground.move(addresses, true);
+    CLUSTER.applyTwice();
+    try (EchoPods pods = new EchoPods(CLUSTER::kubectl)) {
+      pods.reachEachOther(4);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  @Order(4)
+  void renewsCertificatesAndRestoresABackup(@TempDir Path directory) {
+    String served =
+        "openssl s_client -connect 127.0.0.1:6443 < /dev/null | openssl x509 -noout -serial";
+    String before = CLUSTER.on("m1", served);
+    CLUSTER.succeeds("certs", "renew", "--all", "--yes");
+    assertThat(CLUSTER.on("m1", served)).isNotEqualTo(before);
+
+    String backup = directory.resolve("backup.db").toString();
+    CLUSTER.succeeds("etcd", "backup", "--out", backup);
+    CLUSTER.kubectl("delete service server");
+    CLUSTER.succeeds("etcd", "restore", backup, "--yes");
+    assertThat(CLUSTER.kubectl("get services -o name")).contains("service/server");
+  }
+
+  @Test
+  @Tag("long")
+  @Order(5)
+  void upgrades() throws IOException {
+    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
+    CLUSTER.applyTwice();
+    assertThat(CLUSTER.kubectl("get nodes --no-headers").lines())
+        .hasSize(4)
+        .allMatch(line -> line.endsWith(UpgradeE2E.NEXT));
+    hasTheOwnersSettings();
+  }
+
+  @Test
+  @Tag("long")
+  @Order(6)
+  void replacesItsLostFirstMaster() throws IOException {
+    String before = PLAIN.address("m1");
+    CLUSTER.anotherMachine("m1");
+    PLAIN.edit("m1: " + before, "m1: " + PLAIN.address("m1"));
+    CLUSTER.succeeds("apply", "--yes", "--replace", "m1", "--accept-new-host-keys");
+    CLUSTER.applyChangesNothing();
+    hasTheOwnersSettings();
+  }
+
+  @Test
+  @Order(7)
+  void keepsRunningAfterItIsReleased() {
+    String processes = "pgrep -x 'kubelet|containerd|etcd|kube-apiserver'";
+    String before = CLUSTER.on("m1", processes);
+
+    CLUSTER.succeeds("release", "--yes");
+
+    assertThat(CLUSTER.on("m1", processes)).isEqualTo(before);
+    assertThat(CLUSTER.on("m1", "systemctl list-timers --all")).doesNotContain("mainstay");
+    assertThat(CLUSTER.kubectl("-n kube-system get configmaps")).doesNotContain("mainstay");
+    assertThat(
+            CLUSTER.on("w1", "kubectl --kubeconfig /etc/kubernetes/kubelet.conf get --raw /readyz"))
+        .isEqualTo("ok");
+    Cluster.changedNothing(CLUSTER.mainstay("release", "--yes", "-o", "json"));
+    assertThat(CLUSTER.mainstay("reset", "--yes").exit()).isEqualTo(6);
+  }
+}
