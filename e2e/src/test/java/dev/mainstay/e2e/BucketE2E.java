@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +24,35 @@ final class BucketE2E {
   private static final String BACKUP = "/etc/mainstay/etcd-backup.sh";
 
   @Test
-  void mastersUploadBackupsThatCanBeRestoredByName(@TempDir Path directory) throws Exception {
+  void mastersUploadBackupsThatPassATestRestore(@TempDir Path directory) throws Exception {
+    withUploadedBackup(
+        directory,
+        (name, identity) ->
+            assertThat(CLUSTER.succeeds("etcd", "verify", name, "--identity", identity).out())
+                .contains("a test restore on"));
+  }
+
+  @Test
+  @Tag("long")
+  void theClusterIsRestoredFromTheBucketByName(@TempDir Path directory) throws Exception {
+    CLUSTER.kubectl("create configmap before-the-backup");
+    withUploadedBackup(
+        directory,
+        (name, identity) -> {
+          CLUSTER.kubectl("create configmap after-the-backup");
+          CLUSTER.succeeds("etcd", "restore", name, "--identity", identity, "--yes");
+        });
+    assertThat(CLUSTER.kubectl("get configmaps"))
+        .contains("before-the-backup")
+        .doesNotContain("after-the-backup");
+    CLUSTER.kubectl("delete configmap before-the-backup");
+  }
+
+  /**
+   * {@code use} gets the name of a backup in the bucket, and the path of the key that decrypts it.
+   */
+  private static void withUploadedBackup(Path directory, BiConsumer<String, String> use)
+      throws Exception {
     Path file = CLUSTER.playground.clusterFile();
     String original = Files.readString(file);
     try (BackupBucket bucket = new BackupBucket(CLUSTER, directory)) {
@@ -35,14 +65,8 @@ final class BucketE2E {
           .contains(EtcdE2E.RECIPIENT)
           .doesNotContain(S3Server.SECRET_KEY, S3Server.ACCESS_KEY);
 
-      CLUSTER.kubectl("create configmap before-the-backup");
       CLUSTER.on("m2", "systemctl start mainstay-etcd-backup.service");
-      CLUSTER.kubectl("create configmap after-the-backup");
-      restoresFromTheBucket(bucket);
-      assertThat(CLUSTER.kubectl("get configmaps"))
-          .contains("before-the-backup")
-          .doesNotContain("after-the-backup");
-      CLUSTER.kubectl("delete configmap before-the-backup");
+      use.accept(nameInBucket(bucket), bucket.identity.toString());
 
       bucket.stop();
       reportsTheOutage();
@@ -67,7 +91,7 @@ final class BucketE2E {
     Files.writeString(bucket.secretKey, S3Server.SECRET_KEY);
   }
 
-  private static void restoresFromTheBucket(BackupBucket bucket) {
+  private static String nameInBucket(BackupBucket bucket) {
     String identity = bucket.identity.toString();
     List<JsonNode> backups =
         CLUSTER
@@ -85,10 +109,7 @@ final class BucketE2E {
     assertThat(verified.exit()).as(verified.toString()).isZero();
     assertThat(verified.out()).contains("CA keys are included");
 
-    String name =
-        CLUSTER.look("etcd", "backups").out().replaceFirst("(?s).*?Z +bucket +(\\S+).*", "$1");
-    Result restored = CLUSTER.mainstay("etcd", "restore", name, "--identity", identity, "--yes");
-    assertThat(restored.exit()).as(restored.toString()).isZero();
+    return CLUSTER.look("etcd", "backups").out().replaceFirst("(?s).*?Z +bucket +(\\S+).*", "$1");
   }
 
   private static void reportsTheOutage() {

@@ -218,6 +218,7 @@ final class EtcdE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(5)
   void mastersBackUpThemselvesAndApplyRepairsTheirTimer() throws IOException {
     CLUSTER.on("m2", "systemctl start " + SERVICE);

@@ -203,6 +203,7 @@ final class GrowE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(4)
   void ctrlCStopsAfterTheRunningStepAndSaysHowToGoOn() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
@@ -229,6 +230,7 @@ final class GrowE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(5)
   void oneMasterGrowsToThreeByTwoLinesInTheFile() {
     CLUSTER.applyTwice();

@@ -8,6 +8,7 @@ import dev.mainstay.playground.PlaygroundProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -61,8 +62,21 @@ final class HardenedStartE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(3)
+  void theOldCaIsNoLongerTrustedAfterARotation() {
+    CLUSTER.on("m1", "cp /etc/kubernetes/admin.conf /run/old.conf");
+
+    CLUSTER.succeeds("certs", "rotate-ca", "--yes");
+
+    assertThat(CLUSTER.tryOn("m1", "kubectl --kubeconfig /run/old.conf get nodes").stderr())
+        .containsAnyOf("Unauthorized", "provide credentials");
+    CLUSTER.isHealthy(Duration.ofMinutes(2));
+    new Secrets(CLUSTER).isReadable("first", List.of("m1"));
+  }
+
+  @Test
+  @Tag("long")
+  @Order(4)
   void aMasterThatJoinsIsHardenedAndHasTheKey() throws IOException {
     NodeName second = new NodeName("m2");
     CLUSTER.playground.add(Role.MASTER, second, PreparedHost.OPTIONS);

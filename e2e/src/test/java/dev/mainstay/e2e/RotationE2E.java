@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Rotates the CAs under the load of a client that trusts only the first CA. */
+@Tag("long")
 @Order(SharedCluster.ORDER + 4)
 @ExtendWith(SharedCluster.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -110,7 +111,6 @@ final class RotationE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(2)
   void aPausedRotationCanBeRolledBack() throws IOException {
     List<String> before = authorities();
@@ -125,7 +125,6 @@ final class RotationE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(3)
   void aKilledRotationWithTheServiceAccountKeyResumesAndNodesJoinAfterIt() throws IOException {
     List<String> before = authorities();
