@@ -28,12 +28,17 @@ end_component() {
 # Points this master's kubelet, controller manager and scheduler to its own API server. Those that used another address are restarted, and
 # their names are added to $changed.
 use_own_apiserver() {
-  local component file
+  local component file pending
   for component in kubelet controller-manager scheduler; do
-    file=/etc/kubernetes/$component.conf
-    ! grep -qsxE ' *server: https://127\.0\.0\.1:6443' $file || continue
-    point_kubeconfig $file https://127.0.0.1:6443
+    file=/etc/kubernetes/$component.conf pending=/run/mainstay/$component.restart-pending
+    if ! grep -qsxE ' *server: https://127\.0\.0\.1:6443' $file; then
+      # If this script fails before the restart, the next one can no longer tell from the kubeconfig.
+      touch $pending
+      point_kubeconfig $file https://127.0.0.1:6443
+    fi
+    [ -e $pending ] || continue
     if [ $component = kubelet ]; then systemctl try-restart kubelet.service; else end_component kube-$component; fi
+    rm $pending
     changed="${changed:-} $component"
   done
 }

@@ -293,6 +293,25 @@ final class NodeScriptsIT extends ScriptSandbox {
   }
 
   @Test
+  void aRetryRestartsTheComponentWhoseKubeconfigWasAlreadyChanged() throws Exception {
+    Result result =
+        sandbox(
+            ETCD_MEMBERS
+                + """
+                printf '#!/bin/sh\\necho ok\\n' > /usr/local/bin/kubectl
+                for name in kubelet controller-manager scheduler; do
+                  echo '    server: https://10.77.0.11:6443' > /etc/kubernetes/$name.conf
+                done
+                mv /usr/local/bin/crictl /run/crictl
+                %1$s m1.demo.internal https://api.demo.internal:7443; echo "exit $?"
+                mv /run/crictl /usr/local/bin/crictl
+                %1$s m1.demo.internal https://api.demo.internal:7443; grep -c 'crictl stop' /run/calls
+                """
+                    .formatted(script("nodes/normalise-master")));
+    assertThat(result.out()).isEqualTo("exit 1\n peer-url controller-manager scheduler\n2\n");
+  }
+
+  @Test
   void releasesTheLeaseOfARestartedControllerManager() throws Exception {
     Result result =
         sandbox(
