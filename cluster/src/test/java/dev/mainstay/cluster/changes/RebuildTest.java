@@ -9,6 +9,7 @@ import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.nodes.NodeAction;
 import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rebuilding a cluster from a backup after all masters are lost. */
 final class RebuildTest extends PlannerCase {
@@ -75,6 +78,33 @@ final class RebuildTest extends PlannerCase {
     assertThat(Rebuild.of(SPEC, seen(hosts), backup).backup()).isSameAs(backup);
     worker.fingerprints.put("/etc/kubernetes/pki/ca.crt", HostFile.sha256("a rotated CA\n"));
     refuses("w1 trusts a different CA", SPEC, backup, hosts);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "m1.old.example, m1.old.example, domain: demo.internal instead of old.example",
+    "m1, m1.old.example, domain: demo.internal instead of old.example",
+    "m1, m1.demo.internal, nodeNames: full instead of short"
+  })
+  void nodesKeepTheNamesThatTheyHaveInTheBackup(
+      String member, String dnsName, String difference, @TempDir Path directory)
+      throws IOException {
+    HostFile etcd =
+        new HostFile(
+            StaticPod.path("etcd"),
+            "600",
+            """
+            spec: {containers: [{command: [etcd, --name=%s]}]}
+            metadata: {annotations: {kubeadm.kubernetes.io/etcd.advertise-client-urls: 'https://%s:2379'}}
+            """
+                .formatted(member, dnsName));
+    refuses(
+        difference,
+        SPEC,
+        ClusterBackups.in(directory, "10.96.0.0/12", etcd),
+        host("m1"),
+        host("m2"),
+        host("m3"));
   }
 
   @Test

@@ -9,20 +9,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Backups that include the keys of their cluster. */
 public final class ClusterBackups {
   private ClusterBackups() {}
 
   /** One of the cluster {@code demo} in {@code folder}, with {@code services} as their network. */
-  public static ClusterBackup in(Path folder, String services) throws IOException {
-    Path file = write(folder, services);
+  public static ClusterBackup in(Path folder, String services, HostFile... more)
+      throws IOException {
+    Path file = write(folder, services, more);
     return ClusterBackup.open(
         file,
         Optional.of(Files.writeString(folder.resolve("identity"), AgeEncryptionTest.IDENTITY)));
   }
 
-  static Path write(Path folder, String services) throws IOException {
+  static Path write(Path folder, String services, HostFile... more) throws IOException {
     byte[] snapshot = BackupFileTest.snapshot(1000);
     Path file = folder.resolve("demo.db.age");
     seal(file, snapshot);
@@ -36,7 +39,8 @@ public final class ClusterBackups {
                 + new HostFile("/etc/kubernetes/pki/ca.key", "600", "the key\n").line()
                 + new HostFile(
                         "/etc/kubernetes/manifests/kube-apiserver.yaml", "600", manifest(services))
-                    .line())
+                    .line()
+                + Stream.of(more).map(HostFile::line).collect(Collectors.joining()))
             .getBytes(StandardCharsets.US_ASCII));
     return file;
   }
