@@ -306,10 +306,7 @@ public final class PlanChanges {
     if (problems.stream().noneMatch(Problem::isError)) {
       problems.addAll(new CheckPorts(hosts).check(spec, facts));
     }
-    List<Problem> errors = problems.stream().filter(Problem::isError).toList();
-    if (!errors.isEmpty()) {
-      throw preflightFailed(errors);
-    }
+    requireNoErrors(problems);
     RegistryCredentials.requireAll(spec, System.getenv());
     AddonSupply addons = source.addons();
     Bundle kubernetes = source.forAll(spec.kubernetes(), facts.hosts().values());
@@ -351,10 +348,7 @@ public final class PlanChanges {
     }
     int further =
         UpgradePath.after(spec.kubernetes(), wanted.kubernetes(), Bundle.versions()).size();
-    List<Problem> full = UpgradePath.lackingRoom(spec, facts, bundle, further);
-    if (!full.isEmpty()) {
-      throw preflightFailed(full);
-    }
+    requireNoErrors(UpgradePath.lackingRoom(spec, facts, bundle, further));
     warnings.addAll(found.notes());
     StoredFormat.problem(facts).ifPresent(warnings::add);
     MissingNetwork.problem(spec, facts).map(Problem::asWarning).ifPresent(warnings::add);
@@ -486,11 +480,15 @@ public final class PlanChanges {
     return silent;
   }
 
-  static Failure preflightFailed(List<Problem> errors) {
-    return new Failure.PreflightFailed(
-        ChangeError.PREFLIGHT_FAILED,
-        Message.of("some hosts failed the preflight checks\n%s", ProblemSummary.report(errors)),
-        "Nothing was changed. Fix these problems, then run the same command again.",
-        errors);
+  /** Throws {@link Failure.PreflightFailed} if any of {@code problems} is an error. */
+  static void requireNoErrors(List<Problem> problems) {
+    List<Problem> errors = problems.stream().filter(Problem::isError).toList();
+    if (!errors.isEmpty()) {
+      throw new Failure.PreflightFailed(
+          ChangeError.PREFLIGHT_FAILED,
+          Message.of("some hosts failed the preflight checks\n%s", ProblemSummary.report(errors)),
+          "Nothing was changed. Fix these problems, then run the same command again.",
+          errors);
+    }
   }
 }

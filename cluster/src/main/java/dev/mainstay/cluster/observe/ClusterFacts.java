@@ -6,6 +6,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -81,6 +83,20 @@ public record ClusterFacts(
   /** These facts, with {@code removals} and the hosts that these leave. */
   public ClusterFacts leaving(Map<NodeName, HostFacts> hosts, List<NodeRemoval> removals) {
     return new ClusterFacts(hosts, unreachable, api, removals);
+  }
+
+  /**
+   * Throws {@link Failure.Unreachable} unless every host responded. {@code purpose} is a verb
+   * phrase.
+   */
+  public void requireAllReachable(String purpose) {
+    if (!unreachable.isEmpty()) {
+      throw Logins.unreachable(
+          ObservationError.HOSTS_UNREACHABLE,
+          List.copyOf(new TreeMap<>(unreachable).values()),
+          "Nothing was changed. All hosts must be reachable to %s.".formatted(purpose),
+          true);
+    }
   }
 
   /** These facts after {@code lost} no longer answered. */

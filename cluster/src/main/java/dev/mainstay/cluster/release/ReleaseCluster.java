@@ -7,12 +7,10 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.engine.Apply;
@@ -37,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Hands a cluster back to its owner. The nodes keep their names, local proxies and binaries, and
@@ -71,13 +68,7 @@ public final class ReleaseCluster {
 
   static Plan<Action> plan(ClusterSpec spec, ClusterFacts facts) {
     StoredFormat.refuseNewer(facts);
-    if (!facts.unreachable().isEmpty()) {
-      throw Logins.unreachable(
-          ObservationError.HOSTS_UNREACHABLE,
-          List.copyOf(new TreeMap<>(facts.unreachable()).values()),
-          "Nothing was changed. All hosts must be reachable to release a cluster.",
-          true);
-    }
+    facts.requireAllReachable("release a cluster");
     facts.api().flatMap(ClusterApi::recorded).stream()
         .flatMap(stored -> stored.nodes().stream())
         .filter(node -> spec.node(node.name()).isEmpty())
