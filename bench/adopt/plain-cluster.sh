@@ -53,7 +53,9 @@ run_kubeadm m1 'kubeadm init --config init.yaml'
 # Playground hosts have no nameserver, and CoreDNS exits if it has none to forward to.
 kubectl -n kube-system get configmap coredns -o yaml | sed -e '/^ *forward \. /,/}/d' -e '/^ *loop$/d' | kubectl replace -f -
 if [ "${NETWORK:-flannel}" = flannel ]; then
+  # Like upstream's flannel, this one reaches the API through its Service. A connection from before kube-proxy's rules would hang for 30 s.
   sed -e 's|@NETWORK@|"Network": "10.244.0.0/16"|; s|@ADDRESS@||; s|@BRIDGE_MTU@||; s|@BACKEND@|{"Type": "vxlan"}|; s|@ANNOTATIONS@||; s|00-mainstay-|10-|' \
+    -e 's#exec /opt/bin/flanneld#until iptables -t nat -S KUBE-SERVICES | /bin/busybox grep -q default/kubernetes; do sleep 0.5; done; &#' \
     -e "s|@ENDPOINT_NAME@|10.96.0.1|; s|@ENDPOINT_PORT@|443|; s|@IMAGE@|$(image flannel)|" \
     "$here/../../cluster/src/main/resources/dev/mainstay/cluster/addons/flannel.yaml" | kubectl apply -f -
 fi
