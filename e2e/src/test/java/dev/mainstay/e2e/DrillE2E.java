@@ -56,6 +56,7 @@ final class DrillE2E {
   void aMasterThatGoesBlackIsMeasuredOnEveryNodeAndLeavesAReport() throws IOException {
     // without etcd's leader requests wait for up to seven seconds, whatever proxies do
     CLUSTER.lead("m1");
+    List<Path> earlier = reportFiles();
     Running watch = CLUSTER.program.start(CLUSTER.with("status", "--watch"));
     JsonNode report;
     try {
@@ -88,15 +89,22 @@ final class DrillE2E {
     // a master leads to itself: it need not notice
     assertThat(node(round, "m1").has("downAfterMs")).isFalse();
     assertThat(CLUSTER.on("m2", "iptables -S")).doesNotContain("MAINSTAY-DRILL");
+    List<Path> reports = reportFiles().stream().filter(file -> !earlier.contains(file)).toList();
+    assertThat(reports).hasSize(3);
+    assertThat(Files.readString(reports.getFirst())).contains("<svg", "master-black-hole");
+    CLUSTER.isHealthy();
+  }
+
+  private static List<Path> reportFiles() throws IOException {
     Path folder =
         ClusterHome.beside(CLUSTER.playground.clusterFile(), new ClusterName(SharedCluster.NAME))
             .drills();
-    try (Stream<Path> files = Files.list(folder)) {
-      List<Path> reports = files.sorted().toList();
-      assertThat(reports).hasSize(3);
-      assertThat(Files.readString(reports.getFirst())).contains("<svg", "master-black-hole");
+    if (!Files.exists(folder)) {
+      return List.of();
     }
-    CLUSTER.isHealthy();
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.sorted().toList();
+    }
   }
 
   @Test
