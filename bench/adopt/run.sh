@@ -16,6 +16,8 @@ kubectl() { on m1 "kubectl --kubeconfig /etc/kubernetes/admin.conf $*"; }
 containers() { kubectl "get pods -o 'jsonpath={.items[*].status.containerStatuses[*].containerID}'" | xargs -n 1; }
 . "$root/bench/probe/probe.sh"
 build_probe
+# At their default rate, the two probes overload a machine with two cores.
+export PROBE_INTERVAL=500ms
 bundle=$(mainstay bundle build -o json 2> /dev/null | jq -r '.[0].directory')
 
 # Creates four empty hosts, of which the cluster file lists m1 and w1.
@@ -33,6 +35,27 @@ apply() {
   took=$((took + SECONDS - start))
 }
 tally() { awk '/^requests/ {printf "%d of %d, %.1f s", $3, $2, $4 / 1000}' "$1"; }
+# Starts a measurement, and the client that uses m1's address and its current administrator's certificate.
+begin_round() {
+  sed -i "/^  m1: /r $out/masters" "$file"
+  before=$(containers) took=0
+  for part in certificate-authority:ca.crt client-certificate:client.crt client-key:client.key; do
+    on m1 "sed -n 's/^ *${part%:*}-data: //p' /etc/kubernetes/admin.conf" | base64 -d > "$out/${part#*:}"
+  done
+  exec 6> >(timeout 1800 "$out/probe" "https://$m1:6443" "$out" none=none none > "$out/old.out" 2> /dev/null)
+  old=$!
+}
+# Joins the masters, and prints the row $1.
+grow() {
+  begin_probe m1
+  apply
+  end_probe
+  echo >&6
+  wait $old
+  echo "| $1 | $took s | $(tally "$out/probe.out") | $(tally "$out/old.out") |" \
+    "$(kubectl logs client -c client | awk '$0 != "ok" {n++} END {print n + 0, "of", NR}') | $(grep -cvxF "$(containers)" <<< "$before") |"
+  cat "$out/probe.err" >&2
+}
 
 echo '| Round | Time | API through the local proxy: failed, longest gap | API with the old kubeconfig: failed, longest gap | Failed requests between pods | Restarted pods |'
 echo '|---|---|---|---|---|---|'
@@ -41,28 +64,15 @@ for round in $(seq "$rounds"); do
   run "$root/bench/adopt/plain-cluster.sh" "$state" "$bundle" m1 w1
   rm "$file"
   run mainstay adopt "$m1" -f "$file" --name $name --ssh-key "$state/id_ed25519" --accept-new-host-keys
-  sed -i "/^  m1: /r $out/masters" "$file"
-  before=$(containers) took=0
-  for part in certificate-authority:ca.crt client-certificate:client.crt client-key:client.key; do
-    on m1 "sed -n 's/^ *${part%:*}-data: //p' /etc/kubernetes/admin.conf" | base64 -d > "$out/${part#*:}"
-  done
-  exec 6> >(timeout 1800 "$out/probe" "https://$m1:6443" "$out" none=none none > "$out/old.out" 2> /dev/null)
-  old=$!
+  begin_round
   apply --only adopt
-  begin_probe m1
-  apply
-  end_probe
-  echo >&6
-  wait $old
-  echo "| adoption $round | $took s | $(tally "$out/probe.out") | $(tally "$out/old.out") |" \
-    "$(kubectl logs client | awk '$0 != "ok" {n++} END {print n + 0, "of", NR}') | $(grep -cvxF "$(containers)" <<< "$before") |"
+  grow "adoption $round"
 
   create_hosts
   apply
-  sed -i "/^  m1: /r $out/masters" "$file"
-  took=0
-  begin_probe m1
-  apply
-  end_probe
-  echo "| baseline $round | $took s | $(tally "$out/probe.out") | | | |"
+  image=$(kubectl "-n kube-flannel get daemonsets -o 'jsonpath={..image}'")
+  sed "s|@IMAGE@|$image|; s|@DOMAIN@|.$name.internal|" "$root/bench/adopt/workload.yaml" | run kubectl apply -f -
+  run kubectl wait --for condition=Ready pod/server pod/client --timeout 5m
+  begin_round
+  grow "baseline $round"
 done

@@ -7,7 +7,8 @@
 // output: one line a change, "SECONDS-SINCE-1970 WORD", and at the end (a line on standard input, or its end)
 // "requests SENT FAILED LONGEST-SILENCE-MS" of a stream of 30 requests a second: ten with a new connection, ten reads and
 // ten writes on kept ones; "watch LONGEST-SILENCE-MS" of a watch on what is written; and "new SENT FAILED
-// LONGEST-SILENCE-MS" of the requests with a new connection alone.
+// LONGEST-SILENCE-MS" of the requests with a new connection alone. PROBE_INTERVAL changes the 100ms between two requests
+// of the same kind.
 package main
 
 import (
@@ -43,6 +44,11 @@ func main() {
 	check(err)
 	ca, err := os.ReadFile(filepath.Join(folder, "ca.crt"))
 	check(err)
+	interval := 100 * time.Millisecond
+	if value := os.Getenv("PROBE_INTERVAL"); value != "" {
+		interval, err = time.ParseDuration(value)
+		check(err)
+	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca)
 	client := func(kept bool) *http.Client {
@@ -65,7 +71,7 @@ func main() {
 		defer group.Done()
 		c := client(kept)
 		last := time.Now()
-		ticker := time.NewTicker(100 * time.Millisecond)
+		ticker := time.NewTicker(interval)
 		var requests sync.WaitGroup
 		for ctx.Err() == nil {
 			<-ticker.C
@@ -158,7 +164,7 @@ func main() {
 					tell("endpoints-clean", strings.Join(addresses(answer), ",") == strings.Join(masters, ","))
 				}
 			}
-			time.Sleep(100 * time.Millisecond)
+			time.Sleep(interval)
 		}
 	}()
 	bufio.NewReader(os.Stdin).ReadString('\n')

@@ -12,7 +12,8 @@ begin_probe() {
   done
   rm -f "$out/fifo"
   mkfifo "$out/fifo"
-  mainstay playground exec --name "$name" w1 -- /run/probe/run "https://api.$name.internal:7443" /run/probe "${2:-none=none}" "${3:-none}" \
+  mainstay playground exec --name "$name" w1 -- env "PROBE_INTERVAL=${PROBE_INTERVAL:-}" \
+    /run/probe/run "https://api.$name.internal:7443" /run/probe "${2:-none=none}" "${3:-none}" \
     < "$out/fifo" > "$out/probe.out" 2> "$out/probe.err" &
   probe=$!
   exec 5> "$out/fifo"
