@@ -87,6 +87,7 @@ final class AdoptE2E {
     PLAIN.addMaster("m2");
     PLAIN.addMaster("m3");
     assertThat(CLUSTER.killWhen("adopt/nodes/m1")).isTrue();
+    assertThat(CLUSTER.journalOfLastRun()).doesNotContain("adopt/hosts/m1/images");
     String apiServer = CLUSTER.on("m1", "pgrep -x kube-apiserver");
     CLUSTER.succeeds("apply", "--yes", "--only", "adopt");
     assertThat(CLUSTER.on("m1", "pgrep -x kube-apiserver")).isEqualTo(apiServer);
@@ -98,6 +99,10 @@ final class AdoptE2E {
         .contains("masters/amend/m1")
         .doesNotContain("masters/join");
     PLAIN.isUndisturbed();
+    assertThat(
+            CLUSTER.on(
+                "m1", "crictl inspecti $(ctr -n k8s.io images ls -q | grep kube-apiserver:)"))
+        .contains("\"pinned\": true");
     assertThat(PLAIN.nodesByOldKubeconfig()).containsExactly("m1", "m2", "m3", "w1");
     assertThat(CLUSTER.isHealthy().path("etcd").path("canLose").asInt()).isEqualTo(1);
     hasTheOwnersSettings();

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.adopt;
 
+import dev.mainstay.bundle.Artifact;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.NodeSpec;
@@ -18,6 +19,9 @@ sealed interface AdoptAction extends Action.OfAdoption {
    * them.
    */
   record KeepSettings(NodeSpec node, List<HostFile> files) implements AdoptAction {}
+
+  /** Pins images that the node already has, and records them as installed. */
+  record KeepImages(NodeSpec node, List<Artifact> images) implements AdoptAction {}
 
   /** Verifies containerd, the kubelet and the local proxy. */
   record CheckHost(NodeSpec node) implements AdoptAction {}

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.adopt;
 
+import dev.mainstay.bundle.Artifact;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.nodes.NodeAction;
@@ -16,6 +17,7 @@ import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs the steps that only an adoption needs. */
 public final class AdoptSteps {
@@ -49,6 +51,14 @@ public final class AdoptSteps {
               Secret.of(files.stream().map(HostFile::line).collect(Collectors.joining())),
               List.of(),
               DEADLINE);
+      case AdoptAction.KeepImages(NodeSpec node, List<Artifact> images) ->
+          script(
+              node,
+              "pinning images",
+              "adopt/keep-images",
+              images.stream()
+                  .flatMap(image -> Stream.of(image.sha256(), image.reference()))
+                  .toList());
       case AdoptAction.CheckHost(NodeSpec node) ->
           script(node, "verifying the node", "adopt/check-host", endpoint);
       case AdoptAction.SetEndpoint(NodeSpec master, String stored) -> {

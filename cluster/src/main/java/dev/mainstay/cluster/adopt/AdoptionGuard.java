@@ -47,12 +47,14 @@ public final class AdoptionGuard {
    * @param formerId the ID of a released cluster, which its backups contain
    * @param dropIns the containerd and unit settings to keep on each node. They may contain
    *     passwords
+   * @param images the names of the complete images on each node
    * @param expiredMasters the masters with an expired control plane certificate
    * @param expiredKubelets the nodes with an expired kubelet client certificate
    */
   public record Inspection(
       Optional<String> formerId,
       Map<NodeName, List<HostFile>> dropIns,
+      Map<NodeName, List<String>> images,
       Set<NodeName> expiredMasters,
       Set<NodeName> expiredKubelets,
       List<Problem> warnings) {}
@@ -103,6 +105,11 @@ public final class AdoptionGuard {
     return new Inspection(
         Optional.of(cluster.master().text("released")).filter(id -> !id.isEmpty()),
         description.dropIns(),
+        cluster.hosts().stream()
+            .collect(
+                Collectors.toMap(
+                    host -> host.login().name(),
+                    host -> host.text("complete-images").lines().toList())),
         names(cluster, host -> host.hasExpiredControlPlane(cluster.now())),
         names(cluster, host -> host.hasExpiredKubelet(cluster.now())),
         findings.require());

@@ -218,11 +218,21 @@ public final class PlanAdoption {
           Disruption.NONE,
           new AdoptAction.KeepSettings(node, dropIns));
     }
+    List<String> present = inspection.images().getOrDefault(node.name(), List.of());
+    List<Artifact> kept =
+        missing(
+            node,
+            artifact -> artifact.kind() == Kind.IMAGE && present.contains(artifact.reference()));
+    List<Artifact> sent = missing(node, artifact -> !isTool(artifact) && !kept.contains(artifact));
+    if (!kept.isEmpty()) {
+      chain.add(
+          "pin",
+          "keep the Kubernetes images that the node already has",
+          Disruption.NONE,
+          new AdoptAction.KeepImages(node, kept));
+    }
     deliver(
-        chain,
-        missing(node, artifact -> !isTool(artifact)),
-        "install containerd, runc, the kubelet and the CNI plugins",
-        Disruption.NODE);
+        chain, sent, "install containerd, runc, the kubelet and the CNI plugins", Disruption.NODE);
     HostsFile hosts = host.network().hostsFile();
     chain.add(
         "configure",
@@ -233,7 +243,8 @@ public final class PlanAdoption {
             node,
             HostDrift.of(running, node, host, files(node), block, hosts.generation() + 1),
             HostFile.hosts(hosts.text()).sha256()));
-    List<Artifact> images = missing(node, artifact -> artifact.kind() == Kind.IMAGE);
+    List<Artifact> images =
+        sent.stream().filter(artifact -> artifact.kind() == Kind.IMAGE).toList();
     if (!images.isEmpty()) {
       chain.add(
           "images",

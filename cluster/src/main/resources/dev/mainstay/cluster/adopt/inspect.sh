@@ -39,6 +39,7 @@ if [ "${pid:-0}" != 0 ]; then
   "/proc/$pid/exe" ${config:+--config "$config"} config $dump 2> /dev/null | text containerd-config
   "/proc/$pid/exe" config default 2> /dev/null | text containerd-defaults
   ls /etc/docker/certs.d 2> /dev/null | text docker-certificates
+  ctr -n k8s.io images check -q 2> /dev/null | text complete-images
 else
   grep -so /etc/mainstay/containerd.toml /etc/systemd/system/containerd.service | text containerd-config-path
 fi

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.adopt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
@@ -13,6 +14,8 @@ import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.provision.HostAction;
+import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.provision.Preflight;
 import dev.mainstay.cluster.provision.ProvisionError;
 import dev.mainstay.cluster.proxy.ProxyConfig;
@@ -22,6 +25,7 @@ import dev.mainstay.model.Problem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +90,23 @@ final class PlanAdoptionTest {
         .filteredOn(file -> file.path().equals(ProxyConfig.PATH))
         .singleElement()
         .satisfies(proxy -> assertThat(proxy.content()).contains("@m1:6443").doesNotContain("m2"));
+  }
+
+  @Test
+  void imagesThatANodeHasAreNotSentToIt() {
+    String pause = PlanHosts.pauseImage(bundle);
+    worker.texts.put("complete-images", "example.com/app:1\n" + pause);
+    Plan<Action> plan = plan(plain("m1"));
+    assertThat(((AdoptAction.KeepImages) Plans.step(plan, "adopt/hosts/w1/pin").action()).images())
+        .extracting(Artifact::reference)
+        .containsExactly(pause);
+    assertThat(sentTo(plan, "w1")).isNotEmpty().doesNotContain(pause);
+    assertThat(sentTo(plan, "m1")).contains(pause);
+  }
+
+  private static Stream<String> sentTo(Plan<Action> plan, String node) {
+    return ((HostAction.Deliver) Plans.step(plan, "adopt/hosts/" + node + "/deliver").action())
+        .artifacts().stream().map(Artifact::reference);
   }
 
   @Test
