@@ -36,6 +36,8 @@ final class LostMastersE2E {
     try (BackupBucket bucket = new BackupBucket(CLUSTER, directory)) {
       Files.writeString(
           file, bucket.settings() + "secrets: {encrypt: true}\n", StandardOpenOption.APPEND);
+      // as in an adopted cluster, no node name contains the domain
+      CLUSTER.set("nodeNames", "short");
       CLUSTER.applyTwice();
       CLUSTER.on("m1", "/etc/mainstay/etcd-backup.sh");
       CLUSTER.kubectl("create secret generic newest --from-literal key=value");
@@ -48,17 +50,21 @@ final class LostMastersE2E {
       Files.writeString(file, Files.readString(file).replaceFirst("(?m)^  m1: .*$", "  " + line));
       Path home = ClusterHome.beside(file, new ClusterName(NAME)).directory();
       BundleCache.delete(home);
-      Result restored =
-          CLUSTER.mainstay(
-              "etcd",
-              "restore",
-              "latest",
-              "--identity",
-              bucket.identity.toString(),
-              "--yes",
-              "--accept-new-host-keys");
-
-      assertThat(restored.exit()).as(restored.toString()).isZero();
+      String[] restore = {
+        "etcd",
+        "restore",
+        "latest",
+        "--identity",
+        bucket.identity.toString(),
+        "--yes",
+        "--accept-new-host-keys"
+      };
+      CLUSTER.set("domain", "other.example");
+      Result refused = CLUSTER.mainstay(restore);
+      assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
+      assertThat(refused.err()).contains("domain: other.example instead of lost.internal");
+      CLUSTER.set("domain", "");
+      CLUSTER.succeeds(restore);
       assertThat(home.resolve("downloads")).isEmptyDirectory();
       CLUSTER.applyChangesNothing();
       CLUSTER.isHealthy();

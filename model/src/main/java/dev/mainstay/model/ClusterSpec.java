@@ -243,7 +243,10 @@ public record ClusterSpec(
         .map(NodeName::new);
   }
 
-  /** The name that resolves to the node's address: {@code m1.demo.internal}. */
+  /**
+   * The name that resolves to the node's address: {@code m1.demo.internal}, or {@code m1} with
+   * short node names.
+   */
   public DnsName dnsName(NodeSpec node) {
     return new DnsName(node.name() + nodeNames.suffix(domain));
   }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.components.EncryptionFile;
@@ -20,7 +21,8 @@ import java.util.stream.Collectors;
 /**
  * The content of a backup's {@code .pki} file, all of which is secret: the line {@code cluster ID},
  * and a line {@code MODE PATH BASE64} for each file of the master. It has the encryption keys for
- * Secrets if the cluster has any. It has the CA keys only if the backup is encrypted.
+ * Secrets if the cluster has any. It has the CA keys and the line {@code domain NAME} only if the
+ * backup is encrypted.
  */
 final class BackupKeys {
   private static final String PKI = "/etc/kubernetes/pki/";
@@ -31,9 +33,15 @@ final class BackupKeys {
   private final Map<String, String> lines = new TreeMap<>();
 
   private final List<String> header;
+  private final Optional<String> domain;
 
   BackupKeys(String text) {
     header = text.lines().limit(1).toList();
+    domain =
+        text.lines()
+            .filter(line -> line.startsWith("domain "))
+            .map(line -> line.substring("domain ".length()))
+            .findFirst();
     for (String line : text.lines().toList()) {
       String[] words = line.split(" ", -1);
       if (words.length == 3) {
@@ -114,6 +122,14 @@ final class BackupKeys {
   Optional<String> caCertificate() {
     return Optional.ofNullable(lines.get(PKI + "ca.crt"))
         .map(line -> new String(content(line), StandardCharsets.UTF_8));
+  }
+
+  /** Backups from earlier releases have the domain only in the name of the etcd member. */
+  Optional<String> domain() {
+    return domain.or(() ->
+        StaticPod.flag(manifests().getOrDefault("etcd", ""), "name")
+            .filter(name -> name.contains("."))
+            .map(name -> name.substring(name.indexOf('.') + 1)));
   }
 
   boolean hasAuthorities() {

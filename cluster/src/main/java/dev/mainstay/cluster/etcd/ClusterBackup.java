@@ -81,6 +81,11 @@ public final class ClusterBackup {
     return record.clusterId();
   }
 
+  /** The cluster's domain; empty if the backup does not contain it. */
+  public Optional<String> domain() {
+    return files.domain();
+  }
+
   public Instant at() {
     return record.at();
   }

@@ -210,11 +210,6 @@ public final class StaticPod {
         .findFirst();
   }
 
-  /** The URL by which kubeadm finds the etcd member of the manifest {@code text}; may be empty. */
-  public static String etcdClientUrl(String text) {
-    return annotation(tree(text), CLIENT_URLS);
-  }
-
   /** The digest of the files that the apiserver of the manifest {@code text} has read. */
   public static String filesOf(String text) {
     return annotation(tree(text), ApiServerSettings.ANNOTATION);

@@ -13,7 +13,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.components.EncryptionFile;
 import java.util.ArrayList;
@@ -75,7 +74,11 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     }
     refuseOtherCa(seen, backup);
     List<String> otherwise = new ArrayList<>(LastingSettings.otherwise(spec, backup.manifests()));
-    otherwise.addAll(differentNames(spec, backup.manifests().getOrDefault("etcd", "")));
+    backup
+        .domain()
+        .filter(domain -> !domain.equals(spec.domain().value()))
+        .ifPresent(
+            domain -> otherwise.add("domain: %s instead of %s".formatted(spec.domain(), domain)));
     missingEncryption(spec, backup).ifPresent(otherwise::add);
     if (!otherwise.isEmpty()) {
       throw new Failure.Refused(
@@ -93,30 +96,6 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             .map(KubernetesName::value)
             .toList(),
         NodeSteps.traits(seen));
-  }
-
-  /** The keys that would give the nodes other names than they have in etcd's manifest. */
-  private static List<String> differentNames(ClusterSpec spec, String manifest) {
-    Optional<String> member = StaticPod.flag(manifest, "name");
-    if (member.isEmpty()) {
-      return List.of();
-    }
-    List<String> keys = new ArrayList<>();
-    boolean wasShort = !member.get().contains(".");
-    if (wasShort != (spec.nodeNames() == NodeNaming.SHORT)) {
-      keys.add(wasShort ? "nodeNames: full instead of short" : "nodeNames: short instead of full");
-    }
-    Optional<String> dnsName =
-        wasShort
-            ? Optional.of(StaticPod.etcdClientUrl(manifest))
-                .filter(url -> url.startsWith("https://" + member.get() + "."))
-                .map(url -> url.replaceAll("^https://|:2379$", ""))
-            : member;
-    dnsName
-        .map(name -> name.substring(name.indexOf('.') + 1))
-        .filter(domain -> !domain.equals(spec.domain().value()))
-        .ifPresent(domain -> keys.add("domain: %s instead of %s".formatted(spec.domain(), domain)));
-    return keys;
   }
 
   /** A backup from before or during a CA rotation would lock the surviving workers out. */

@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rebuilding a cluster from a backup after all masters are lost. */
 final class RebuildTest extends PlannerCase {
@@ -80,31 +78,23 @@ final class RebuildTest extends PlannerCase {
     refuses("w1 trusts a different CA", SPEC, backup, hosts);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "m1.old.example, m1.old.example, domain: demo.internal instead of old.example",
-    "m1, m1.old.example, domain: demo.internal instead of old.example",
-    "m1, m1.demo.internal, nodeNames: full instead of short"
-  })
-  void nodesKeepTheNamesThatTheyHaveInTheBackup(
-      String member, String dnsName, String difference, @TempDir Path directory)
-      throws IOException {
-    HostFile etcd =
+  @Test
+  void theDomainMustBeThatOfTheBackup(@TempDir Path directory) throws IOException {
+    String fromEarlierRelease =
         new HostFile(
-            StaticPod.path("etcd"),
-            "600",
-            """
-            spec: {containers: [{command: [etcd, --name=%s]}]}
-            metadata: {annotations: {kubeadm.kubernetes.io/etcd.advertise-client-urls: 'https://%s:2379'}}
-            """
-                .formatted(member, dnsName));
-    refuses(
-        difference,
-        SPEC,
-        ClusterBackups.in(directory, "10.96.0.0/12", etcd),
-        host("m1"),
-        host("m2"),
-        host("m3"));
+                StaticPod.path("etcd"),
+                "600",
+                "spec: {containers: [{command: [etcd, --name=m1.old.example]}]}")
+            .line();
+    for (String line : List.of("domain old.example\n", fromEarlierRelease)) {
+      refuses(
+          "domain: demo.internal instead of old.example",
+          SPEC,
+          ClusterBackups.in(directory, "10.96.0.0/12", line),
+          host("m1"),
+          host("m2"),
+          host("m3"));
+    }
   }
 
   @Test

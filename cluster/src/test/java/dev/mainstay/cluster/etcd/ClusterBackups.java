@@ -9,23 +9,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Backups that include the keys of their cluster. */
 public final class ClusterBackups {
   private ClusterBackups() {}
 
   /** One of the cluster {@code demo} in {@code folder}, with {@code services} as their network. */
-  public static ClusterBackup in(Path folder, String services, HostFile... more)
+  public static ClusterBackup in(Path folder, String services, String... moreLines)
       throws IOException {
-    Path file = write(folder, services, more);
+    Path file = write(folder, services, moreLines);
     return ClusterBackup.open(
         file,
         Optional.of(Files.writeString(folder.resolve("identity"), AgeEncryptionTest.IDENTITY)));
   }
 
-  static Path write(Path folder, String services, HostFile... more) throws IOException {
+  static Path write(Path folder, String services, String... moreLines) throws IOException {
     byte[] snapshot = BackupFileTest.snapshot(1000);
     Path file = folder.resolve("demo.db.age");
     seal(file, snapshot);
@@ -40,7 +38,7 @@ public final class ClusterBackups {
                 + new HostFile(
                         "/etc/kubernetes/manifests/kube-apiserver.yaml", "600", manifest(services))
                     .line()
-                + Stream.of(more).map(HostFile::line).collect(Collectors.joining()))
+                + String.join("", moreLines))
             .getBytes(StandardCharsets.US_ASCII));
     return file;
   }

@@ -100,6 +100,7 @@ final class UploadScriptIT extends ScriptSandbox {
     return """
     mkdir -p /usr/local/lib/mainstay /etc/kubernetes/{manifests,pki/etcd,pki/encryption}
     ln -s SHARED/tools /usr/local/lib/mainstay/tools
+    echo '    server: https://api.demo.internal:7443' > /etc/kubernetes/admin.conf
     for file in pki/{{ca,front-proxy-ca,etcd/ca}.{crt,key},sa.key,sa.pub,encryption/config.yaml} manifests/{etcd,kube-apiserver,kube-controller-manager}.yaml; do
       echo "content of $file" > /etc/kubernetes/$file
     done
@@ -173,6 +174,7 @@ final class UploadScriptIT extends ScriptSandbox {
     ClusterBackup backup = ClusterBackup.open(uploaded.file(), identity);
     assertThat(new String(backup.keys().reveal(), StandardCharsets.US_ASCII))
         .contains("pki/ca.key", "pki/etcd/ca.key", "pki/sa.key", "pki/encryption/config.yaml");
+    assertThat(backup.domain()).contains("demo.internal");
     assertThat(backup.manifests()).containsKeys("etcd", "kube-apiserver");
     assertThat(uploaded.record().encryptionConfig())
         .contains(sha256("content of pki/encryption/config.yaml\n"));
