@@ -2,7 +2,6 @@ package dev.mainstay.cluster.adopt;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
@@ -21,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,28 +56,21 @@ public final class AdoptionGuard {
       Optional<String> formerId,
       Map<NodeName, List<HostFile>> dropIns,
       Map<NodeName, List<String>> images,
+      Map<NodeName, String> containerdVersions,
       Set<NodeName> expiredMasters,
       Set<NodeName> expiredKubelets,
       List<Problem> warnings) {}
 
   /** Throws {@link Failure.Refused} with everything that prevents the adoption. */
-  public Inspection check(ClusterSpec spec, ClusterFacts facts, Bundle bundle)
-      throws InterruptedException {
+  public Inspection check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
     KubeadmCluster cluster =
         new KubeadmCluster(
             new InspectHosts(hosts).all(PlanAdoption.runningNodes(spec, facts), ""),
             clock.instant());
-    String containerd =
-        bundle.manifest().artifacts().stream()
-            .filter(artifact -> artifact.name().equals("containerd"))
-            .map(Artifact::version)
-            .findFirst()
-            .orElse("");
-    return check(spec, cluster, containerd);
+    return check(spec, cluster);
   }
 
-  /** {@code containerd} is the version that Mainstay would install. */
-  static Inspection check(ClusterSpec spec, KubeadmCluster cluster, String containerd) {
+  static Inspection check(ClusterSpec spec, KubeadmCluster cluster) {
     Findings findings = new Findings();
     checkNodes(spec, cluster, findings);
     findings.require();
@@ -91,28 +85,43 @@ public final class AdoptionGuard {
               "cluster",
               "the cluster file differs from the running cluster in " + String.join(", ", keys)));
     }
-
-    for (KubeadmHost host : cluster.hosts()) {
-
-      if (release(host.text("containerd-version")) > release(containerd)) {
-        findings.refuse(
-            host.name(),
-            "has a newer containerd than the %s that Mainstay would install".formatted(containerd),
-            "Set `upstream.versions.containerd` in the cluster file to the version on the host.");
-      }
-    }
     AdoptionReport.addNotes(spec, cluster, findings);
     return new Inspection(
         Optional.of(cluster.master().text("released")).filter(id -> !id.isEmpty()),
         description.dropIns(),
-        cluster.hosts().stream()
-            .collect(
-                Collectors.toMap(
-                    host -> host.login().name(),
-                    host -> host.text("complete-images").lines().toList())),
+        byNode(cluster, host -> host.text("complete-images").lines().toList()),
+        byNode(cluster, host -> host.text("containerd-version")),
         names(cluster, host -> host.hasExpiredControlPlane(cluster.now())),
         names(cluster, host -> host.hasExpiredKubelet(cluster.now())),
         findings.require());
+  }
+
+  /** Throws {@link Failure.Refused} if {@code bundle} has an older containerd than a node. */
+  public static void refuseDowngrade(Inspection inspection, Bundle bundle) {
+    bundle.manifest().artifacts().stream()
+        .filter(artifact -> artifact.name().equals("containerd"))
+        .forEach(artifact -> refuseDowngrade(inspection, artifact.version()));
+  }
+
+  static void refuseDowngrade(Inspection inspection, String containerd) {
+    Findings findings = new Findings();
+    new TreeMap<>(inspection.containerdVersions())
+        .forEach((node, version) -> {
+          if (release(version) > release(containerd)) {
+            findings.refuse(
+                node.value(),
+                "has a newer containerd than the %s that Mainstay would install"
+                    .formatted(containerd),
+                "Set `upstream.versions.containerd` in the cluster file to the version on the"
+                    + " host.");
+          }
+        });
+    findings.require();
+  }
+
+  private static <T> Map<NodeName, T> byNode(
+      KubeadmCluster cluster, Function<KubeadmHost, T> value) {
+    return cluster.hosts().stream().collect(Collectors.toMap(host -> host.login().name(), value));
   }
 
   private static Set<NodeName> names(KubeadmCluster cluster, Predicate<KubeadmHost> filter) {

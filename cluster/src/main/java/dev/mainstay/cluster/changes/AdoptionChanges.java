@@ -32,9 +32,10 @@ final class AdoptionChanges {
     problems.addAll(new CheckPorts(hosts).check(spec, facts));
     PlanChanges.requireNoErrors(problems);
     RegistryCredentials.requireAll(spec, System.getenv());
+    // A bundle can take minutes to get, so a file with the wrong version is refused first.
+    AdoptionGuard.Inspection inspection = new AdoptionGuard(hosts, clock).check(spec, facts);
     Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
-    AdoptionGuard.Inspection inspection =
-        new AdoptionGuard(hosts, clock).check(spec, facts, bundle);
+    AdoptionGuard.refuseDowngrade(inspection, bundle);
     problems.addAll(inspection.warnings());
     return Changes.ofAdoption(
         spec, facts, bundle, new PlanAdoption(spec, facts, bundle, inspection).plan(), problems);

@@ -133,7 +133,7 @@ final class DescribeClusterTest {
         "[Service]\nExecStart=/usr/bin/containerd\nLimitNOFILE=infinity\n");
 
     AdoptionGuard.Inspection inspection =
-        AdoptionGuard.check(described(), PlainHost.cluster(master, worker), "2.3.7");
+        AdoptionGuard.check(described(), PlainHost.cluster(master, worker));
 
     assertThat(described().workers().getFirst().settings().containerd().registryMirrors())
         .isEqualTo(
@@ -236,7 +236,7 @@ final class DescribeClusterTest {
     master.flag(API, "--event-ttl=2h");
     ClusterSpec edited = PlainHost.spec(PlainHost.file(master).replace(text, replacement));
 
-    assertThatThrownBy(() -> AdoptionGuard.check(edited, PlainHost.cluster(master), "2.3.7"))
+    assertThatThrownBy(() -> AdoptionGuard.check(edited, PlainHost.cluster(master)))
         .hasMessageContainingAll(message, "[adoption-file-differs]");
   }
 
@@ -245,9 +245,10 @@ final class DescribeClusterTest {
     KubeadmCluster cluster = PlainHost.cluster(master, worker);
     KubeadmCluster listed = new KubeadmCluster(cluster.masters(), PlainHost.NOW);
 
-    assertThatThrownBy(() -> AdoptionGuard.check(described(), listed, "2.3.7"))
+    assertThatThrownBy(() -> AdoptionGuard.check(described(), listed))
         .hasMessageContaining("does not list its host");
-    assertThatThrownBy(() -> AdoptionGuard.check(described(), cluster, "1.6.0"))
+    assertThatThrownBy(
+            () -> AdoptionGuard.refuseDowngrade(AdoptionGuard.check(described(), cluster), "1.6.0"))
         .hasMessageContaining("newer containerd");
   }
 }

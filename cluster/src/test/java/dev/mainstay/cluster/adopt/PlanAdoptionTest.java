@@ -60,7 +60,7 @@ final class PlanAdoptionTest {
             spec,
             facts(first),
             bundle,
-            AdoptionGuard.check(spec, PlainHost.cluster(master, worker), "2.3.7"))
+            AdoptionGuard.check(spec, PlainHost.cluster(master, worker)))
         .plan();
   }
 
