@@ -8,6 +8,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.PlaygroundProgress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -78,6 +79,16 @@ final class AdoptE2E {
             "team: blue",
             "k8s.example.com",
             "plugin: none");
+    assertThat(CLUSTER.mainstay("status").err()).contains("[adoption-pending]");
+    assertThat(CLUSTER.mainstay("etcd", "backup").err()).contains("[adoption-pending]");
+    Cluster.changedNothing(CLUSTER.mainstay("reset", "--yes", "-o", "json"));
+
+    String described = Files.readString(PLAIN.file());
+    CLUSTER.set("kubernetes", "1.36.8");
+    assertThat(CLUSTER.mainstay("apply", "--yes").err())
+        .contains("differs from the running cluster in kubernetes")
+        .doesNotContain("bundle");
+    Files.writeString(PLAIN.file(), described);
     assertThat(CLUSTER.on("m1", FILES)).isEqualTo(before);
   }
 

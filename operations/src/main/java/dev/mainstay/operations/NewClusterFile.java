@@ -137,7 +137,7 @@ final class NewClusterFile {
     return new Failure.Failed(
         OperationError.FILE_EXISTS,
         file + " already exists and was not changed",
-        "Edit it, or choose another file with `-f`.");
+        "Edit it, move it, or choose another file with `-f`.");
   }
 
   private static void deleteIfExists(Path file) {

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.CommonSteps;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -126,6 +127,9 @@ public final class BackupEtcd {
     EtcdView view = new ObserveEtcd(hosts).all(spec);
     List<NodeSpec> sources = view.sources();
     if (sources.isEmpty()) {
+      if (spec.adopt().isPresent() && !view.facts().isEmpty()) {
+        new Observe(hosts, clock).all(spec).requireAdopted(spec);
+      }
       throw noSource(view);
     }
     List<Message> failed = new ArrayList<>();

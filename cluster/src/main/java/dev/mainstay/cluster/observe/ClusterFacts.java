@@ -99,6 +99,21 @@ public record ClusterFacts(
     }
   }
 
+  /**
+   * Throws {@link Failure.Failed} if the hosts run a kubeadm cluster that is still to be adopted.
+   * It would look like an outage.
+   */
+  public void requireAdopted(ClusterSpec spec) {
+    if (!clusterExists() && hosts.values().stream().anyMatch(host -> host.awaitsAdoption(spec))) {
+      throw new Failure.Failed(
+          ObservationError.ADOPTION_PENDING,
+          "Mainstay does not manage this kubeadm cluster yet",
+          Message.of(
+              "Run %s to adopt it. The adoption starts with a verified etcd snapshot.",
+              mainstay("apply")));
+    }
+  }
+
   /** These facts after {@code lost} no longer answered. */
   public ClusterFacts without(Map<NodeName, Failure> lost) {
     Map<NodeName, HostFacts> left = new HashMap<>(hosts);

@@ -4,6 +4,7 @@ import dev.mainstay.model.ErrorCode;
 
 /** Error codes for inspecting hosts and the cluster. */
 public enum ObservationError implements ErrorCode {
+  ADOPTION_PENDING,
   API_HAS_STALE_DATA,
   CLOUD_CONTROLLER_MISSING,
   DUPLICATE_NODE_MACHINE,

@@ -255,7 +255,8 @@ final class PrivateKeys {
               + key
               + (Files.isDirectory(key) ? " is a directory" : " does not exist or cannot be read"),
           "Set ssh.key (ssh.jump.key for a jump host) to your private key file, or remove the"
-              + " setting to use the SSH agent and the keys in ~/.ssh.",
+              + " setting to use the SSH agent and the keys in ~/.ssh. If you passed `--ssh-key`,"
+              + " correct that path.",
           false);
     }
     if (key.toString().endsWith(".pub")) {
