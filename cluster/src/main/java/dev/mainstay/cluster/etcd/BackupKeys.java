@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.components.EncryptionFile;
@@ -124,12 +123,8 @@ final class BackupKeys {
         .map(line -> new String(content(line), StandardCharsets.UTF_8));
   }
 
-  /** Backups from earlier releases have the domain only in the name of the etcd member. */
   Optional<String> domain() {
-    return domain.or(() ->
-        StaticPod.flag(manifests().getOrDefault("etcd", ""), "name")
-            .filter(name -> name.contains("."))
-            .map(name -> name.substring(name.indexOf('.') + 1)));
+    return domain;
   }
 
   boolean hasAuthorities() {

@@ -74,8 +74,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     }
     refuseOtherCa(seen, backup);
     List<String> otherwise = new ArrayList<>(LastingSettings.otherwise(spec, backup.manifests()));
-    backup
-        .domain()
+    domainOf(backup)
         .filter(domain -> !domain.equals(spec.domain().value()))
         .ifPresent(
             domain -> otherwise.add("domain: %s instead of %s".formatted(spec.domain(), domain)));
@@ -96,6 +95,16 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
             .map(KubernetesName::value)
             .toList(),
         NodeSteps.traits(seen));
+  }
+
+  /** Backups from earlier releases have the domain only in the name of the etcd member. */
+  private static Optional<String> domainOf(ClusterBackup backup) {
+    return backup
+        .domain()
+        .or(() ->
+            StaticPod.flag(backup.manifests().getOrDefault("etcd", ""), "name")
+                .filter(name -> name.contains("."))
+                .map(name -> name.substring(name.indexOf('.') + 1)));
   }
 
   /** A backup from before or during a CA rotation would lock the surviving workers out. */
