@@ -60,9 +60,10 @@ emit_encryption_keys() {
   echo "cluster $(identity clusterId)"
   [ ! -s "$1" ] || echo "600 $encryption_config $(base64 -w0 < "$1")"
 }
-# Prints what else a rebuild without masters needs: the CA keys, the manifests with the cluster's settings, and the API server's files.
+# Prints what else a rebuild without masters needs: the domain, the CA keys, the manifests with the cluster's settings, and the API server's files.
 emit_rebuild_keys() {
   local component file
+  [ ! -e /etc/kubernetes/admin.conf ] || sed -n 's|^ *server: https://api\.\(.*\):7443$|domain \1|p' /etc/kubernetes/admin.conf
   emit_authorities
   for component in kube-apiserver kube-controller-manager etcd; do emit 600 /etc/kubernetes/manifests/$component.yaml; done
   [ ! -s /etc/kubernetes/pki/cross-ca.pem ] || emit 644 /etc/kubernetes/pki/cross-ca.pem
