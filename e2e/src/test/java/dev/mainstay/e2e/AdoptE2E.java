@@ -79,8 +79,9 @@ final class AdoptE2E {
             "team: blue",
             "k8s.example.com",
             "plugin: none");
+    assertThat(CLUSTER.succeeds("check", "-o", "json").out()).contains("adoption-pending");
     assertThat(CLUSTER.mainstay("status").err()).contains("[adoption-pending]");
-    assertThat(CLUSTER.mainstay("etcd", "backup").err()).contains("[adoption-pending]");
+
     Cluster.changedNothing(CLUSTER.mainstay("reset", "--yes", "-o", "json"));
 
     String described = Files.readString(PLAIN.file());
@@ -95,10 +96,15 @@ final class AdoptE2E {
   @Test
   @Order(2)
   void growsToThreeMastersAlthoughTheFirstRunIsKilled() throws IOException {
+    CLUSTER.succeeds("apply", "--yes", "--only", "adopt/backup");
+    // etcdctl is installed by now, but a backup would not belong to the adopted cluster
+    assertThat(CLUSTER.mainstay("etcd", "backup").err()).contains("[adoption-pending]");
+
     PLAIN.addMaster("m2");
     PLAIN.addMaster("m3");
     assertThat(CLUSTER.killWhen("adopt/nodes/m1")).isTrue();
     assertThat(CLUSTER.journalOfLastRun()).doesNotContain("adopt/hosts/m1/images");
+
     String apiServer = CLUSTER.on("m1", "pgrep -x kube-apiserver");
     CLUSTER.succeeds("apply", "--yes", "--only", "adopt");
     assertThat(CLUSTER.on("m1", "pgrep -x kube-apiserver")).isEqualTo(apiServer);
@@ -217,5 +223,7 @@ final class AdoptE2E {
         .isEqualTo("ok");
     Cluster.changedNothing(CLUSTER.mainstay("release", "--yes", "-o", "json"));
     assertThat(CLUSTER.mainstay("reset", "--yes").exit()).isEqualTo(6);
+    assertThat(CLUSTER.mainstay("etcd", "restore", "latest", "--yes").err())
+        .contains("[adoption-pending]");
   }
 }

@@ -93,7 +93,7 @@ public final class RestoreOperation implements Operation {
   public Proposal plan() throws InterruptedException {
     try (BackupSource source = source();
         Hosts hosts = cluster.connect(replaced)) {
-      MastersLeft masters = new MastersLeft(hosts);
+      MastersLeft masters = new MastersLeft(hosts, cluster.clock());
       masters.refuseOtherMachines(cluster.spec());
       return switch (masters.look(cluster.spec())) {
         case SOME -> restore(hosts, source, RunObserver.NONE).proposal();
@@ -143,7 +143,7 @@ public final class RestoreOperation implements Operation {
 
     @Override
     public LockedPlan open(Hosts hosts) throws InterruptedException {
-      MastersLeft masters = new MastersLeft(hosts);
+      MastersLeft masters = new MastersLeft(hosts, cluster.clock());
       masters.refuseOtherMachines(cluster.spec());
       LockedPlan locked =
           LockedPlan.take(

@@ -3,7 +3,6 @@ package dev.mainstay.cluster.etcd;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ObservationError;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.CommonSteps;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -124,12 +123,10 @@ public final class BackupEtcd {
           file + " already exists",
           "Choose another file name with `--out`.");
     }
-    EtcdView view = new ObserveEtcd(hosts).all(spec);
+    EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
     List<NodeSpec> sources = view.sources();
     if (sources.isEmpty()) {
-      if (spec.adopt().isPresent() && !view.facts().isEmpty()) {
-        new Observe(hosts, clock).all(spec).requireAdopted(spec);
-      }
+
       throw noSource(view);
     }
     List<Message> failed = new ArrayList<>();

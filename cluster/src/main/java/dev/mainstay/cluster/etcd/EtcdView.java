@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -37,6 +38,11 @@ public record EtcdView(
   /** The masters that answered, in the file's order. */
   List<NodeSpec> reachable() {
     return spec.masters().stream().filter(master -> of(master).isPresent()).toList();
+  }
+
+  /** The state of the reachable masters that have joined the cluster. */
+  List<EtcdFacts> joined() {
+    return facts.values().stream().filter(one -> one.stage().compareTo(Stage.JOINED) >= 0).toList();
   }
 
   /** Those whose etcd takes part in a quorum, in the file's order. */

@@ -6,6 +6,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,9 +17,11 @@ import java.util.stream.Collectors;
  */
 public final class MastersLeft {
   private final Hosts hosts;
+  private final Clock clock;
 
-  public MastersLeft(Hosts hosts) {
+  public MastersLeft(Hosts hosts, Clock clock) {
     this.hosts = hosts;
+    this.clock = clock;
   }
 
   /**
@@ -51,11 +54,8 @@ public final class MastersLeft {
    * @throws Failure.Refused if none of those that answer is one, and there may be others
    */
   public Left look(ClusterSpec spec) throws InterruptedException {
-    EtcdView view = new ObserveEtcd(hosts).all(spec);
-    List<EtcdFacts> masters =
-        view.facts().values().stream()
-            .filter(one -> one.stage().compareTo(Stage.JOINED) >= 0)
-            .toList();
+    EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
+    List<EtcdFacts> masters = view.joined();
     if (!masters.isEmpty()) {
       return masters.stream()
               .allMatch(one ->

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.etcd;
 
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
@@ -12,6 +13,7 @@ import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Stdin;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,5 +70,14 @@ final class ObserveEtcd {
           "cannot inspect etcd: " + torn.getMessage(),
           "Run the same command again.");
     }
+  }
+
+  /** Like {@link #all}, but throws {@link Failure.Failed} if the cluster is still to be adopted. */
+  EtcdView managed(ClusterSpec spec, Clock clock) throws InterruptedException {
+    EtcdView view = all(spec);
+    if (spec.adopt().isPresent() && !view.facts().isEmpty() && view.joined().isEmpty()) {
+      new Observe(hosts, clock).all(spec).requireAdopted(spec);
+    }
+    return view;
   }
 }

@@ -47,7 +47,9 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
           "Nothing was changed. Use a backup and a cluster file of the same cluster.");
     }
     for (NodeSpec master : spec.masters()) {
-      if (seen.host(master.name()).map(HostFacts::isNode).orElse(true)) {
+      if (seen.host(master.name())
+          .map(host -> host.isNode() || host.awaitsAdoption(spec))
+          .orElse(true)) {
         throw new Failure.Refused(
             NodeError.REBUILD_HOST_NOT_EMPTY,
             master.name()

@@ -12,6 +12,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -100,18 +101,37 @@ public record ClusterFacts(
   }
 
   /**
-   * Throws {@link Failure.Failed} if the hosts run a kubeadm cluster that is still to be adopted.
-   * It would look like an outage.
+   * Throws {@link Failure.Failed} if no node of a kubeadm cluster is adopted yet. Callers would
+   * otherwise treat its masters as lost.
    */
   public void requireAdopted(ClusterSpec spec) {
-    if (!clusterExists() && hosts.values().stream().anyMatch(host -> host.awaitsAdoption(spec))) {
-      throw new Failure.Failed(
-          ObservationError.ADOPTION_PENDING,
-          "Mainstay does not manage this kubeadm cluster yet",
-          Message.of(
-              "Run %s to adopt it. The adoption starts with a verified etcd snapshot.",
-              mainstay("apply")));
+    pendingAdoption(spec)
+        .filter(_ -> !clusterExists())
+        .ifPresent(pending -> {
+          throw new Failure.Failed(pending.code(), pending.what(), pending.remedy());
+        });
+  }
+
+  /** A warning if any node of a kubeadm cluster is still to be adopted. */
+  public Optional<Problem> pendingAdoption(ClusterSpec spec) {
+    List<String> pending =
+        hosts.values().stream()
+            .filter(host -> host.awaitsAdoption(spec))
+            .map(host -> host.node().value())
+            .sorted()
+            .toList();
+    if (pending.isEmpty()) {
+      return Optional.empty();
     }
+    return Optional.of(
+        Problem.warning(
+            ObservationError.ADOPTION_PENDING,
+            spec.name().value(),
+            "Mainstay does not manage these kubeadm nodes: " + String.join(", ", pending),
+            Message.of(
+                "Run %s to adopt them. If you have released the cluster, remove the key `adopt`"
+                    + " from the cluster file instead.",
+                mainstay("apply"))));
   }
 
   /** These facts after {@code lost} no longer answered. */

@@ -49,6 +49,7 @@ public final class CheckHosts {
     problems.addAll(mtu.betweenNodes(spec, facts));
     problems.addAll(virtualIp.check(spec, facts));
     problems.addAll(NodeFaults.all(spec, facts));
+    facts.pendingAdoption(spec).ifPresent(problems::add);
     if (!facts.unreachable().isEmpty()) {
       throw unreachable(facts, problems);
     }

@@ -98,6 +98,7 @@ public final class ShowStatus {
     probes.addAll(new ChartHealth(hosts).check(spec, facts));
     probes.addAll(EncryptionHealth.problems(file, facts));
     probes.addAll(PolicyHealth.problems(spec, facts));
+    facts.pendingAdoption(file).ifPresent(probes::add);
     List<ClusterStatus.ApiAddress> addresses = new ProbeAddresses(hosts).check(spec, facts, probes);
     return new Look(
         facts,

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.adopt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
@@ -117,6 +118,16 @@ final class PlanAdoptionTest {
         .contains("adopt/nodes/w1/finish")
         .filteredOn(id -> id.contains("/m1/"))
         .containsExactly("adopt/backup/m1/snapshot");
+  }
+
+  @Test
+  void anInterruptedAdoptionIsOnlyAWarningAboutTheRemainingNodes() {
+    assertThatThrownBy(() -> facts(plain("m1")).requireAdopted(spec))
+        .hasMessageContaining("nodes: m1, w1");
+
+    ClusterFacts interrupted = facts(FakeHost.of(spec, "m1").at(Stage.PROVISIONED, spec, bundle));
+    interrupted.requireAdopted(spec);
+    assertThat(interrupted.pendingAdoption(spec).orElseThrow().what()).endsWith("nodes: w1");
   }
 
   @Test

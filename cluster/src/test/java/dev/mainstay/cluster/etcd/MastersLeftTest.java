@@ -9,6 +9,7 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.ssh.Output;
+import java.time.Clock;
 import org.junit.jupiter.api.Test;
 
 /** Whether a restore uses the existing masters or rebuilds the cluster. */
@@ -16,7 +17,7 @@ final class MastersLeftTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 1);
 
   private final FakeHosts hosts = new FakeHosts();
-  private final MastersLeft left = new MastersLeft(hosts);
+  private final MastersLeft left = new MastersLeft(hosts, Clock.systemUTC());
 
   MastersLeftTest() {
     hosts.answer("plan/answers", new Output(1, "", "no answer"));
