@@ -57,23 +57,7 @@ final class DrillE2E {
     // without etcd's leader requests wait for up to seven seconds, whatever proxies do
     CLUSTER.lead("m1");
     List<Path> earlier = reportFiles();
-    Running watch = CLUSTER.program.start(CLUSTER.with("status", "--watch"));
-    JsonNode report;
-    try {
-      report = drill("master-black-hole", "m2", "--for", "10s");
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .untilAsserted(() ->
-              assertThat(Files.readString(watch.out()))
-                  // first all is well; then a master goes, and comes back
-                  .startsWith(SharedCluster.NAME + " is healthy   Kubernetes v1.36.3")
-                  .containsSubsequence(
-                      SharedCluster.NAME + " is degraded\n", SharedCluster.NAME + " is healthy\n")
-                  .containsSubsequence(
-                      " w1: proxy backends: m1 m3, DOWN m2\n", " w1: proxy backends: m1 m2 m3\n"));
-    } finally {
-      watch.kill();
-    }
+    JsonNode report = drill("master-black-hole", "m2", "--for", "10s");
     JsonNode round = report.path("rounds").get(0);
     assertThat(round.path("target").asString("")).isEqualTo("m2");
     assertThat(round.path("nodes").valueStream().map(node -> node.path("name").asString("")))

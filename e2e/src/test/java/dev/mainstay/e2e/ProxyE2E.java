@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.e2e.Program.Running;
 import dev.mainstay.model.NodeName;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,32 @@ final class ProxyE2E {
             .strip();
     assertThat(Integer.parseInt(took)).as("ms").isLessThan(6_000);
     CLUSTER.isHealthy(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void aWatchReportsAMasterThatIsLostAndReturns() {
+    CLUSTER.lead("m1");
+    NodeName master = new NodeName("m2");
+    Running watch = CLUSTER.program.start(CLUSTER.with("status", "--watch"));
+    try {
+      prints(watch, " is healthy");
+      CLUSTER.playground.cut(master);
+      try {
+        prints(watch, " w1: proxy backends: m1 m3, DOWN m2\n");
+      } finally {
+        CLUSTER.playground.heal(master);
+      }
+      prints(watch, "DOWN m2\n", " w1: proxy backends: m1 m2 m3\n");
+      prints(watch, " is degraded\n", "DOWN m2\n", " is healthy\n");
+    } finally {
+      watch.kill();
+    }
+  }
+
+  private static void prints(Running watch, String... texts) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(() -> assertThat(watch.out()).content().containsSubsequence(texts));
   }
 
   @Test

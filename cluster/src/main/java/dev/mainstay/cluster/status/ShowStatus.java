@@ -21,6 +21,7 @@ import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Mutable: inspects the health of a cluster, once or repeatedly. Changes nothing. An unresponsive
@@ -41,6 +43,11 @@ public final class ShowStatus {
   /** The answer contains every Node. */
   private static final Duration ANSWER_PER_NODE = Duration.ofMillis(5);
 
+  /**
+   * A host that is known to be slow gets up to this long, even if the caller's timeout is shorter.
+   */
+  private static final Duration SLOW_HOST = Duration.ofSeconds(10);
+
   /** How many hosts are inspected at the same time. */
   private static final int WINDOW = 128;
 
@@ -49,6 +56,7 @@ public final class ShowStatus {
   private final Observe observe;
   private final SingleFlight<NodeName, Seen> looks = new SingleFlight<>();
   private final SingleFlight<NodeName, Optional<ClusterApi>> questions = new SingleFlight<>();
+  private final Map<NodeName, Duration> responseTimes = new ConcurrentHashMap<>();
 
   /** Shows nothing yet. What {@code hosts} are not logged in to counts into the patience. */
   public ShowStatus(Hosts hosts, Clock clock) {
@@ -80,7 +88,9 @@ public final class ShowStatus {
    * The condition of {@code spec}'s cluster, its nodes in the file's order. Steps of a run that
    * goes on are not waited for.
    *
-   * @param patience how long each host is waited for; one that takes longer counts as unreachable
+   * @param patience how long each host is waited for; one that takes longer counts as unreachable.
+   *     A host that was slow in the previous inspection gets twice the time that it needed then, up
+   *     to 10 seconds.
    */
   public ClusterStatus show(ClusterSpec spec, Duration patience) throws InterruptedException {
     return look(spec, patience).status();
@@ -131,9 +141,13 @@ public final class ShowStatus {
   }
 
   private Seen seeWithin(ClusterSpec spec, NodeSpec node, Duration patience) {
+    Duration expected = responseTimes.getOrDefault(node.name(), Duration.ZERO).multipliedBy(2);
+    Duration limit =
+        Duration.ofMillis(
+            Math.max(patience.toMillis(), Math.min(expected.toMillis(), SLOW_HOST.toMillis())));
     looks.begin(node.name(), () -> see(spec, node));
     try {
-      return looks.take(node.name(), patience).orElseGet(() -> Seen.nothing(late(node, patience)));
+      return looks.take(node.name(), limit).orElseGet(() -> Seen.nothing(late(node, limit)));
     } catch (InterruptedException interrupted) {
       throw new CancellationException();
     }
@@ -156,6 +170,7 @@ public final class ShowStatus {
   }
 
   private Seen see(ClusterSpec spec, NodeSpec node) throws InterruptedException {
+    Instant start = clock.instant();
     Optional<HostFacts> facts = Optional.empty();
     HostHealth health = HostHealth.NONE;
     try {
@@ -166,8 +181,10 @@ public final class ShowStatus {
           host.isNode()
               ? new ObserveCertificates(hosts, ObserveCertificates.Extent.DISK).of(node)
               : HostCertificates.NONE;
+      responseTimes.put(node.name(), Duration.between(start, clock.instant()));
       return new Seen(facts, health, Optional.of(certificates), Optional.empty());
     } catch (Failure failure) {
+      responseTimes.remove(node.name());
       return new Seen(facts, health, Optional.empty(), Optional.of(failure));
     }
   }

@@ -18,8 +18,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Parsing the output of health.sh into the problems of a status. */
@@ -196,6 +199,25 @@ final class HostHealthTest {
         .containsExactly(true, true);
     // one look at it, however often it was waited for
     assertThat(hosts.scripts()).containsOnlyOnce("w1 observe/observe");
+  }
+
+  @Test
+  void aHostThatIsAlwaysSlowIsNotReportedAsUnreachableByAWatch() throws Exception {
+    hosts.answer("observe/cluster", new Output(0, ClusterAnswersTest.WHOLE, ""));
+    hosts.answer("status/health", new Output(0, "backend masters m1 UP 60\n", ""));
+    Iterator<Integer> delays = List.of(1500, 300).iterator();
+    hosts.answer(
+        "observe/observe",
+        _ ->
+            new CompletableFuture<Output>()
+                .completeOnTimeout(
+                    new Output(0, HostFactsTest.MASTER, ""), delays.next(), TimeUnit.MILLISECONDS)
+                .join());
+    ShowStatus show = new ShowStatus(hosts, Clock.systemUTC());
+    show.show(Fixture.spec(1, 0), Duration.ofMinutes(1));
+    assertThat(show.show(Fixture.spec(1, 0), Duration.ofMillis(10)).nodes())
+        .extracting(ClusterStatus.NodeStatus::reachable)
+        .containsExactly(true);
   }
 
   @Test
