@@ -67,6 +67,12 @@ check_javascript() {
     "$cache/node_modules/.bin/tsc" --noEmit --strict --allowJs --skipLibCheck --target es2022 $script
 }
 
+# Checks the load generator of the tests.
+check_go() {
+  command -v go > /dev/null || { echo "mainstay: needs Go 1.26 to check e2e/load: https://go.dev/dl" >&2; return 1; }
+  CGO_ENABLED=0 go vet -C e2e/load . && ! "$(go env GOROOT)/bin/gofmt" -d e2e/load | grep .
+}
+
 find_maven() { find_tool mvn maven "to build itself"; }
 
 # The commit that a build is of, as mainstay --version has it after the version: " (13bf7847a9)". Nothing where git does not know.

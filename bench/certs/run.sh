@@ -27,9 +27,10 @@ settle() {
   sleep 5
 }
 begin_load() {
+  CGO_ENABLED=0 go build -C "$root/e2e/load" -o "$out/load"
   on m1 cat /etc/kubernetes/admin.conf > "$out/admin.conf"
   on w1 'rm -rf /run/load; mkdir -m 700 /run/load; cat > /run/load/kubeconfig' < "$out/admin.conf"
-  on w1 'cat > /run/load/run; systemd-run -q --collect --unit load bash /run/load/run' < "$root/e2e/src/test/resources/dev/mainstay/e2e/load.sh"
+  on w1 'cat > /run/load/run; chmod 755 /run/load/run; systemd-run -q --collect --unit load /run/load/run' < "$out/load"
   until on w1 'grep -q ok /run/load/tally 2> /dev/null'; do sleep 0.2; done
 }
 end_load() { # prints SENT FAILED

@@ -6,11 +6,12 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 parts=" ${*:-rotation renewal} "
 name=unattended-bench
 state=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
-log=$(mktemp)
+out=$(mktemp -d)
+log=$out/log
 playground() { "$root/mainstay" playground "$1" --name $name "${@:2}"; }
 quietly() { "$@" > "$log" 2>&1 || { tail -n 30 "$log" >&2; exit 1; }; }
 mainstay() { quietly "$root/mainstay" "$@" --yes --playground $name; }
-trap 'playground down > /dev/null 2>&1; rm -f "$log"' EXIT
+trap 'playground down > /dev/null 2>&1; rm -rf "$out"' EXIT
 on() {
   ssh -i "$state/id_ed25519" -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR -o ConnectTimeout=2 \
     "root@$(sed -n "s/^  $1: //p" "$state/cluster.yaml")" "export KUBECONFIG=/etc/kubernetes/admin.conf; ${*:2}"
@@ -24,9 +25,10 @@ await() {
   done
 }
 start_load() {
+  CGO_ENABLED=0 go build -C "$root/e2e/load" -o "$out/load"
   on m1 'grep -v client- $KUBECONFIG; echo "    token: $(kubectl create token default --duration 1h)"' |
     on w1 'rm -rf /run/load; mkdir -m 700 /run/load; cat > /run/load/kubeconfig'
-  on w1 'cat > /run/load/run; systemd-run -q --collect --unit load bash /run/load/run 20' < "$root/e2e/src/test/resources/dev/mainstay/e2e/load.sh"
+  on w1 'cat > /run/load/run; chmod 755 /run/load/run; systemd-run -q --collect --unit load /run/load/run -rate 20' < "$out/load"
   await w1 grep -q ok /run/load/tally
 }
 # Prints "FAILED of SENT".

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  */
 final class Browser implements AutoCloseable {
   private static final String VIOLATIONS =
-      "axe.run().then(result => result.violations.map(rule => rule.id + ': ' + rule.nodes.slice(0,"
-          + " 3).map(node => node.html.slice(0, 160))))";
+      "axe.run({resultTypes: ['violations']}).then(result => result.violations.map(rule => rule.id"
+          + " + ': ' + rule.nodes.slice(0, 3).map(node => node.html.slice(0, 160))))";
 
   private final Playwright playwright =
       Playwright.create(

@@ -132,6 +132,18 @@ final class Cluster {
                 + script));
   }
 
+  /** Copies a file of this machine to a host. */
+  void copy(Path file, String host, String target) {
+    Program.local(
+        "scp",
+        "-qO",
+        "-i" + playground.keyFile(),
+        "-oStrictHostKeyChecking=no",
+        "-oUserKnownHostsFile=/dev/null",
+        file.toString(),
+        "root@[%s]:%s".formatted(playground.host(new NodeName(host)).address(), target));
+  }
+
   /** What kubectl prints on a master, with the administrator's kubeconfig. */
   String kubectl(String arguments) {
     return kubectlOn("m1", arguments);

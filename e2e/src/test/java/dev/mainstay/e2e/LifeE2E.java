@@ -201,7 +201,7 @@ final class LifeE2E {
     putIn("masters", CLUSTER.playground.line(new NodeName("m3")).indent(2).stripTrailing());
     Running apply =
         applyUntil(
-            "m3", "pid=$(pgrep -x kubeadm) && [ -e /etc/kubernetes/pki/ca.key ] && kill -9 $pid");
+            "m3", "[ -e /etc/kubernetes/pki/ca.key ] && pid=$(pgrep -x kubeadm) && kill -9 $pid");
     Result failed = apply.await();
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(members().lines()).hasSize(2);

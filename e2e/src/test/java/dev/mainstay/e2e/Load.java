@@ -3,13 +3,9 @@ package dev.mainstay.e2e;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.playground.Captured;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * A steady load on the API through a node's local proxy: ten requests per second, each on a new TLS
@@ -18,6 +14,8 @@ import java.util.Objects;
 final class Load {
   /** What became of the requests. */
   record Tally(long sent, long failed, List<String> failures) {}
+
+  private static final Path PROGRAM = build();
 
   private final Cluster cluster;
   private final String host;
@@ -51,9 +49,9 @@ final class Load {
         host,
         "rm -rf /run/load; mkdir -m 700 /run/load; cat > /run/load/kubeconfig <<'EOF'\n"
             + kubeconfig
-            + "EOF\ncat > /run/load/run <<'EOF'\n"
-            + script()
-            + "EOF\nsystemd-run -q --collect --unit load bash /run/load/run");
+            + "EOF");
+    cluster.copy(PROGRAM, host, "/run/load/run");
+    cluster.on(host, "systemd-run -q --collect --unit load /run/load/run");
     Load load = new Load(cluster, host);
     await()
         .atMost(Duration.ofSeconds(20))
@@ -61,12 +59,19 @@ final class Load {
     return load;
   }
 
-  private static String script() {
-    try (InputStream in = Objects.requireNonNull(Load.class.getResourceAsStream("load.sh"))) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
-    }
+  private static Path build() {
+    Path program = Path.of("target/load").toAbsolutePath();
+    Program.local(
+        "env",
+        "CGO_ENABLED=0",
+        "go",
+        "build",
+        "-C",
+        "load",
+        "-buildvcs=false",
+        "-o",
+        program.toString());
+    return program;
   }
 
   Tally stop() {

@@ -311,14 +311,7 @@ final class PackageE2E {
               .withWorkers(0)
               .withOptions(HostOptions.DEFAULT.withPackages("curl")),
           PlaygroundProgress.SILENT);
-      Program.local(
-          "scp",
-          "-qO",
-          "-i" + hosts.playground.keyFile(),
-          "-oStrictHostKeyChecking=no",
-          "-oUserKnownHostsFile=/dev/null",
-          file.toString(),
-          "root@" + hosts.playground.hosts().getFirst().address() + ":/root/mainstay.deb");
+      hosts.copy(file, "m1", "/root/mainstay.deb");
       String page =
           hosts.on(
               "m1",

@@ -1,0 +1,3 @@
+module mainstay.dev/e2e/load
+
+go 1.25
