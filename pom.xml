@@ -38,6 +38,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- tests that run for seconds gain nothing from code that is compiled twice -->
     <short.run>-XX:TieredStopAtLevel=1</short.run>
+    <!-- As in dev/java.sh. Only the optimizing compiler uses the CPU's instructions for AES and SHA, which transfers of artifacts need. -->
+    <long.run>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</long.run>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -442,7 +444,7 @@
           </execution>
         </executions>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED ${short.run}</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED ${long.run}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <golden>${golden}</golden>
