@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,11 @@ final class EndpointIT {
       open.add(master);
       nodes.add(
           new NodeSpec(new NodeName(name), Role.MASTER, new Address(address), SshSpec.DEFAULT));
+    }
+    // The first handshake in a JVM can take longer than a health check allows.
+    try (SSLSocket first =
+        (SSLSocket) authority.client().getSocketFactory().createSocket("127.0.0.11", port)) {
+      first.startHandshake();
     }
   }
 
@@ -267,15 +273,19 @@ final class EndpointIT {
   @Test
   void aFrozenMasterIsNoticedThoughClientsComeAllTheTime() throws Exception {
     Endpoint endpoint = endpoint();
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () -> assertThat(endpoint.masters().values()).containsOnly(MasterState.READY));
     master("m3").freeze();
     await()
         .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(100))
         .until(() -> {
           open.add(new Socket(InetAddress.ofLiteral("127.0.0.1"), endpoint.port()));
-          return changes.stream().anyMatch(one -> one.state() == MasterState.DOWN);
+          return endpoint.masters().get(nodes.getLast()) == MasterState.DOWN;
         });
-    assertThat(changes.getFirst().master().value()).isEqualTo("m3");
+    hear("m3", MasterState.DOWN);
     master("m3").thaw();
   }
 
