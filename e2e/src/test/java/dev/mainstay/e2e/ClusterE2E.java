@@ -25,8 +25,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Creates a highly available cluster on empty hosts, killing the run in every phase, and then
- * checks each guarantee on the hosts. The classes that share a cluster continue with this one.
+ * Creates a highly available cluster on empty hosts, killing the run on the way, and then checks
+ * each guarantee on the hosts. The classes that share a cluster continue with this one.
  */
 @Order(SharedCluster.ORDER)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -44,7 +44,7 @@ final class ClusterE2E {
   }
 
   @Test
-  @Order(1)
+  @Order(0)
   void planShowsEveryStepAndChangesNothing() {
     Result plan = CLUSTER.mainstay("plan", "-o", "json");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(10);
@@ -62,7 +62,7 @@ final class ClusterE2E {
   /** From there the others get it, also what came before the run was killed. */
   @Test
   @Tag("long")
-  @Order(2)
+  @Order(1)
   void overASlowLineEachArtifactIsSentToOneHost() throws IOException {
     String bridge = CLUSTER.bridge();
     Path sent = Path.of("/sys/class/net", bridge, "statistics/tx_bytes");
@@ -96,8 +96,9 @@ final class ClusterE2E {
 
   /** Killed at the start of a step of each phase; every next run goes on where the last one was. */
   @Test
-  @Order(3)
-  void aKilledApplyIsContinuedByTheNextOne() throws IOException {
+  @Tag("long")
+  @Order(2)
+  void anApplyCanBeKilledInEveryPhase() throws IOException {
     int killed = 0;
     for (String step :
         List.of(
@@ -106,15 +107,18 @@ final class ClusterE2E {
             "masters/init/m1",
             "masters/init/m1/finish",
             "cluster/addons",
-            "workers/join",
-            "masters/join/m2")) {
+            "workers/join")) {
       killed += CLUSTER.killWhen(step) ? 1 : 0;
-      if (step.equals("masters/join/m2")) {
-        whatItWasMadeWithIsKnownAlready();
-      }
     }
     // a step outlives its control machine, so that one or the other may be done before its turn
-    assertThat(killed).as("runs that were killed in the middle").isGreaterThanOrEqualTo(6);
+    assertThat(killed).as("runs that were killed in the middle").isGreaterThanOrEqualTo(5);
+  }
+
+  @Test
+  @Order(3)
+  void aKilledApplyIsContinuedByTheNextOne() throws IOException {
+    assertThat(CLUSTER.killWhen("masters/join/m2")).isTrue();
+    whatItWasMadeWithIsKnownAlready();
     Running resumed = CLUSTER.program.start(CLUSTER.with("runs", "resume", "--yes"));
     anotherApplyIsRefusedBesideIt(resumed);
     Result ended = resumed.await();

@@ -28,10 +28,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Uses the packages of the last commit as a user without a checkout would. It runs last, because
+ * Uses the packages of the last commit as a user without a checkout would. It runs late, because
  * the packages are built while other classes run.
  */
-@Order(SharedCluster.ORDER + 10)
+@Order(SharedCluster.ORDER - 1)
 final class PackageE2E {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Pattern MADE = Pattern.compile("(?m)^ *\\d+ MB  (dist/\\S+)$");

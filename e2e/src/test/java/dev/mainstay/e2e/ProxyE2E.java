@@ -125,6 +125,7 @@ final class ProxyE2E {
   }
 
   @Test
+  @Tag("long")
   void aMasterThatIsCutOffFromTheOthersWaitsForNoElection() {
     String drop = " INPUT -s m1." + SharedCluster.NAME + ".internal -j DROP";
     try {

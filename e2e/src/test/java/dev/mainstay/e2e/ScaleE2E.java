@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,12 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(SharedCluster.ORDER + 1)
 @ExtendWith(SharedCluster.class)
 final class ScaleE2E {
-  private static final int HOSTS = 200;
 
   @TempDir private Path work = Path.of("");
 
   @Test
   void aLargeClusterIsHealthyAndItsOutputIsASummary() throws Exception {
+    isSummarized(60);
+  }
+
+  @Test
+  @Tag("long")
+  void aClusterCanHaveMoreHostsThanAreInspectedAtOnce() throws Exception {
+    isSummarized(200);
+  }
+
+  private void isSummarized(int hosts) throws Exception {
     Path file = work.resolve("cluster.yaml");
     Process server =
         new ProcessBuilder(
@@ -36,7 +46,7 @@ final class ScaleE2E {
                 ReplayServer.class.getName(),
                 SharedCluster.CLUSTER.playground.clusterFile().toString(),
                 work.resolve("recorded").toString(),
-                String.valueOf(HOSTS),
+                String.valueOf(hosts),
                 work.toString())
             .redirectErrorStream(true)
             .redirectOutput(work.resolve("server.log").toFile())
@@ -50,17 +60,18 @@ final class ScaleE2E {
       program.run("status", "-f", file.toString());
       Result status = program.run("status", "-f", file.toString());
       assertThat(status.exit()).as(status.toString()).isZero();
-      assertThat(status.out()).contains("w1+196");
+      assertThat(status.out()).contains("w1+" + (hosts - 4));
       assertThat(status.out().lines()).hasSizeLessThan(25);
       Result plan = program.run("plan", "-f", file.toString());
       assertThat(plan.exit()).as(plan.toString()).isZero();
 
       // every host's block still has the worker that the file no longer has
-      Files.writeString(file, Files.readString(file).replaceFirst("  w197: .*\n", ""));
+      Files.writeString(
+          file, Files.readString(file).replaceFirst("  w" + (hosts - 3) + ": .*\n", ""));
       Result outdated = program.run("status", "-f", file.toString());
       assertThat(outdated.out())
           .containsOnlyOnce("block in /etc/hosts is outdated")
-          .contains("199 hosts (m1, m2, m3, ...)");
+          .contains((hosts - 1) + " hosts (m1, m2, m3, ...)");
       assertThat(outdated.out().lines()).hasSizeLessThan(40);
     } finally {
       server.destroyForcibly().waitFor();
