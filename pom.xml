@@ -40,6 +40,7 @@
     <short.run>-XX:TieredStopAtLevel=1</short.run>
     <!-- As in dev/java.sh. Only the optimizing compiler uses the CPU's instructions for AES and SHA, which transfers of artifacts need. -->
     <long.run>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</long.run>
+    <it.forks>1</it.forks>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -445,6 +446,7 @@
         </executions>
         <configuration>
           <argLine>--enable-native-access=ALL-UNNAMED ${long.run}</argLine>
+          <forkCount>${it.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <golden>${golden}</golden>

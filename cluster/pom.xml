@@ -10,6 +10,11 @@
   </parent>
   <artifactId>mainstay-cluster</artifactId>
   <name>Mainstay: cluster</name>
+
+  <properties>
+    <!-- The tests of scripts often wait, and each has its own sandbox. -->
+    <it.forks>2</it.forks>
+  </properties>
   <description>The domain: kubeadm, etcd, local proxy, hosts block</description>
 
   <dependencies>

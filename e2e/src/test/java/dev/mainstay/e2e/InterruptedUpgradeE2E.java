@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.playground.PlaygroundProgress;
-import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,7 @@ final class InterruptedUpgradeE2E {
   @Test
   void eachApplyGoesOnWhereTheLastOneEnded() throws IOException {
     DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
-    CLUSTER.playground.up(PlaygroundSpec.DEFAULT, PlaygroundProgress.SILENT);
+    CLUSTER.playground.up(PreparedHost.SPEC, PlaygroundProgress.SILENT);
     CLUSTER.applyTwice();
     CLUSTER.serve("served", 2, "");
     CLUSTER.lead("m3");

@@ -24,6 +24,7 @@ final class LibraryE2E {
         Program.local(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED",
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
             directory + "/ApplyCluster.java",

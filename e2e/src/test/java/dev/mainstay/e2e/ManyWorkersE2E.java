@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
-import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.PlaygroundProgress;
-import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +27,7 @@ final class ManyWorkersE2E {
   @BeforeAll
   static void makeCluster() throws IOException {
     CLUSTER.down();
-    CLUSTER.playground.up(PlaygroundSpec.DEFAULT.withWorkers(1), PlaygroundProgress.SILENT);
+    CLUSTER.playground.up(PreparedHost.SPEC.withWorkers(1), PlaygroundProgress.SILENT);
     CLUSTER.applyTwice();
     for (String master : List.of("m1", "m2", "m3")) {
       favor(master);
@@ -60,7 +59,7 @@ final class ManyWorkersE2E {
     StringBuilder lines = new StringBuilder();
     for (int number = 2; number < 2 + JOINING; number++) {
       NodeName name = new NodeName("w" + number);
-      CLUSTER.playground.add(Role.WORKER, name, HostOptions.DEFAULT);
+      CLUSTER.playground.add(Role.WORKER, name, PreparedHost.OPTIONS);
       lines.append("  ").append(CLUSTER.playground.line(name).strip()).append('\n');
     }
     Files.writeString(file, Files.readString(file).stripTrailing() + "\n" + lines);
@@ -79,7 +78,8 @@ final class ManyWorkersE2E {
     Result rest = CLUSTER.mainstay("apply", "--yes", "--accept-new-host-keys", "-o", "json");
     assertThat(rest.exit()).as(rest.toString()).isZero();
     CLUSTER.applyChangesNothing();
-    assertThat(CLUSTER.isHealthy().path("nodes").size()).isEqualTo(3 + 1 + JOINING);
+    assertThat(CLUSTER.isHealthy(Duration.ofMinutes(3)).path("nodes").size())
+        .isEqualTo(3 + 1 + JOINING);
     assertThat(CLUSTER.kubectl("get nodes --no-headers").lines())
         .hasSize(3 + 1 + JOINING)
         .allMatch(line -> line.contains(" Ready "));

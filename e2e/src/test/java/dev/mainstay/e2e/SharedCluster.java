@@ -59,6 +59,19 @@ final class SharedCluster implements BeforeAllCallback {
       makeHosts(PreparedHost.SPEC);
       CLUSTER.applyTwice();
     }
+    reduceIdleLoad();
+  }
+
+  /**
+   * By default, flannel checks each of its rules every 5 seconds, which is a seventh of this
+   * cluster's idle load.
+   */
+  private static void reduceIdleLoad() {
+    if (CLUSTER
+        .kubectl("-n kube-flannel set env daemonset --all FLANNELD_IPTABLES_RESYNC=60")
+        .contains("updated")) {
+      CLUSTER.kubectl("-n kube-flannel rollout status daemonset --timeout 3m");
+    }
   }
 
   /** Makes the hosts anew, with the options of {@code spec}. */
