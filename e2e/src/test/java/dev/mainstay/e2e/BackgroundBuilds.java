@@ -1,37 +1,30 @@
 package dev.mainstay.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.e2e.Program.Running;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the bundles and packages that the last test classes need, using idle CPU time while the
- * first ones run. A test that needs a bundle still asks for it, and either finds it or waits for
- * this build.
+ * Builds the bundles that the last test classes need, using idle CPU time while the first ones run.
+ * A test that needs a bundle still asks for it, and either finds it or waits for this build.
  */
 final class BackgroundBuilds implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofHours(1);
-  private static final String[] FORMS = {"tar.gz", "zip", "oci"};
 
   /** Nothing before a run has begun them. */
-  private static final AtomicReference<@Nullable CompletableFuture<Result>> PACKAGES =
+  private static final AtomicReference<@Nullable CompletableFuture<Boolean>> FINISHED =
       new AtomicReference<>();
 
   private @Nullable Running running;
   private boolean closed;
 
   BackgroundBuilds(Program today) {
-    CompletableFuture<Result> made = new CompletableFuture<>();
-    PACKAGES.set(made);
+    CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    FINISHED.set(finished);
     Thread.ofPlatform()
         .daemon()
         .name("builds")
@@ -42,11 +35,8 @@ final class BackgroundBuilds implements AutoCloseable {
           } catch (RuntimeException | AssertionError failed) {
             // GrowE2E finds it out
             System.out.println("e2e: in the background: " + failed);
-          }
-          try {
-            made.complete(run(packager(), FORMS));
-          } catch (RuntimeException | AssertionError failed) {
-            made.completeExceptionally(failed);
+          } finally {
+            finished.complete(true);
           }
         });
   }
@@ -56,7 +46,7 @@ final class BackgroundBuilds implements AutoCloseable {
    * succeed.
    */
   static void awaitIdleMachine() {
-    Optional.ofNullable(PACKAGES.get()).ifPresent(builds -> builds.handle((_, _) -> "").join());
+    Optional.ofNullable(FINISHED.get()).ifPresent(CompletableFuture::join);
     Optional.ofNullable(System.getenv("MAINSTAY_OTHER_CHECKS"))
         .map(Long::parseLong)
         .flatMap(ProcessHandle::of)
@@ -65,19 +55,7 @@ final class BackgroundBuilds implements AutoCloseable {
         .ifPresent(checks -> checks.onExit().join());
   }
 
-  private static Program packager() {
-    return new Program(Map.of(), _ -> List.of(Path.of("../package").toString()));
-  }
-
-  /** What ./package says that makes the packages of FORMS: now, or in this run before. */
-  static String packages() {
-    CompletableFuture<Result> begun = PACKAGES.get();
-    Result made = begun == null ? packager().start(FORMS).await(LIMIT) : begun.join();
-    assertThat(made.exit()).as(made.toString()).isZero();
-    return made.out();
-  }
-
-  private Result run(Program program, String... arguments) {
+  private void run(Program program, String... arguments) {
     Running started;
     synchronized (this) {
       if (closed) {
@@ -88,7 +66,6 @@ final class BackgroundBuilds implements AutoCloseable {
     }
     Result result = started.await(LIMIT);
     System.out.println("e2e: in the background: " + result);
-    return result;
   }
 
   /** Ends what nobody waits for any more, with the compilers that it started. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Builds the default bundle before the first test class. In a run of all classes, the other bundles
- * and the packages are then built in the background.
+ * are then built in the background.
  */
 public final class DefaultBundle implements BeforeAllCallback {
   /** Every node has this image. It contains busybox, so tests use it for their own pods. */

@@ -28,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Uses the packages of the last commit as a user without a checkout would. It runs late, because
- * the packages are built while other classes run.
+ * Uses the packages of the last commit as a user without a checkout would. It runs when the
+ * parallel checks leave a core free for the build.
  */
 @Order(SharedCluster.ORDER - 1)
 final class PackageE2E {
@@ -48,7 +48,7 @@ final class PackageE2E {
   @BeforeAll
   static void makeAndUnpack() throws IOException {
     commit = Program.local("git", "-C", ROOT.toString(), "rev-parse", "--short=10", "HEAD").strip();
-    List<Path> made = made(ROOT, BackgroundBuilds.packages());
+    List<Path> made = make(ROOT, "tar.gz", "zip", "oci");
     zip = made.get(0);
     image = made.get(2);
     Program.local("tar", "-xzf", made.get(1).toString(), "-C", folder.toString());
@@ -60,11 +60,7 @@ final class PackageE2E {
     String[] command =
         Stream.concat(Stream.of(checkout.resolve("package").toString()), Stream.of(forms))
             .toArray(String[]::new);
-    return made(checkout, Program.local(command));
-  }
-
-  private static List<Path> made(Path checkout, String said) {
-    return MADE.matcher(said)
+    return MADE.matcher(Program.local(command))
         .results()
         .map(MatchResult::group)
         .map(line -> checkout.resolve(line.replaceFirst(".* ", "")))
