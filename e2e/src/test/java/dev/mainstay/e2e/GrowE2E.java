@@ -37,6 +37,7 @@ final class GrowE2E {
 
   @BeforeAll
   static void makeHosts() throws IOException {
+    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
     CLUSTER.down();
     CLUSTER.playground.up(
         PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
@@ -78,8 +79,8 @@ final class GrowE2E {
   }
 
   @Test
-  @Order(0)
-  void aClusterOfTheFirstReleaseKeepsRunning() throws IOException {
+  @Order(1)
+  void aClusterOfTheFirstReleaseGoesOnAndIsUpgraded() throws IOException {
     Program first = FirstRelease.program();
     Result itsBundle = first.run("bundle", "build");
     assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
@@ -94,7 +95,6 @@ final class GrowE2E {
     assertThat(CLUSTER.mainstay("plan").out()).contains("install automatic certificate renewal");
     CLUSTER.applyTwice();
     CLUSTER.isHealthy();
-    assertThat(CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt")).isEqualTo(authority);
     CLUSTER.on("w1", "systemctl is-active mainstay-renewal.timer");
     assertThat(CLUSTER.on("m1", "ps -ww -o args= -C kube-apiserver"))
         .as("only new clusters get the baseline profile")
@@ -106,15 +106,7 @@ final class GrowE2E {
     assertThat(CLUSTER.kubectl("get namespaces")).doesNotContain("kube-flannel");
     assertThat(CLUSTER.on("w1", "grep maxPods /var/lib/kubelet/config.yaml")).contains("77");
     assertThat(CLUSTER.status().path("etcd").path("members").asInt()).isEqualTo(1);
-  }
 
-  @Test
-  @Tag("long")
-  @Order(1)
-  void itsOnlyMasterIsUpgradedAndRebooted() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
-    Path network = CLUSTER.playground.clusterFile().resolveSibling("network/mine.yaml");
-    String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");
     // Hosts that join later only have today's image.
     Files.writeString(network, network(DefaultBundle.FLANNEL_IMAGE));
     Path file = CLUSTER.playground.clusterFile();
@@ -254,7 +246,6 @@ final class GrowE2E {
 
   @Test
   @Order(6)
-  @Tag("long")
   void whatCannotBeDoneIsRefusedAndNothingIsChanged() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
     String text = Files.readString(file);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** Upgrades a cluster to the next minor version while it is in use. */
+/**
+ * Upgrades a cluster to the next minor version while it is in use, removes a worker and resets the
+ * cluster. The upgrade that is not a long test is in GrowE2E.
+ */
 @Order(SharedCluster.ORDER + 8)
 @ExtendWith(SharedCluster.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -131,6 +134,7 @@ final class UpgradeE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(3)
   void theClusterIsUpgradedWhileItIsUsed() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
@@ -198,6 +202,7 @@ final class UpgradeE2E {
   @Test
   @Order(5)
   void aWorkerIsDrainedAndRemoved() throws IOException {
+    CLUSTER.serve("served", 2, "");
     Path file = CLUSTER.playground.clusterFile();
     Files.writeString(file, Files.readString(file).replaceFirst("(?m)^  w2: .*\n", ""));
     Result removal = CLUSTER.mainstay("apply", "--yes", "--remove", "w2");
