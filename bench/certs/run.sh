@@ -16,6 +16,7 @@ on() {
   ssh -i "$state/id_ed25519" -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR -o ControlMaster=auto \
     -o ControlPath="$out/%C" -o ControlPersist=60 "root@$(sed -n "s/^  $host: //p" "$state/cluster.yaml")" "export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/lib/mainstay/tools/bin; $*"
 }
+. "$root/bench/load.sh"
 seconds() { echo "$(date +%s.%N) - $1" | bc; }
 "$root/mainstay" playground down --name $name > /dev/null 2>&1 || true
 "$root/mainstay" playground up --name $name --workers 1 > "$out/up.log" 2>&1 || { tail "$out/up.log"; exit 1; }
@@ -25,16 +26,6 @@ settle() {
   for master in m1 m2 m3; do on $master systemctl restart kubelet; done
   until "$root/mainstay" status --playground $name > /dev/null 2>&1; do sleep 1; done
   sleep 5
-}
-begin_load() {
-  CGO_ENABLED=0 go build -C "$root/e2e/load" -o "$out/load"
-  on m1 cat /etc/kubernetes/admin.conf > "$out/admin.conf"
-  on w1 'rm -rf /run/load; mkdir -m 700 /run/load; cat > /run/load/kubeconfig' < "$out/admin.conf"
-  on w1 'cat > /run/load/run; chmod 755 /run/load/run; systemd-run -q --collect --unit load /run/load/run' < "$out/load"
-  until on w1 'grep -q ok /run/load/tally 2> /dev/null'; do sleep 0.2; done
-}
-end_load() { # prints SENT FAILED
-  on w1 'touch /run/load/stop; until [ -e /run/load/done ]; do sleep 0.1; done; echo "$(wc -l < /run/load/tally) $(grep -c failed /run/load/tally)"'
 }
 by_hand() {
   for master in m1 m2 m3; do
@@ -54,18 +45,18 @@ echo "| round | \`certs renew --all\`, whole process | of it the renewal | reque
 echo "|---|---|---|---|---|---|---|---|---|"
 for round in $(seq "$rounds"); do
   settle
-  begin_load
+  on m1 cat /etc/kubernetes/admin.conf | start_load 10
   start=$(date +%s.%N)
   "$root/mainstay" certs renew --all --yes --playground $name > /dev/null 2> "$out/renew-$round" || { cat "$out/renew-$round"; exit 1; }
   whole=$(seconds "$start")
   renewal=$(sed -n 's/.* succeeded in \(.*\) s[.]$/\1/p' "$out/renew-$round")
-  read -r sent failed <<< "$(end_load)"
+  read -r failed _ sent <<< "$(stop_load)"
   settle
-  begin_load
+  on m1 cat /etc/kubernetes/admin.conf | start_load 10
   start=$(date +%s.%N)
   by_hand
   hand=$(seconds "$start")
-  read -r sent_hand failed_hand <<< "$(end_load)"
+  read -r failed_hand _ sent_hand <<< "$(stop_load)"
   printf '| %d | %.1f s | %s s | %d | %d | %.1f s | %d | %d | %s |\n' "$round" "$whole" "$renewal" "$sent" "$failed" "$hand" "$sent_hand" "$failed_hand" "$(cut -d' ' -f1 /proc/loadavg)"
 done
 [ "$(containers)" = "$before" ] && echo "etcd and apiserver: the same containers as before"

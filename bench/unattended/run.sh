@@ -24,17 +24,8 @@ await() {
     sleep 1
   done
 }
-start_load() {
-  CGO_ENABLED=0 go build -C "$root/e2e/load" -o "$out/load"
-  on m1 'grep -v client- $KUBECONFIG; echo "    token: $(kubectl create token default --duration 1h)"' |
-    on w1 'rm -rf /run/load; mkdir -m 700 /run/load; cat > /run/load/kubeconfig'
-  on w1 'cat > /run/load/run; chmod 755 /run/load/run; systemd-run -q --collect --unit load /run/load/run -rate 20' < "$out/load"
-  await w1 grep -q ok /run/load/tally
-}
-# Prints "FAILED of SENT".
-stop_load() {
-  on w1 'cd /run/load; touch stop; until [ -e done ]; do sleep 0.1; done; grep failed tally | head -n 5 >&2; echo "$(grep -c failed tally) of $(wc -l < tally)"'
-}
+. "$root/bench/load.sh"
+token_kubeconfig() { on m1 'grep -v client- $KUBECONFIG; echo "    token: $(kubectl create token default --duration 1h)"'; }
 # Waits until each of the masters $@ has renewed its certificates three more times.
 await_three_generations() {
   local master since=$EPOCHSECONDS
@@ -47,7 +38,7 @@ quietly playground up
 
 if [[ $parts = *' rotation '* ]]; then
   before=$(workloads)
-  start_load
+  token_kubeconfig | start_load 20
   start=$SECONDS
   mainstay certs rotate-ca
   echo "| \`certs rotate-ca\` | $((SECONDS - start)) s | $(stop_load) |"
@@ -58,14 +49,14 @@ if [[ $parts = *' renewal '* ]]; then
   echo 'certificates: {validity: 2m}' >> "$state/cluster.yaml"
   mainstay apply
   mainstay certs renew --all
-  start_load
+  token_kubeconfig | start_load 20
   start=$SECONDS
   await_three_generations m1 m2 m3
   echo "| three generations of certificates | $((SECONDS - start)) s | $(stop_load) |"
 
   quietly playground stop m3
   await m1 kubectl get namespace default
-  start_load
+  token_kubeconfig | start_load 20
   start=$SECONDS
   await_three_generations m1 m2
   echo "| the same with one master powered off | $((SECONDS - start)) s | $(stop_load) |"
