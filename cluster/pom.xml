@@ -10,12 +10,12 @@
   </parent>
   <artifactId>mainstay-cluster</artifactId>
   <name>Mainstay: cluster</name>
+  <description>The domain: kubeadm, etcd, local proxy, hosts block</description>
 
   <properties>
     <!-- The tests of scripts often wait, and each has its own sandbox. -->
     <it.forks>2</it.forks>
   </properties>
-  <description>The domain: kubeadm, etcd, local proxy, hosts block</description>
 
   <dependencies>
     <dependency>

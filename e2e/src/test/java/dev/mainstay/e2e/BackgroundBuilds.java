@@ -16,14 +16,14 @@ final class BackgroundBuilds implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofHours(1);
 
   /** Nothing before a run has begun them. */
-  private static final AtomicReference<@Nullable CompletableFuture<Boolean>> FINISHED =
+  private static final AtomicReference<@Nullable CompletableFuture<Void>> FINISHED =
       new AtomicReference<>();
 
   private @Nullable Running running;
   private boolean closed;
 
   BackgroundBuilds(Program today) {
-    CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    CompletableFuture<Void> finished = new CompletableFuture<>();
     FINISHED.set(finished);
     Thread.ofPlatform()
         .daemon()
@@ -36,7 +36,7 @@ final class BackgroundBuilds implements AutoCloseable {
             // GrowE2E finds it out
             System.out.println("e2e: in the background: " + failed);
           } finally {
-            finished.complete(true);
+            finished.complete(null);
           }
         });
   }

@@ -417,7 +417,7 @@ final class LifeE2E {
     isWell(3, 3);
     // its masters are where they were: nobody's sessions are left to a process that probes no more
     assertThat(CLUSTER.on("w1", "pgrep -nx haproxy")).isEqualTo(proxy);
-    CLUSTER.playground.stop(new NodeName("w3"));
+    CLUSTER.on("w3", "systemctl stop ssh");
     Result aside = CLUSTER.mainstay("apply", "--yes");
     assertThat(aside.exit()).as(aside.toString()).isEqualTo(1);
     assertThat(aside.err()).contains("w3 (");
@@ -426,6 +426,7 @@ final class LifeE2E {
     Result living = CLUSTER.mainstay("apply", "--yes", "--remove", "w3");
     assertThat(living.exit()).as(living.toString()).isEqualTo(4);
     assertThat(living.err()).contains("[removed-node-still-running]");
+    CLUSTER.playground.stop(new NodeName("w3"));
     await()
         .atMost(Duration.ofMinutes(2))
         .until(() -> kubectl("get nodes w3." + DOMAIN).contains("NotReady"));

@@ -55,7 +55,7 @@ final class Load {
     Load load = new Load(cluster, host);
     await()
         .atMost(Duration.ofSeconds(20))
-        .until(() -> load.cluster.tryOn(host, "grep -c ok /run/load/tally").exit() == 0);
+        .until(() -> load.cluster.tryOn(host, "grep -qx ok /run/load/tally").exit() == 0);
     return load;
   }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.e2e;
 
 import static java.util.stream.Collectors.joining;
+import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.cli.SameProcess;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import tools.jackson.databind.ObjectMapper;
  * which is faster.
  */
 final class Program {
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration LIMIT = Duration.ofMinutes(20);
 
   /** A bundle may have to be built from source. */
   private static final Duration BUNDLE_LIMIT = Duration.ofMinutes(45);

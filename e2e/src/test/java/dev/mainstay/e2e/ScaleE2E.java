@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(SharedCluster.ORDER + 1)
 @ExtendWith(SharedCluster.class)
 final class ScaleE2E {
-
   @TempDir private Path work = Path.of("");
 
   @Test

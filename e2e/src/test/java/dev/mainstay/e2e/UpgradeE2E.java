@@ -138,7 +138,8 @@ final class UpgradeE2E {
   @Order(3)
   void theClusterIsUpgradedWhileItIsUsed() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
-    // and settings are taken back in the same run
+    // The same run changes a setting, and removes those that SettingsE2E may have left.
+    CLUSTER.set("controllerManager", "{terminated-pod-gc-threshold: 200}");
     Files.writeString(
         file,
         SettingsE2E.without("apiServer|scheduler|certificates", Files.readString(file))
@@ -175,7 +176,7 @@ final class UpgradeE2E {
     assertThat(CLUSTER.kubectl("-n kube-system get poddisruptionbudgets")).contains("coredns");
     assertThat(CLUSTER.on("m2", "cat /etc/kubernetes/manifests/*.yaml"))
         .doesNotContain("audit-policy-file", "--bind-address=::")
-        .contains("--terminated-pod-gc-threshold=100");
+        .contains("--terminated-pod-gc-threshold=200");
     CLUSTER.applyChangesNothing();
     for (JsonNode node : CLUSTER.status().path("nodes")) {
       assertThat(CLUSTER.on(node.path("name").asString(""), "ls /var/lib/mainstay /etc/kubernetes"))

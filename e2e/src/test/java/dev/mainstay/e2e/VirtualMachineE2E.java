@@ -64,7 +64,7 @@ final class VirtualMachineE2E {
 
   @Test
   void anArm64HostIsAWorkerAndAfterwardsAsItWas() throws IOException {
-    CLUSTER.mainstay("bundle", "build", "--arch", "arm64");
+    CLUSTER.succeeds("bundle", "build", "--arch", "arm64");
     try (VirtualMachine machine = new VirtualMachine(CLUSTER, "arm64", folder)) {
       assertThat(machine.run("uname -m")).isEqualTo("aarch64\n");
       joinsAndLeaves(machine, "a1");
@@ -131,7 +131,7 @@ final class VirtualMachineE2E {
 
   private static void applyTo(VirtualMachine machine) {
     // in two runs, as each may take ten minutes
-    CLUSTER.mainstay("apply", "--yes", "--accept-new-host-keys", "--only", "hosts");
+    CLUSTER.succeeds("apply", "--yes", "--accept-new-host-keys", "--only", "hosts");
     Result joined = CLUSTER.mainstay("apply", "--yes");
     assertThat(joined.exit()).as(joined.toString()).isZero();
     assertThat(machine.run("stat -fc %T /sys/fs/cgroup")).isEqualTo("cgroup2fs\n");

@@ -126,7 +126,6 @@ public final class BackupEtcd {
     EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
     List<NodeSpec> sources = view.sources();
     if (sources.isEmpty()) {
-
       throw noSource(view);
     }
     List<Message> failed = new ArrayList<>();

@@ -33,8 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Mutable: inspects the health of a cluster, once or repeatedly. Changes nothing. An unresponsive
- * host delays the result by no more than the timeout. The result then covers the other hosts, and a
- * late response is used in the next inspection.
+ * host delays the result for a limited time. The result then covers the other hosts, and a late
+ * response is used in the next inspection.
  */
 public final class ShowStatus {
   /** A member that is dead keeps etcdctl for three seconds, and then it answers. */

@@ -7,11 +7,14 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
+import dev.mainstay.cluster.etcd.ClusterBackup;
+import dev.mainstay.cluster.etcd.ClusterBackups;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.kubeadm.StaticPod;
+import dev.mainstay.cluster.nodes.Rebuild;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -23,6 +26,7 @@ import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +132,13 @@ final class PlanAdoptionTest {
     ClusterFacts interrupted = facts(FakeHost.of(spec, "m1").at(Stage.PROVISIONED, spec, bundle));
     interrupted.requireAdopted(spec);
     assertThat(interrupted.pendingAdoption(spec).orElseThrow().what()).endsWith("nodes: w1");
+  }
+
+  @Test
+  void aMasterThatAwaitsAdoptionIsNotEmptyForARebuild(@TempDir Path directory) throws IOException {
+    ClusterBackup backup = ClusterBackups.in(directory, "10.96.0.0/12");
+    assertThatThrownBy(() -> Rebuild.of(spec, facts(plain("m1")), backup))
+        .hasMessageContaining("m1: the cluster cannot be rebuilt on this host");
   }
 
   @Test
