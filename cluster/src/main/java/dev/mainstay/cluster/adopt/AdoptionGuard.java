@@ -3,6 +3,7 @@ package dev.mainstay.cluster.adopt;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
@@ -231,7 +232,10 @@ public final class AdoptionGuard {
     values.put("profile or secrets", spec.security());
     values.put("apiServerVolumes", Set.copyOf(settings.apiServerVolumes()));
     settings.kubeProxy().forEach((field, value) -> values.put("kubeProxy." + field, value));
-    settings.apiServer().forEach((flag, value) -> values.put("apiServer." + flag, value));
+    // A released cluster has this default, although its earlier cluster file does not specify it.
+    settings.apiServer().entrySet().stream()
+        .filter(flag -> !flag.equals(ApiServerSettings.SHUTDOWN_DELAY))
+        .forEach(flag -> values.put("apiServer." + flag.getKey(), flag.getValue()));
     settings.etcd().forEach((flag, value) -> values.put("etcd.flags." + flag, value));
     settings
         .controllers()

@@ -29,6 +29,10 @@ public record ApiServerSettings(
   /** The annotation that has the digest. */
   static final String ANNOTATION = "mainstay.dev/files";
 
+  /** The flag that Mainstay sets, and its value unless the cluster file specifies one. */
+  public static final Map.Entry<String, String> SHUTDOWN_DELAY =
+      Map.entry("shutdown-delay-duration", "5s");
+
   private static final String MODE = "authorization-mode";
 
   /** What the flags have where nobody sets them: kubeadm's values. */
@@ -43,7 +47,7 @@ public record ApiServerSettings(
           Map.entry("requestheader-extra-headers-prefix", "X-Remote-Extra-"),
           Map.entry("requestheader-group-headers", "X-Remote-Group"),
           Map.entry("requestheader-username-headers", "X-Remote-User"),
-          Map.entry("shutdown-delay-duration", "5s"));
+          SHUTDOWN_DELAY);
 
   public ApiServerSettings {
     flags = Map.copyOf(flags);
@@ -121,7 +125,7 @@ public record ApiServerSettings(
   /** The same for an API server that kubeadm alone has set up, which has no shutdown delay. */
   public ApiServerSettings withShutdownDelay() {
     Set<String> defaulted = new TreeSet<>(dropped);
-    defaulted.add("shutdown-delay-duration");
+    defaulted.add(SHUTDOWN_DELAY.getKey());
     defaulted.removeAll(flags.keySet());
     return new ApiServerSettings(flags, defaulted, volumes, digest);
   }

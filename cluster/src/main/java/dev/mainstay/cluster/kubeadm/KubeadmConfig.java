@@ -299,7 +299,8 @@ public final class KubeadmConfig {
     Map<String, String> flags = new TreeMap<>(spec.settings().apiServer());
     // kubeadm would copy etcd's advertise-client-urls with $(NODE_NAME) unexpanded
     flags.put("etcd-servers", "https://127.0.0.1:2379");
-    flags.putIfAbsent("shutdown-delay-duration", "5s");
+    flags.putIfAbsent(
+        ApiServerSettings.SHUTDOWN_DELAY.getKey(), ApiServerSettings.SHUTDOWN_DELAY.getValue());
     List<String> names = new ArrayList<>();
     names.add("127.0.0.1");
     names.add("localhost");
