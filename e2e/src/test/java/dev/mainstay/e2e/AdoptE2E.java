@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,7 +69,11 @@ final class AdoptE2E {
     assertThat(unadopted.err()).contains("adopt ADDRESS");
     String before = CLUSTER.on("m1", FILES);
 
-    assertThat(PLAIN.adopt("m1")).contains("1 master and 1 worker", "They join first.");
+    assertThat(PLAIN.adopt("m1"))
+        .contains(
+            "1 master and 1 worker",
+            "They join first.",
+            "clusterName changes from kubernetes to adopted");
 
     assertThat(PLAIN.file())
         .content()
@@ -106,6 +111,9 @@ final class AdoptE2E {
     assertThat(CLUSTER.journalOfLastRun()).doesNotContain("adopt/hosts/m1/images");
 
     String apiServer = CLUSTER.on("m1", "pgrep -x kube-apiserver");
+    CLUSTER.succeeds("apply", "--yes", "--only", "adopt/nodes/m1");
+    assertThat(CLUSTER.mainstay("status").out())
+        .contains("does not manage these kubeadm nodes: w1");
     CLUSTER.succeeds("apply", "--yes", "--only", "adopt");
     assertThat(CLUSTER.on("m1", "pgrep -x kube-apiserver")).isEqualTo(apiServer);
 
@@ -209,13 +217,12 @@ final class AdoptE2E {
 
   @Test
   @Order(7)
-  void keepsRunningAfterItIsReleased() {
+  void keepsRunningAfterItIsReleased() throws IOException {
     String processes = "pgrep -x 'kubelet|containerd|etcd|kube-apiserver'";
     String before = CLUSTER.on("m1", processes);
 
     CLUSTER.succeeds("release", "--yes");
 
-    assertThat(CLUSTER.on("m1", processes)).isEqualTo(before);
     assertThat(CLUSTER.on("m1", "systemctl list-timers --all")).doesNotContain("mainstay");
     assertThat(CLUSTER.kubectl("-n kube-system get configmaps")).doesNotContain("mainstay");
     assertThat(
@@ -225,5 +232,20 @@ final class AdoptE2E {
     assertThat(CLUSTER.mainstay("reset", "--yes").exit()).isEqualTo(6);
     assertThat(CLUSTER.mainstay("etcd", "restore", "latest", "--yes").err())
         .contains("[adoption-pending]");
+
+    CLUSTER.set("adopt", "");
+    for (String command :
+        List.of(
+            "status",
+            "apply",
+            "certs renew --all",
+            "certs rotate-ca",
+            "etcd backup",
+            "etcd defrag")) {
+      assertThat(CLUSTER.mainstay((command + " --yes").split(" ", -1)).err())
+          .as(command)
+          .contains("[cluster-released]");
+    }
+    assertThat(CLUSTER.on("m1", processes)).isEqualTo(before);
   }
 }

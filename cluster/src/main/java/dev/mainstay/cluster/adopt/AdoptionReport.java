@@ -3,6 +3,7 @@ package dev.mainstay.cluster.adopt;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Controller;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.Problem;
@@ -31,6 +32,12 @@ public record AdoptionReport(List<String> changes, List<String> restarts, List<P
         "the cluster's endpoint changes from %s to https://%s"
             .formatted(cluster.master().text("endpoint"), spec.endpoint()));
     changes.add("etcd members address each other by name");
+    String name = cluster.master().manifest(Controller.MANAGER.component()).flag("cluster-name");
+    if (!name.equals(spec.name().value())) {
+      changes.add(
+          "kubeadm's clusterName changes from %s to %s; the controller managers get it as --cluster-name by the next upgrade"
+              .formatted(name, spec.name()));
+    }
     if (!cluster.master().manifest(PodManifest.API_SERVER).configurationFiles().isEmpty()) {
       changes.add(
           "the API servers use the files beside the cluster file, and no longer read the originals"

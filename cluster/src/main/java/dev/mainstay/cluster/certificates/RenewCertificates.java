@@ -83,6 +83,10 @@ public final class RenewCertificates {
     List<Phase<Action>> phases = new ArrayList<>(renewal.phases());
     Set<String> ids = renewal.ids();
     if (!ids.isEmpty()) {
+      new Observe(hosts, clock)
+          .requireManaged(
+              spec,
+              spec.masters().stream().filter(master -> seen.containsKey(master.name())).toList());
       phases.add(
           new Phase<>(
               VerifyCluster.ID,

@@ -56,7 +56,7 @@ public final class DefragmentEtcd {
    * @throws Failure.Refused if a majority of members would be lost while one answers nobody
    */
   public Defragmentation plan(ClusterSpec spec) throws InterruptedException {
-    EtcdView view = new ObserveEtcd(hosts).all(spec);
+    EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
     return new Defragmentation(spec, plan(view), List.copyOf(view.unreachable().values()));
   }
 

@@ -72,11 +72,14 @@ final class ObserveEtcd {
     }
   }
 
-  /** Like {@link #all}, but throws {@link Failure.Failed} if the cluster is still to be adopted. */
+  /**
+   * Like {@link #all}, but throws {@link Failure.Failed} if the cluster is released or not adopted
+   * yet.
+   */
   EtcdView managed(ClusterSpec spec, Clock clock) throws InterruptedException {
     EtcdView view = all(spec);
-    if (spec.adopt().isPresent() && !view.facts().isEmpty() && view.joined().isEmpty()) {
-      new Observe(hosts, clock).all(spec).requireAdopted(spec);
+    if (view.joined().isEmpty()) {
+      new Observe(hosts, clock).requireManaged(spec, view.reachable());
     }
     return view;
   }

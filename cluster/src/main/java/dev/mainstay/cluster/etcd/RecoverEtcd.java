@@ -73,7 +73,7 @@ public final class RecoverEtcd {
    */
   public Recovery plan(ClusterSpec spec, Set<NodeName> lost, String freshId)
       throws InterruptedException {
-    EtcdView view = new ObserveEtcd(hosts).all(spec);
+    EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
     List<Worker> workers = workers(spec, hosts);
     PlanRecovery.Planned planned =
         new PlanRecovery(

@@ -62,7 +62,7 @@ public final class UndoEtcd {
    *     that they may have been
    */
   public Undo plan(ClusterSpec spec, Set<NodeName> lost) throws InterruptedException {
-    EtcdView view = new ObserveEtcd(hosts).all(spec);
+    EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
     view.clusterId();
     return new Undo(spec, plan(view, lost), List.copyOf(view.unreachable().values()));
   }

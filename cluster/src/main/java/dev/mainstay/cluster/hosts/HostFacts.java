@@ -175,6 +175,11 @@ public record HostFacts(
       return isHeld() || paths.contains(RESTORE);
     }
 
+    /** Whether this is a node that Mainstay has released. */
+    public boolean isReleased() {
+      return paths.contains("/etc/mainstay/unmanaged");
+    }
+
     /** Whether a CA rotation has started and not finished. */
     public boolean isInCaRotation() {
       return paths.contains("/var/lib/mainstay/ca-rotation");

@@ -101,15 +101,34 @@ public record ClusterFacts(
   }
 
   /**
-   * Throws {@link Failure.Failed} if no node of a kubeadm cluster is adopted yet. Callers would
-   * otherwise treat its masters as lost.
+   * Throws {@link Failure.Failed} if the cluster was released, or if no node is adopted yet.
+   * Callers would otherwise treat its masters as lost.
    */
-  public void requireAdopted(ClusterSpec spec) {
+  public void requireManaged(ClusterSpec spec) {
     pendingAdoption(spec)
+        .or(() ->
+            spec.nodes().stream()
+                .filter(node ->
+                    host(node.name()).filter(host -> host.traces().isReleased()).isPresent())
+                .findFirst()
+                .map(ClusterFacts::released))
         .filter(_ -> !clusterExists())
-        .ifPresent(pending -> {
-          throw new Failure.Failed(pending.code(), pending.what(), pending.remedy());
+        .ifPresent(problem -> {
+          throw new Failure.Failed(
+              problem.code(), problem.where(), problem.what(), problem.remedy());
         });
+  }
+
+  /** The error for a node of a released cluster. */
+  public static Problem released(NodeSpec node) {
+    return Problem.error(
+        ObservationError.CLUSTER_RELEASED,
+        node.label(),
+        "is a node of a released cluster, which Mainstay no longer manages",
+        Message.of(
+            "Use kubeadm and kubectl instead. To return to Mainstay, move the cluster file and run"
+                + " %s.",
+            mainstay("adopt ADDRESS")));
   }
 
   /** A warning if any node of a kubeadm cluster is still to be adopted. */

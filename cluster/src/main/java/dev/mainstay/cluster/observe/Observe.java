@@ -74,6 +74,18 @@ public final class Observe {
     return new ClusterFacts(facts, unreachable, api);
   }
 
+  /**
+   * {@link ClusterFacts#requireManaged} for commands that do not inspect all hosts. {@code masters}
+   * are those that responded.
+   */
+  public void requireManaged(ClusterSpec spec, List<NodeSpec> masters) throws InterruptedException {
+    if (FanOut.map(masters, WINDOW, master -> look(spec, master)).stream()
+        .flatMap(seen -> seen.facts().stream())
+        .anyMatch(host -> host.awaitsAdoption(spec) || host.traces().isReleased())) {
+      all(spec).requireManaged(spec);
+    }
+  }
+
   /** The full names of nodes that the cluster had, and whose Node is gone. */
   private static List<String> deletedNodes(
       ClusterSpec spec, Map<NodeName, HostFacts> facts, Optional<ClusterApi> api) {

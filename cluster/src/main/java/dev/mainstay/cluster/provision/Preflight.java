@@ -191,6 +191,8 @@ public final class Preflight {
                 "If this host is a clone, assign its IP address back to the node's original machine. If you changed the machine ID deliberately, update the ID in %s on the host."
                     .formatted(NodeIdentity.PATH)));
       }
+    } else if (seen.traces().isReleased()) {
+      problems.add(ClusterFacts.released(node));
     } else if (seen.kubernetes().foreignNode().isPresent()) {
       String about =
           Stream.of(seen.kubernetes().clusterEndpoint(), seen.kubernetes().foreignNode().get())

@@ -71,6 +71,7 @@ public final class RotateCas {
     for (int index = 0; index < states.size(); index++) {
       seen.put(spec.nodes().get(index).name(), states.get(index));
     }
+    new Observe(hosts, clock).requireManaged(spec, spec.masters());
     RotationGuard.check(spec, seen, request, clock.instant());
     Plan<Action> plan = PlanRotation.of(spec, seen, request);
     String generation =

@@ -54,6 +54,7 @@ public final class RotateKey {
   public Rotation plan(ClusterSpec spec) throws InterruptedException {
     ClusterFacts facts = observe.all(spec);
     StoredFormat.refuseNewer(facts);
+    facts.requireManaged(spec);
     refuseUnlessReady(spec, facts);
     PlanEncryption encryption =
         PlanEncryption.ofRotation(spec, facts, new StoredSecrets(hosts).count(spec, facts));

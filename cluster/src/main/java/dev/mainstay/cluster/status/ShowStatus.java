@@ -101,7 +101,7 @@ public final class ShowStatus {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
     ClusterFacts facts = observe(file, patience, healths, certificates);
-    facts.requireAdopted(file);
+    facts.requireManaged(file);
     ClusterSpec spec = EffectiveSpec.of(file, facts);
     List<Problem> probes = new ArrayList<>(new ProbeKubelets(hosts).check(spec, facts));
     probes.addAll(new MeasureTunnels(hosts).check(spec, facts, healths));

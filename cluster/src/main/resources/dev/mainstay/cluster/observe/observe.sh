@@ -193,6 +193,7 @@ hosts_around_known_block 2> /dev/null || content hosts-file /etc/hosts
 # A node that was released, or whose adoption has not finished, belongs to its owner.
 if [ -e $unmanaged ]; then
   [ ! -e /etc/kubernetes/kubelet.conf ] || running=unmanaged
+  [ ! -e /etc/kubernetes/kubelet.conf ] || [ ! -s $unmanaged ] || say trace $unmanaged
 else
   content node-json /etc/mainstay/node.json
   content stage /etc/mainstay/stage

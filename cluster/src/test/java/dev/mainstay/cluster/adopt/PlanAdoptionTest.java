@@ -126,11 +126,11 @@ final class PlanAdoptionTest {
 
   @Test
   void anInterruptedAdoptionIsOnlyAWarningAboutTheRemainingNodes() {
-    assertThatThrownBy(() -> facts(plain("m1")).requireAdopted(spec))
+    assertThatThrownBy(() -> facts(plain("m1")).requireManaged(spec))
         .hasMessageContaining("nodes: m1, w1");
 
     ClusterFacts interrupted = facts(FakeHost.of(spec, "m1").at(Stage.PROVISIONED, spec, bundle));
-    interrupted.requireAdopted(spec);
+    interrupted.requireManaged(spec);
     assertThat(interrupted.pendingAdoption(spec).orElseThrow().what()).endsWith("nodes: w1");
   }
 
