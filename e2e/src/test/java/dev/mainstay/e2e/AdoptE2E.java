@@ -111,7 +111,7 @@ final class AdoptE2E {
     assertThat(CLUSTER.journalOfLastRun()).doesNotContain("adopt/hosts/m1/images");
 
     String apiServer = CLUSTER.on("m1", "pgrep -x kube-apiserver");
-    CLUSTER.succeeds("apply", "--yes", "--only", "adopt/nodes/m1");
+    assertThat(CLUSTER.killWhen("adopt/nodes/w1")).isTrue();
     assertThat(CLUSTER.mainstay("status").out())
         .contains("does not manage these kubeadm nodes: w1");
     CLUSTER.succeeds("apply", "--yes", "--only", "adopt");
