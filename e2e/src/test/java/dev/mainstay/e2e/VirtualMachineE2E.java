@@ -64,6 +64,14 @@ final class VirtualMachineE2E {
 
   @Test
   void anArm64HostIsAWorkerAndAfterwardsAsItWas() throws IOException {
+    Program.local(
+        "apt-get",
+        "install",
+        "-y",
+        "-qq",
+        "--no-install-recommends",
+        "gcc-aarch64-linux-gnu",
+        "libc6-dev-arm64-cross");
     CLUSTER.succeeds("bundle", "build", "--arch", "arm64");
     try (VirtualMachine machine = new VirtualMachine(CLUSTER, "arm64", folder)) {
       assertThat(machine.run("uname -m")).isEqualTo("aarch64\n");
