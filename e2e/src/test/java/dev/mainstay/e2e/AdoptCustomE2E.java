@@ -170,8 +170,8 @@ final class AdoptCustomE2E {
   @Order(4)
   void isAdoptedAgainAfterARelease() throws IOException {
     CLUSTER.succeeds("release", "--yes");
-    Result earlierFile = CLUSTER.mainstay("plan");
-    assertThat(earlierFile.out()).as(earlierFile.toString()).contains("adopt/nodes");
+    // The original mounts stay until an upgrade. Mainstay's default flags are not differences.
+    assertThat(CLUSTER.mainstay("plan").err()).contains("running cluster in apiServerVolumes\n");
     assertThat(PLAIN.adopt("m1")).contains("has managed this cluster before");
     CLUSTER.applyTwice();
     PLAIN.isUndisturbed();

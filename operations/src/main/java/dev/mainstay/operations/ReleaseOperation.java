@@ -37,7 +37,7 @@ public final class ReleaseOperation extends SinglePlanOperation {
                     + (cluster.spec().adopt().isPresent()
                         ? "\n"
                             + "    Remove the key `adopt` from the cluster file. Otherwise,"
-                            + " applying the file adopts the cluster again."
+                            + " applying the file can adopt the cluster again."
                         : "")),
             mainstay("release"));
     Optional<String> danger =
