@@ -376,7 +376,9 @@ public final class ClusterAnswers {
   private static Dns dns(Map<String, JsonNode> parts, String trouble) {
     List<String> nodes = new ArrayList<>();
     for (JsonNode pod : part(parts, "dns").path("items")) {
-      nodes.add(pod.path("spec").path("nodeName").asString(""));
+      if (!pod.path("metadata").has("deletionTimestamp")) {
+        nodes.add(pod.path("spec").path("nodeName").asString(""));
+      }
     }
     boolean isKnown =
         nodes.stream().noneMatch(String::isEmpty) && !isPinned(part(parts, "deployments"));

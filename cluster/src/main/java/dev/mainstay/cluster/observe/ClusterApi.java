@@ -233,8 +233,8 @@ public record ClusterApi(
    * The cluster's DNS, CoreDNS.
    *
    * @param corefile its configuration
-   * @param nodes the full name of the node of each pod; empty if that is unknown, if a pod is not
-   *     scheduled yet, or if the pods are pinned to nodes
+   * @param nodes the full name of the node of each pod that is not terminating; empty if that is
+   *     unknown, if a pod is not scheduled yet, or if the pods are pinned to nodes
    * @param candidates the nodes that could run a CoreDNS pod now
    * @param trouble the last log line of a pod in a crash loop; empty if there is none
    * @param resources those of the CoreDNS container

@@ -242,6 +242,14 @@ public final class ClusterAnswersTest {
   }
 
   @Test
+  void aTerminatingDnsPodIsNotCounted() {
+    String terminating =
+        "{\"metadata\":{\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"},\"spec\":{\"nodeName\":\"a\"}}";
+    assertThat(ClusterAnswers.parse(WHOLE + pods(ON_A, terminating)).orElseThrow().dns().nodes())
+        .containsExactly("a");
+  }
+
+  @Test
   void whatWasNotToldIsNotWhatIsNotThere() {
     for (String part :
         List.of(
