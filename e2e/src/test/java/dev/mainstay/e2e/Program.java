@@ -1,7 +1,6 @@
 package dev.mainstay.e2e;
 
 import static java.util.stream.Collectors.joining;
-import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.cli.SameProcess;
 import java.io.IOException;
