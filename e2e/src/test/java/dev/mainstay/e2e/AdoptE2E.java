@@ -233,6 +233,7 @@ final class AdoptE2E {
     assertThat(CLUSTER.mainstay("etcd", "restore", "latest", "--yes").err())
         .contains("[adoption-pending]");
 
+    String adopting = Files.readString(PLAIN.file());
     CLUSTER.set("adopt", "");
     for (String command :
         List.of(
@@ -240,6 +241,9 @@ final class AdoptE2E {
             "apply",
             "certs renew --all",
             "certs rotate-ca",
+            "secrets rotate-key",
+            "etcd recover",
+            "etcd undo",
             "etcd backup",
             "etcd defrag")) {
       assertThat(CLUSTER.mainstay((command + " --yes").split(" ", -1)).err())
@@ -247,5 +251,16 @@ final class AdoptE2E {
           .contains("[cluster-released]");
     }
     assertThat(CLUSTER.on("m1", processes)).isEqualTo(before);
+    Files.writeString(PLAIN.file(), adopting);
+  }
+
+  @Test
+  @Tag("long")
+  @Order(8)
+  void isAdoptedAgainWithItsEarlierFile() {
+    CLUSTER.applyTwice();
+    CLUSTER.isHealthy();
+    assertThat(CLUSTER.on("m1", "systemctl list-timers")).contains("mainstay-etcd-backup");
+    hasTheOwnersSettings();
   }
 }
