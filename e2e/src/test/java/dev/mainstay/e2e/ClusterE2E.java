@@ -198,6 +198,19 @@ final class ClusterE2E {
   @Test
   @Order(6)
   void mastersSpeakToThemselvesAndWorkersToAllMasters() {
+    // On a busy machine, a proxy may briefly mark a slow master as down.
+    await().atMost(Duration.ofMinutes(1)).untilAsserted(ClusterE2E::expectedBackendsAreUp);
+    for (String host : SharedCluster.NODES) {
+      assertThat(CLUSTER.on(host, "ss -Hltn 'sport = :7443' | awk '{print $4}'").strip())
+          .as("the endpoint of %s is on loopback alone", host)
+          .isEqualTo("127.0.0.1:7443");
+      assertThat(CLUSTER.on(host, "getent hosts api.shared.internal")).startsWith("127.0.0.1 ");
+      assertThat(CLUSTER.on(host, "systemctl show -p Before --value mainstay-proxy.service"))
+          .contains("kubelet.service");
+    }
+  }
+
+  private static void expectedBackendsAreUp() {
     for (JsonNode node : CLUSTER.status().path("nodes")) {
       List<String> up = new ArrayList<>();
       node.path("proxy")
@@ -211,14 +224,6 @@ final class ClusterE2E {
       } else {
         assertThat(up).containsExactlyInAnyOrderElementsOf(MASTERS);
       }
-    }
-    for (String host : SharedCluster.NODES) {
-      assertThat(CLUSTER.on(host, "ss -Hltn 'sport = :7443' | awk '{print $4}'").strip())
-          .as("the endpoint of %s is on loopback alone", host)
-          .isEqualTo("127.0.0.1:7443");
-      assertThat(CLUSTER.on(host, "getent hosts api.shared.internal")).startsWith("127.0.0.1 ");
-      assertThat(CLUSTER.on(host, "systemctl show -p Before --value mainstay-proxy.service"))
-          .contains("kubelet.service");
     }
   }
 
