@@ -82,8 +82,10 @@ final class AddonsLifeE2E {
     Visitor visitor = new Visitor(WEB.address(), TEXT);
     CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
     CLUSTER.applyTwice();
-    assertThat(visitor.stop("Kubernetes is upgraded").longestOutage())
-        .isLessThan(Duration.ofSeconds(10));
+    Visitor.Tally tally = visitor.stop("Kubernetes is upgraded");
+    // A connection that is open while the address moves to another node is lost.
+    assertThat(tally.failures()).hasSizeLessThanOrEqualTo(5);
+    assertThat(tally.longestOutage()).isLessThan(Duration.ofSeconds(10));
     WEB.serves(TEXT);
     WEB.isMeasured();
   }

@@ -77,9 +77,9 @@ securityContext:
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
-{{/* Probes that notice a start within a second. Arguments: live and ready, each an httpGet action. */}}
+{{/* Probes that notice a start within a second. Arguments: live and ready, each an httpGet action, and optionally readyPeriod in seconds. */}}
 {{- define "probes" -}}
 startupProbe: {httpGet: {{ .live }}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 180}
 livenessProbe: {httpGet: {{ .live }}, periodSeconds: 20, timeoutSeconds: 10}
-readinessProbe: {httpGet: {{ .ready }}, periodSeconds: 5, timeoutSeconds: 5}
+readinessProbe: {httpGet: {{ .ready }}, periodSeconds: {{ .readyPeriod | default 5 }}, timeoutSeconds: 5}
 {{- end }}

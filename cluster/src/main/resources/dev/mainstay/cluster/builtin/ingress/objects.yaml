@@ -38,8 +38,8 @@ spec:
             - --entryPoints.websecure.http.tls=true
             {{- range list "web" "websecure" }}
             - --entryPoints.{{ . }}.asDefault=true
-            # A stopping pod keeps serving until no node sends it new connections.
-            - --entryPoints.{{ . }}.transport.lifeCycle.requestAcceptGraceTimeout=5s
+            # MetalLB and kube-proxy use a terminating pod until it has failed three readiness probes. It must keep serving for longer than that.
+            - --entryPoints.{{ . }}.transport.lifeCycle.requestAcceptGraceTimeout=10s
             {{- end }}
             - --entryPoints.traefik.address=:8080
             - --ping=true
@@ -56,8 +56,10 @@ spec:
           ports: [{name: web, containerPort: 80}, {name: websecure, containerPort: 443}]
           resources: {{ toJson .Values.resources }}
           volumeMounts: [{name: tmp, mountPath: /tmp}]
+          # Traefik stops watching endpoints at SIGTERM. In a drain, it must first see that the node's other pods were evicted.
+          lifecycle: {preStop: {sleep: {seconds: 3}}}
           {{- include "restricted" . | nindent 10 }}
-          {{- include "probes" (dict "live" "{path: /ping, port: 8080}" "ready" "{path: /ping, port: 8080}") | nindent 10 }}
+          {{- include "probes" (dict "live" "{path: /ping, port: 8080}" "ready" "{path: /ping, port: 8080}" "readyPeriod" 1) | nindent 10 }}
       volumes: [{name: tmp, emptyDir: {}}]
 ---
 apiVersion: v1
