@@ -8,7 +8,8 @@ folder=$1 key=$2 address=$3 bridge=$4 kind=$5
 root=$folder/root cable=vm-${address##*.} suite=bookworm emulator=''
 mkdir -p "$folder"
 case $kind in
-  arm64) machine=(qemu-system-aarch64 -M virt -cpu cortex-a72 -append "root=/dev/vda rw console=ttyAMA0") emulator=qemu-system-arm ;;
+  # With page table isolation, which KASLR also turns on, the emulator flushes its TLB at every system call.
+  arm64) machine=(qemu-system-aarch64 -M virt -cpu cortex-a72 -append "root=/dev/vda rw console=ttyAMA0 mitigations=off nokaslr norandmaps init_on_alloc=0") emulator=qemu-system-arm ;;
   selinux) machine=(qemu-system-x86_64 -M q35 -cpu max -append "root=/dev/vda rw console=ttyS0 security=selinux selinux=1 enforcing=1") emulator=qemu-system-x86 ;;
   unstable) machine=("${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/user-mode-linux/linux") suite=$kind ;;
   *) exit 2 ;;

@@ -138,7 +138,7 @@ final class VirtualMachineE2E {
   }
 
   private static void applyTo(VirtualMachine machine) {
-    // in two runs, as each may take ten minutes
+    // On an emulated host, a single run could exceed the time limit for a command.
     CLUSTER.succeeds("apply", "--yes", "--accept-new-host-keys", "--only", "hosts");
     Result joined = CLUSTER.mainstay("apply", "--yes");
     assertThat(joined.exit()).as(joined.toString()).isZero();
