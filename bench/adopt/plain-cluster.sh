@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Creates a cluster with kubeadm alone on empty playground hosts, for the tests and the benchmark of adoption.
 # Usage: plain-cluster.sh PLAYGROUND-DIRECTORY BUNDLE-DIRECTORY HOST...      (hosts named m* become masters; m1 comes first)
+# If the playground lists IPv6 addresses, the cluster is dual-stack with IPv6 first.
 # Optional variables:
 #   CLUSTER   more lines of the ClusterConfiguration
+#   INIT      more lines of the InitConfiguration
 #   KUBELET   more lines of the KubeletConfiguration
 #   DOMAIN    the domain of the node names
 #   PACKAGES  if set, Kubernetes is installed as a deb package, and the hosts must have Debian's containerd
@@ -32,11 +34,22 @@ for host; do
 done
 for job in "${jobs[@]}"; do wait "$job"; done
 
+pods=10.244.0.0/16 services=10.96.0.0/12 api=10.96.0.1 iptables=iptables flannel='"Network": "10.244.0.0/16"'
+if [[ $(address m1) = *:* ]]; then
+  pods=fd00:10:244::/56,$pods services=fd00:10:96::/112,$services api=fd00:10:96::1 iptables=ip6tables
+  flannel+=', "EnableIPv6": true, "IPv6Network": "fd00:10:244::/56"'
+  for host; do on "$host" sysctl -qw net.ipv6.conf.all.forwarding=1; done
+fi
 on m1 'cat > /root/init.yaml' << EOF
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: InitConfiguration
+localAPIEndpoint: {advertiseAddress: "$(address m1)"}
+${INIT:-}
+---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: $(image kube-apiserver | cut -d: -f2)
-networking: {podSubnet: 10.244.0.0/16}
+networking: {podSubnet: "$pods", serviceSubnet: "$services"}
 ${CLUSTER:-}
 ---
 apiVersion: kubelet.config.k8s.io/v1beta1
@@ -54,16 +67,16 @@ run_kubeadm m1 'kubeadm init --config init.yaml'
 kubectl -n kube-system get configmap coredns -o yaml | sed -e '/^ *forward \. /,/}/d' -e '/^ *loop$/d' | kubectl replace -f -
 if [ "${NETWORK:-flannel}" = flannel ]; then
   # Like upstream's flannel, this one reaches the API through its Service. A connection from before kube-proxy's rules would hang for 30 s.
-  sed -e 's|@NETWORK@|"Network": "10.244.0.0/16"|; s|@ADDRESS@||; s|@BRIDGE_MTU@||; s|@BACKEND@|{"Type": "vxlan"}|; s|@ANNOTATIONS@||; s|00-mainstay-|10-|' \
-    -e 's#exec /opt/bin/flanneld#until iptables -t nat -S KUBE-SERVICES | /bin/busybox grep -q default/kubernetes; do sleep 0.5; done; &#' \
-    -e "s|@ENDPOINT_NAME@|10.96.0.1|; s|@ENDPOINT_PORT@|443|; s|@IMAGE@|$(image flannel)|" \
+  sed -e "s|@NETWORK@|$flannel|; s|--iface=.*|--iface=host0|" -e 's|@BRIDGE_MTU@||; s|@BACKEND@|{"Type": "vxlan"}|; s|@ANNOTATIONS@||; s|00-mainstay-|10-|' \
+    -e "s#exec /opt/bin/flanneld#until $iptables -t nat -S KUBE-SERVICES | /bin/busybox grep -q default/kubernetes; do sleep 0.5; done; &#" \
+    -e "s|@ENDPOINT_NAME@|$api|; s|@ENDPOINT_PORT@|443|; s|@IMAGE@|$(image flannel)|" \
     "$here/../../cluster/src/main/resources/dev/mainstay/cluster/addons/flannel.yaml" | kubectl apply -f -
 fi
 join=$(on m1 kubeadm token create --print-join-command)
 for host in "${@:2}"; do
   if [[ $host = m* ]]; then
     on m1 'cd /etc && tar -cf - kubernetes/pki/{,front-proxy-,etcd/}ca.* kubernetes/pki/sa.*' | on "$host" tar -xf - -C /etc
-    run_kubeadm "$host" "$join --control-plane"
+    run_kubeadm "$host" "$join --control-plane --apiserver-advertise-address $(address "$host")"
   else
     run_kubeadm "$host" "$join"
   fi

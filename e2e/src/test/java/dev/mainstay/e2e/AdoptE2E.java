@@ -3,14 +3,12 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.e2e.Program.Result;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.PlaygroundProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -157,16 +155,7 @@ final class AdoptE2E {
   @Tag("long")
   @Order(3)
   void movesToNewAddresses() {
-    CLUSTER.kubectl("delete pod client server");
-    Map<NodeName, Address> addresses = new HashMap<>();
-    CLUSTER
-        .playground
-        .hosts()
-        .forEach(host ->
-            addresses.put(
-                host.name(),
-                new Address(host.address().value().replaceFirst("\\.(\\d+)$", ".1$1"))));
-    CLUSTER.playground.move(addresses, true);
+    PLAIN.moveAllHosts();
     CLUSTER.applyTwice();
     try (EchoPods pods = new EchoPods(CLUSTER::kubectl)) {
       pods.reachEachOther(4);

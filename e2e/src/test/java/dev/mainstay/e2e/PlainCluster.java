@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.model.Address;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -66,7 +68,7 @@ final class PlainCluster {
     return cluster.playground.host(new NodeName(host)).address().value();
   }
 
-  /** Runs {@code mainstay adopt}, whose file replaces the playground's. */
+  /** Runs {@code mainstay adopt}, whose file replaces the playground's. A host is a name or an IPv6 address. */
   Result tryAdopt(String... hosts) throws IOException {
     Files.deleteIfExists(file());
     return cluster.program.run(
@@ -80,7 +82,7 @@ final class PlainCluster {
                     "--accept-new-host-keys",
                     "--ssh-key",
                     cluster.playground.keyFile().toString()),
-                Stream.of(hosts).map(this::address))
+                Stream.of(hosts).map(host -> host.contains(":") ? host : address(host)))
             .toArray(String[]::new));
   }
 
@@ -110,6 +112,20 @@ final class PlainCluster {
     String log = cluster.kubectl("logs client");
     System.out.println("e2e: requests between pods: " + log.lines().count());
     assertThat(log.lines().distinct()).containsExactly("ok");
+  }
+
+  /** Deletes the workload, and gives every host a new address. */
+  void moveAllHosts() {
+    cluster.kubectl("delete pod client server");
+    Map<NodeName, Address> addresses = new HashMap<>();
+    cluster
+        .playground
+        .hosts()
+        .forEach(host ->
+            addresses.put(
+                host.name(),
+                new Address(host.address().value().replaceFirst("\\.(\\d+)$", ".1$1"))));
+    cluster.playground.move(addresses, true);
   }
 
   /** The names of the Nodes, as the kubeconfig from before the adoption lists them. */

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.adopt;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.components.ApiServerFlags;
+import dev.mainstay.model.components.EtcdMetricsUrls;
 import dev.mainstay.model.file.ClusterFileText;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 record ControlPlaneSettings(
     Map<String, Map<String, String>> flags, Map<String, String> files, List<HostVolume> volumes) {
   private static final String AUDIT_LOG = "audit-log-path";
+  static final String IPV6_PROBES = "http://[::1]:2381";
 
   /** These follow from the names of the node and the cluster. */
   private static final Set<String> DERIVED =
@@ -53,6 +55,10 @@ record ControlPlaneSettings(
     }
     PodManifest apiServer = master.manifest(PodManifest.API_SERVER);
     Map<String, String> custom = Objects.requireNonNull(flags.get(PodManifest.API_SERVER));
+    // The default, 0.0.0.0, also accepts both IP families.
+    custom.remove("bind-address", "::");
+    // In a released IPv6 cluster, masters that Mainstay joined use this instead of [::1].
+    custom.remove("etcd-servers", "https://127.0.0.1:2379");
     Map<String, String> files = new TreeMap<>();
     List<String> replaced = new ArrayList<>();
     apiServer
@@ -115,6 +121,10 @@ record ControlPlaneSettings(
       flags.remove(flag, value);
     });
     flags.keySet().removeAll(DERIVED);
+    // kubeadm adds this URL for etcd's probes, which the adoption points to 127.0.0.1.
+    flags.computeIfPresent(
+        EtcdMetricsUrls.FLAG,
+        (_, urls) -> urls.replace(IPV6_PROBES + ",", "").replace("," + IPV6_PROBES, ""));
     return flags;
   }
 

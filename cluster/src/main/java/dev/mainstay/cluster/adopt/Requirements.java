@@ -142,8 +142,7 @@ final class Requirements {
           name,
           "the API server advertises %s, but the Node has the address %s"
               .formatted(advertised, node.internalIp()),
-          "Add --node-ip=%s to KUBELET_EXTRA_ARGS in /etc/default/kubelet (with RPM packages, also in /etc/sysconfig/kubelet), and restart the kubelet."
-              .formatted(advertised));
+          adviseNodeIp(advertised));
     }
   }
 
@@ -168,14 +167,15 @@ final class Requirements {
               .formatted(etcd.flag("name")),
           edit);
     }
-    for (String flag : List.of("listen-client-urls", "listen-metrics-urls")) {
-      if (!etcd.flag(flag).matches(".*//(127.0.0.1|0.0.0.0):(2379|2381)\\b.*")) {
-        findings.refuse(
-            master.name(),
-            "etcd's --%s does not include 127.0.0.1 with the default port".formatted(flag),
-            edit);
-      }
-    }
+    checkEtcdListener(master, "listen-client-urls", 2379, "add https://127.0.0.1:2379 to the flag");
+    checkEtcdListener(
+        master,
+        "listen-metrics-urls",
+        2381,
+        etcd.flag("listen-metrics-urls").equals(ControlPlaneSettings.IPV6_PROBES)
+            ? "add http://127.0.0.1:2381 to the flag"
+            : "set the flag to http://0.0.0.0:2381, and make sure that the probes use HTTP on that"
+                + " port");
     String usual = minor(master.defaultManifest(PodManifest.ETCD).imageTag());
     if (!minor(etcd.imageTag()).equals(usual)) {
       findings.refuse(
@@ -183,6 +183,45 @@ final class Requirements {
           "runs etcd %s, but new masters would get etcd %s".formatted(etcd.imageTag(), usual),
           "Change etcd to that version first.");
     }
+  }
+
+  /** In an IPv6 cluster, kubeadm makes etcd listen on [::1] instead of 127.0.0.1. */
+  private void checkEtcdListener(KubeadmHost master, String flag, int port, String edit) {
+    String urls = master.manifest(PodManifest.ETCD).flag(flag);
+    if (!urls.matches(".*//(127.0.0.1|localhost|0.0.0.0|\\[::]):" + port + "\\b.*")) {
+      findings.refuse(
+          master.name(),
+          "etcd's --%s does not include 127.0.0.1 with the default port".formatted(flag),
+          "In %s, %s. This restarts etcd, so edit one master at a time."
+              .formatted(StaticPod.path(PodManifest.ETCD), edit));
+    }
+  }
+
+  private void checkKubeletAddresses(KubeadmHost host) {
+    String health = host.kubeletConfiguration().path("healthzBindAddress").asString("127.0.0.1");
+    if (!List.of("127.0.0.1", "0.0.0.0", "::").contains(health)) {
+      findings.refuse(
+          host.name(),
+          "the kubelet serves its health check on %s, but Mainstay uses 127.0.0.1"
+              .formatted(health),
+          "Set healthzBindAddress to 127.0.0.1 in /var/lib/kubelet/config.yaml, and restart the"
+              + " kubelet.");
+    }
+    ClusterApi.KubeNode node = nodes.get(host.name());
+    boolean isIpv6 =
+        cluster.master().manifest(PodManifest.API_SERVER).flag("advertise-address").contains(":");
+    if (!host.isMaster() && node != null && node.internalIp().contains(":") != isIpv6) {
+      findings.refuse(
+          host.name(),
+          "the first address of the Node is not in the IP family of the masters",
+          adviseNodeIp(isIpv6 ? "IPV6_ADDRESS" : "IPV4_ADDRESS"));
+    }
+  }
+
+  private static String adviseNodeIp(String address) {
+    return "Add --node-ip=%s to KUBELET_EXTRA_ARGS in /etc/default/kubelet (with RPM packages, also in /etc/sysconfig/kubelet), and restart the kubelet."
+            .formatted(address)
+        + " In a dual-stack cluster, add the node's other address after a comma.";
   }
 
   private void checkNode(KubeadmHost host) {
@@ -206,6 +245,7 @@ final class Requirements {
     checkVersion(name, "the kubelet", host.text("kubelet-version").replace("Kubernetes ", ""));
     checkRuntime(host);
     checkStaticPods(host);
+    checkKubeletAddresses(host);
     ClusterApi.KubeNode node = nodes.get(name);
     if (master.servesApi() && node == null) {
       findings.refuse(

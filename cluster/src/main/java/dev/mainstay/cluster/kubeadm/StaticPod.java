@@ -131,6 +131,13 @@ public final class StaticPod {
           map(pod, "spec").ifPresent(spec -> put(spec, "volumes", "name", volume));
           for (Map<String, Object> container : containers(pod)) {
             put(container, "volumeMounts", "mountPath", mount);
+            // Plain kubeadm probes [::1] in an IPv6 cluster, and the flags remove that listener.
+            if (map(container, "livenessProbe")
+                .flatMap(probe -> map(probe, "httpGet"))
+                .filter(request -> "::1".equals(request.get("host")))
+                .isPresent()) {
+              probeOnLoopback(container);
+            }
             if (container.get("command") instanceof List<?> command) {
               container.put("command", flags.applyTo(command, flagsSetBefore(pod)));
             }

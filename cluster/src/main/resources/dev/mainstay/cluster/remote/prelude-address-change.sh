@@ -33,8 +33,25 @@ use_node_ip() {
     grep -qsE -- '--node-ip=[0-9a-fA-F.:]+' $flags || continue
     cp -p $flags $flags.mainstay-new
     sed -E "s/--node-ip=[0-9a-fA-F.:]+/--node-ip=$1/" $flags > $flags.mainstay-new
-    if cmp -s $flags $flags.mainstay-new; then rm -f $flags.mainstay-new; else replace_file $flags; fi
+    if cmp -s $flags $flags.mainstay-new; then
+      rm -f $flags.mainstay-new
+    else
+      drop_lost_node_ip $flags.mainstay-new
+      replace_file $flags
+    fi
   done
+}
+# The kubelet rejects a second address that the host has lost. Removes such an address from --node-ip in the file $1. With dual-stack
+# pods, it removes the whole flag, so that ipv6.sh finds both addresses.
+drop_lost_node_ip() {
+  local second
+  second=$(sed -nE 's/^[^#]*--node-ip=[0-9a-fA-F.:]+,([0-9a-fA-F.:]+).*/\1/p' "$1" | tail -n 1)
+  [ -n "$second" ] && [ -z "$(ip -o address show to "$second")" ] || return 0
+  if grep -qs 'ipv6.sh dual-stack' /etc/systemd/system/kubelet.service.d/10-kubeadm.conf; then
+    sed -i -E 's/--node-ip=[0-9a-fA-F.:,]+ ?//' "$1"
+  else
+    sed -i -E 's/(--node-ip=[0-9a-fA-F.:]+),[0-9a-fA-F.:]+/\1/' "$1"
+  fi
 }
 
 # Whether the Node $1 has its new address $2 by now. $3: the kubectl to use. With a cloud provider, the kubelet sets the addresses of its

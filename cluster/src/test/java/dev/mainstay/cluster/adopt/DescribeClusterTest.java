@@ -106,6 +106,23 @@ final class DescribeClusterTest {
     assertThat(described().settings().apiServer()).isEqualTo(flags);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      value = {
+        "http://[::1]:2381,http://127.0.0.1:2381 http://127.0.0.1:2381",
+        "http://127.0.0.1:2381,http://[::1]:2381 http://127.0.0.1:2381",
+        "http://localhost:2381 http://127.0.0.1:2381",
+        "http://[::]:2381 http://0.0.0.0:2381"
+      })
+  void equivalentListenAddressesAreTranslated(String urls, String expected) {
+    master.flag(API, "--bind-address=::");
+    master.edit("etcd", "http://127.0.0.1:2381", urls);
+
+    assertThat(described().settings().apiServer()).isEmpty();
+    assertThat(described().settings().etcd()).containsEntry("listen-metrics-urls", expected);
+  }
+
   @Test
   void kubeletSettingsOfOneNodeStayWithThatNode() {
     master.files.merge(PlainHost.KUBELET, "failSwapOn: false\n", String::concat);
@@ -175,6 +192,13 @@ final class DescribeClusterTest {
             "cannot express: env",
             host -> host.edit(API, "command:", "env: [{name: A}]\n    command:")),
         refusal("the volume at /b", host -> host.mount("kube-scheduler", "/a", "/b")),
+        refusal(
+            "set the flag to http://0.0.0.0:2381",
+            host -> host.edit("etcd", "127.0.0.1:2381", "10.77.0.11:2381")),
+        refusal(
+            "health check on ::1",
+            host ->
+                host.files.merge(PlainHost.KUBELET, "healthzBindAddress: '::1'\n", String::concat)),
         refusal("repeats a flag", host -> host.flag(API, "--allow-privileged=false")),
         refusal(
             "without the flag --allow-privileged",
@@ -212,6 +236,12 @@ final class DescribeClusterTest {
     assertThatThrownBy(this::described)
         .isInstanceOf(Failure.Refused.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void workersMustHaveTheIpFamilyOfTheMasters() {
+    assertThatThrownBy(() -> PlainHost.file(master, new PlainHost("w1", "fd00::21")))
+        .hasMessageContaining("--node-ip=IPV4_ADDRESS");
   }
 
   @Test

@@ -136,6 +136,19 @@ public final class StaticPodTest {
   }
 
   @Test
+  void etcdIsNoLongerProbedOnTheIpv6LoopbackAddress() {
+    String plain =
+        "spec: {containers: [{livenessProbe: {httpGet: {host: '::1'}}, startupProbe: {httpGet:"
+            + " {host: '::1'}}}]}";
+
+    assertThat(
+            StaticPod.etcd(plain, new DnsName("m1.demo.internal"), ComponentFlags.NONE)
+                .orElseThrow())
+        .contains("host: 127.0.0.1")
+        .doesNotContain("::1");
+  }
+
+  @Test
   void anApiserverGetsItsNewAddressAndKeepsEverythingElse() {
     String amended = apiserver(APISERVER, NEW).orElseThrow();
     assertThat(amended)

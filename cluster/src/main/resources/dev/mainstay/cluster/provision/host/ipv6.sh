@@ -28,5 +28,8 @@ for _ in {1..20}; do
   [ -z "$second" ] || break
   sleep 0.5
 done
+# An adopted node keeps the second address that kubeadm was given.
+given=$(sed -nE "s/.*--node-ip=$first,([0-9a-fA-F.:]+).*/\1/p" /var/lib/kubelet/kubeadm-flags.env 2> /dev/null)
+[ -z "$interface" ] || [ -z "$given" ] || [ -z "$(ip -o address show to "$given")" ] || second=$given
 mkdir -p /run/mainstay
 [ -z "$second" ] || echo "KUBELET_NODE_IP=--node-ip=$first,$second" > /run/mainstay/node-ip.env
