@@ -246,7 +246,13 @@ final class AdoptE2E {
   @Test
   @Tag("long")
   @Order(8)
-  void isAdoptedAgainWithItsEarlierFile() {
+  void isAdoptedAgainWithItsEarlierFile() throws IOException {
+    // The certificates still contain the addresses from before the move.
+    String refusal = CLUSTER.mainstay("apply", "--yes").err();
+    assertThat(refusal).contains("certSANs (missing: 10.");
+    String missing = refusal.replaceFirst("(?s).*\\(missing: (.*?)\\).*", "$1");
+    PLAIN.edit("- k8s.example.com", "  [k8s.example.com, " + missing + "]");
+
     CLUSTER.applyTwice();
     CLUSTER.isHealthy();
     assertThat(CLUSTER.on("m1", "systemctl list-timers")).contains("mainstay-etcd-backup");

@@ -68,7 +68,10 @@ final class PlainCluster {
     return cluster.playground.host(new NodeName(host)).address().value();
   }
 
-  /** Runs {@code mainstay adopt}, whose file replaces the playground's. A host is a name or an IPv6 address. */
+  /**
+   * Runs {@code mainstay adopt}, whose file replaces the playground's. A host is a name or an IPv6
+   * address.
+   */
   Result tryAdopt(String... hosts) throws IOException {
     Files.deleteIfExists(file());
     return cluster.program.run(

@@ -195,8 +195,10 @@ public final class AdoptionGuard {
             fixedValues(file, file.settings().apiServerFiles()),
             fixedValues(actual, apiServerFiles))
         .forEach(keys::add);
-    if (!file.certSANs().containsAll(actual.certSANs())) {
-      keys.add("certificates.certSANs");
+    List<String> missing = new ArrayList<>(actual.certSANs());
+    missing.removeAll(file.certSANs());
+    if (!missing.isEmpty()) {
+      keys.add("certificates.certSANs (missing: %s)".formatted(String.join(", ", missing)));
     }
     for (NodeSpec node : actual.nodes()) {
       NodeSettings wanted = file.settingsOf(node.name());

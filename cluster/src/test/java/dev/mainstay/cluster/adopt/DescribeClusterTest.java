@@ -259,7 +259,7 @@ final class DescribeClusterTest {
     "1.36.3, 1.37.2, in kubernetes",
     "nodeNames: short, nodeNames: full, specifies the master m1.demo.internal",
     "kind: Cluster, profile: cis, profile",
-    "k8s.example.com, other.example.com, certSANs"
+    "k8s.example.com, other.example.com, certSANs (missing: k8s.example.com)"
   })
   void aFileThatNoLongerDescribesTheClusterIsRefused(
       String text, String replacement, String message) {
