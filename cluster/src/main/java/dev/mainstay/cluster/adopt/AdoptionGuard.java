@@ -234,6 +234,8 @@ public final class AdoptionGuard {
     values.put("profile or secrets", spec.security());
     values.put("apiServerVolumes", Set.copyOf(settings.apiServerVolumes()));
     settings.kubeProxy().forEach((field, value) -> values.put("kubeProxy." + field, value));
+    // kubeadm leaves this default out, but a released cluster may specify it.
+    values.remove("kubeProxy.mode", "iptables");
     // A released cluster has this default, although its earlier cluster file does not specify it.
     settings.apiServer().entrySet().stream()
         .filter(flag -> !flag.equals(ApiServerSettings.SHUTDOWN_DELAY))

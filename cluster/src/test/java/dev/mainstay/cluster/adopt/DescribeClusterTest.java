@@ -271,6 +271,19 @@ final class DescribeClusterTest {
   }
 
   @Test
+  void theDefaultModeOfKubeProxyNeedNotBeInTheFile() {
+    master.texts.put("kube-proxy", "oomScoreAdj: -500");
+    ClusterSpec earlier = described();
+
+    master.texts.put("kube-proxy", "oomScoreAdj: -500\nmode: iptables");
+    AdoptionGuard.check(earlier, PlainHost.cluster(master, worker));
+
+    master.texts.put("kube-proxy", "oomScoreAdj: -500\nmode: nftables");
+    assertThatThrownBy(() -> AdoptionGuard.check(earlier, PlainHost.cluster(master, worker)))
+        .hasMessageContaining("kubeProxy.mode");
+  }
+
+  @Test
   void aMissingNodeAndADowngradeOfContainerdAreRefused() {
     KubeadmCluster cluster = PlainHost.cluster(master, worker);
     KubeadmCluster listed = new KubeadmCluster(cluster.masters(), PlainHost.NOW);
