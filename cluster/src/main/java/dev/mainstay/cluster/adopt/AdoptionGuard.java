@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
@@ -235,7 +236,7 @@ public final class AdoptionGuard {
     values.put("apiServerVolumes", Set.copyOf(settings.apiServerVolumes()));
     settings.kubeProxy().forEach((field, value) -> values.put("kubeProxy." + field, value));
     // kubeadm leaves this default out, but a released cluster may specify it.
-    values.remove("kubeProxy.mode", "iptables");
+    values.remove("kubeProxy.mode", KubeadmConfig.KUBE_PROXY_MODE);
     // A released cluster has this default, although its earlier cluster file does not specify it.
     settings.apiServer().entrySet().stream()
         .filter(flag -> !flag.equals(ApiServerSettings.SHUTDOWN_DELAY))

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.adopt;
 
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.components.ApiServerFlags;
@@ -58,7 +59,7 @@ record ControlPlaneSettings(
     // The default, 0.0.0.0, also accepts both IP families.
     custom.remove("bind-address", "::");
     // In a released IPv6 cluster, masters that Mainstay joined use this instead of [::1].
-    custom.remove("etcd-servers", "https://127.0.0.1:2379");
+    custom.remove("etcd-servers", KubeadmConfig.LOCAL_ETCD);
     Map<String, String> files = new TreeMap<>();
     List<String> replaced = new ArrayList<>();
     apiServer

@@ -215,7 +215,7 @@ final class DescribeCluster {
     String login = host.login().ssh().destination().orElse(host.login().address().value());
     String address =
         host.isMaster()
-            ? advertised(host)
+            ? host.advertisedAddress()
             : node.map(ClusterApi.KubeNode::internalIp)
                 .orElse(host.login().hasKnownAddress() ? host.login().address().value() : login);
     Map<String, Object> entry = new LinkedHashMap<>();
@@ -245,10 +245,6 @@ final class DescribeCluster {
                       "If the taint is temporary, remove it from the file."));
         });
     return entry;
-  }
-
-  private static String advertised(KubeadmHost host) {
-    return host.manifest(PodManifest.API_SERVER).flag("advertise-address");
   }
 
   private Map<String, Object> kubelet(KubeadmHost host) {
@@ -316,7 +312,7 @@ final class DescribeCluster {
       List<String> automatic =
           List.of(
               host.name(),
-              advertised(host),
+              host.advertisedAddress(),
               "127.0.0.1",
               "localhost",
               "api." + domain,

@@ -120,6 +120,11 @@ record KubeadmHost(
     return new PodManifest(Documents.first(file(StaticPod.path(component))));
   }
 
+  /** The address that this master's API server advertises. */
+  String advertisedAddress() {
+    return manifest(PodManifest.API_SERVER).flag("advertise-address");
+  }
+
   /** What kubeadm generates for this master without custom settings. */
   PodManifest defaultManifest(String component) {
     return new PodManifest(Documents.first(text("default-" + component)));

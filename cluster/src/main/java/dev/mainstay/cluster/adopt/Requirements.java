@@ -2,11 +2,13 @@ package dev.mainstay.cluster.adopt;
 
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
 import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.components.EtcdMetricsUrls;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,7 +138,7 @@ final class Requirements {
       checkEtcd(master);
     }
     ClusterApi.KubeNode node = nodes.get(name);
-    String advertised = apiServer.flag("advertise-address");
+    String advertised = master.advertisedAddress();
     if (node != null && !node.internalIp().equals(advertised)) {
       findings.refuse(
           name,
@@ -167,13 +169,14 @@ final class Requirements {
               .formatted(etcd.flag("name")),
           edit);
     }
-    checkEtcdListener(master, "listen-client-urls", 2379, "add https://127.0.0.1:2379 to the flag");
+    checkEtcdListener(
+        master, "listen-client-urls", 2379, "add " + KubeadmConfig.LOCAL_ETCD + " to the flag");
     checkEtcdListener(
         master,
-        "listen-metrics-urls",
+        EtcdMetricsUrls.FLAG,
         2381,
-        etcd.flag("listen-metrics-urls").equals(ControlPlaneSettings.IPV6_PROBES)
-            ? "add http://127.0.0.1:2381 to the flag"
+        etcd.flag(EtcdMetricsUrls.FLAG).equals(ControlPlaneSettings.IPV6_PROBES)
+            ? "add " + EtcdMetricsUrls.DEFAULT + " to the flag"
             : "set the flag to http://0.0.0.0:2381, and make sure that the probes use HTTP on that"
                 + " port");
     String usual = minor(master.defaultManifest(PodManifest.ETCD).imageTag());
@@ -208,8 +211,7 @@ final class Requirements {
               + " kubelet.");
     }
     ClusterApi.KubeNode node = nodes.get(host.name());
-    boolean isIpv6 =
-        cluster.master().manifest(PodManifest.API_SERVER).flag("advertise-address").contains(":");
+    boolean isIpv6 = cluster.master().advertisedAddress().contains(":");
     if (!host.isMaster() && node != null && node.internalIp().contains(":") != isIpv6) {
       findings.refuse(
           host.name(),

@@ -22,6 +22,8 @@ import java.util.TreeMap;
 public final class KubeadmConfig {
   public static final String PATCHES = "/etc/mainstay/patches";
   public static final String DISCOVERY = "/etc/mainstay/kubeadm/discovery.conf";
+  public static final String LOCAL_ETCD = "https://127.0.0.1:2379";
+  public static final String KUBE_PROXY_MODE = "iptables";
   static final String ETCD_PEERS = "https://0.0.0.0:2380";
   static final String CRI_SOCKET = "unix:///run/containerd/containerd.sock";
 
@@ -298,7 +300,7 @@ public final class KubeadmConfig {
 
     Map<String, String> flags = new TreeMap<>(spec.settings().apiServer());
     // kubeadm would copy etcd's advertise-client-urls with $(NODE_NAME) unexpanded
-    flags.put("etcd-servers", "https://127.0.0.1:2379");
+    flags.put("etcd-servers", LOCAL_ETCD);
     flags.putIfAbsent(
         ApiServerSettings.SHUTDOWN_DELAY.getKey(), ApiServerSettings.SHUTDOWN_DELAY.getValue());
     List<String> names = new ArrayList<>();
@@ -371,7 +373,7 @@ public final class KubeadmConfig {
     Map<String, Object> proxy = new LinkedHashMap<>();
     proxy.put("apiVersion", "kubeproxy.config.k8s.io/v1alpha1");
     proxy.put("kind", "KubeProxyConfiguration");
-    proxy.put("mode", "iptables");
+    proxy.put("mode", KUBE_PROXY_MODE);
     if (!traits.conntrackWritable()) {
       proxy.put("conntrack", ordered("maxPerCore", 0, "min", 0));
     }
