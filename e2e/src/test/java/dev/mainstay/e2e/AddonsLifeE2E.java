@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Result;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -94,15 +91,7 @@ final class AddonsLifeE2E {
   @Order(3)
   void returnsAfterAllNodesHaveMovedToAnotherSubnet() {
     String before = WEB.address();
-    Map<NodeName, Address> addresses = new HashMap<>();
-    CLUSTER
-        .playground
-        .hosts()
-        .forEach(host ->
-            addresses.put(
-                host.name(),
-                new Address(host.address().value().replaceFirst("^10\\.\\d+\\.\\d+", "10.66.39"))));
-    CLUSTER.playground.move(addresses, true);
+    CLUSTER.moveAllHosts(address -> address.replaceFirst("^10\\.\\d+\\.\\d+", "10.66.39"));
     CLUSTER.applyTwice();
     await().atMost(Duration.ofMinutes(2)).until(() -> !WEB.address().equals(before));
     WEB.serves(TEXT);

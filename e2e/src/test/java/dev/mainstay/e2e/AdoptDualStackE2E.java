@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.model.NodeName;
-import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.IpFamilies;
-import dev.mainstay.playground.PlaygroundProgress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,14 +31,7 @@ final class AdoptDualStackE2E {
 
   @BeforeAll
   static void createCluster() {
-    CLUSTER.down();
-    CLUSTER.playground.up(
-        PreparedHost.SPEC
-            .withWorkers(1)
-            .withFamilies(IpFamilies.IPV6)
-            .with(new NodeName("m1"), HostOptions.DEFAULT)
-            .with(new NodeName("w1"), HostOptions.DEFAULT),
-        PlaygroundProgress.SILENT);
+    PLAIN.startHosts(IpFamilies.IPV6);
     CLUSTER.on("m1", "ip address add %s/24 dev host0".formatted(extraAddress()));
     CLUSTER.on(
         "w1",
@@ -116,18 +107,9 @@ final class AdoptDualStackE2E {
   @Test
   @Order(4)
   void restoresABackupAndUpgrades(@TempDir Path directory) throws IOException {
-    String backup = directory.resolve("backup.db").toString();
-    CLUSTER.succeeds("etcd", "backup", "--out", backup);
-    CLUSTER.kubectl("delete service server");
-    CLUSTER.succeeds("etcd", "restore", backup, "--yes");
-    assertThat(CLUSTER.kubectl("get services -o name")).contains("service/server");
+    PLAIN.restoresABackup(directory);
 
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
-    CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
-    CLUSTER.applyTwice();
-    assertThat(CLUSTER.kubectl("get nodes --no-headers").lines())
-        .hasSize(4)
-        .allMatch(line -> line.endsWith(UpgradeE2E.NEXT));
+    PLAIN.upgradesAllFourNodes();
   }
 
   @Test

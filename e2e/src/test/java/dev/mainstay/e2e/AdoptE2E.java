@@ -3,9 +3,7 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.e2e.Program.Result;
-import dev.mainstay.model.NodeName;
-import dev.mainstay.playground.HostOptions;
-import dev.mainstay.playground.PlaygroundProgress;
+import dev.mainstay.playground.IpFamilies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,13 +34,7 @@ final class AdoptE2E {
 
   @BeforeAll
   static void createCluster() {
-    CLUSTER.down();
-    CLUSTER.playground.up(
-        PreparedHost.SPEC
-            .withWorkers(1)
-            .with(new NodeName("m1"), HostOptions.DEFAULT)
-            .with(new NodeName("w1"), HostOptions.DEFAULT),
-        PlaygroundProgress.SILENT);
+    PLAIN.startHosts(IpFamilies.IPV4);
     PLAIN.create(
         Map.of(
             "CLUSTER",
@@ -172,23 +164,14 @@ final class AdoptE2E {
     CLUSTER.succeeds("certs", "renew", "--all", "--yes");
     assertThat(CLUSTER.on("m1", served)).isNotEqualTo(before);
 
-    String backup = directory.resolve("backup.db").toString();
-    CLUSTER.succeeds("etcd", "backup", "--out", backup);
-    CLUSTER.kubectl("delete service server");
-    CLUSTER.succeeds("etcd", "restore", backup, "--yes");
-    assertThat(CLUSTER.kubectl("get services -o name")).contains("service/server");
+    PLAIN.restoresABackup(directory);
   }
 
   @Test
   @Tag("long")
   @Order(5)
   void upgrades() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
-    CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
-    CLUSTER.applyTwice();
-    assertThat(CLUSTER.kubectl("get nodes --no-headers").lines())
-        .hasSize(4)
-        .allMatch(line -> line.endsWith(UpgradeE2E.NEXT));
+    PLAIN.upgradesAllFourNodes();
     hasTheOwnersSettings();
   }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.e2e.Program.Running;
+import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.NodeName;
@@ -22,8 +23,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -67,6 +70,15 @@ final class Cluster {
     all.add("--playground");
     all.add(name);
     return all.toArray(String[]::new);
+  }
+
+  /** Gives all hosts new addresses at the same moment, and updates the cluster file. */
+  void moveAllHosts(UnaryOperator<String> newAddress) {
+    Map<NodeName, Address> addresses = new HashMap<>();
+    for (PlaygroundHost host : playground.hosts()) {
+      addresses.put(host.name(), new Address(newAddress.apply(host.address().value())));
+    }
+    playground.move(addresses, true);
   }
 
   /** Puts another machine, which has the artifacts, into the place of a host that is no node. */

@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.e2e.Program.Result;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.playground.HostOptions;
+import dev.mainstay.playground.IpFamilies;
+import dev.mainstay.playground.PlaygroundProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -34,6 +35,18 @@ final class PlainCluster {
   PlainCluster(Cluster cluster, String name) {
     this.cluster = cluster;
     this.name = name;
+  }
+
+  /** Starts m1 and w1 as empty hosts for kubeadm, and m2 and m3 as prepared hosts. */
+  void startHosts(IpFamilies families) {
+    cluster.down();
+    cluster.playground.up(
+        PreparedHost.SPEC
+            .withWorkers(1)
+            .withFamilies(families)
+            .with(new NodeName("m1"), HostOptions.DEFAULT)
+            .with(new NodeName("w1"), HostOptions.DEFAULT),
+        PlaygroundProgress.SILENT);
   }
 
   /** {@code options} are the variables of bench/adopt/plain-cluster.sh. */
@@ -120,15 +133,24 @@ final class PlainCluster {
   /** Deletes the workload, and gives every host a new address. */
   void moveAllHosts() {
     cluster.kubectl("delete pod client server");
-    Map<NodeName, Address> addresses = new HashMap<>();
-    cluster
-        .playground
-        .hosts()
-        .forEach(host ->
-            addresses.put(
-                host.name(),
-                new Address(host.address().value().replaceFirst("\\.(\\d+)$", ".1$1"))));
-    cluster.playground.move(addresses, true);
+    cluster.moveAllHosts(address -> address.replaceFirst("\\.(\\d+)$", ".1$1"));
+  }
+
+  void restoresABackup(Path directory) {
+    String backup = directory.resolve("backup.db").toString();
+    cluster.succeeds("etcd", "backup", "--out", backup);
+    cluster.kubectl("delete service server");
+    cluster.succeeds("etcd", "restore", backup, "--yes");
+    assertThat(cluster.kubectl("get services -o name")).contains("service/server");
+  }
+
+  void upgradesAllFourNodes() throws IOException {
+    DefaultBundle.of(UpgradeE2E.NEXT, cluster.program);
+    cluster.set("kubernetes", UpgradeE2E.NEXT);
+    cluster.applyTwice();
+    assertThat(cluster.kubectl("get nodes --no-headers").lines())
+        .hasSize(4)
+        .allMatch(line -> line.endsWith(UpgradeE2E.NEXT));
   }
 
   /** The names of the Nodes, as the kubeconfig from before the adoption lists them. */
