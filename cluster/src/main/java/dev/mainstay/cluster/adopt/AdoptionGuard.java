@@ -14,6 +14,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.components.EtcdMetricsUrls;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -242,6 +243,8 @@ public final class AdoptionGuard {
         .filter(flag -> !flag.equals(ApiServerSettings.SHUTDOWN_DELAY))
         .forEach(flag -> values.put("apiServer." + flag.getKey(), flag.getValue()));
     settings.etcd().forEach((flag, value) -> values.put("etcd.flags." + flag, value));
+    // This is Mainstay's default, but not kubeadm's in an IPv6 cluster.
+    values.remove("etcd.flags." + EtcdMetricsUrls.FLAG, EtcdMetricsUrls.DEFAULT);
     settings
         .controllers()
         .forEach((controller, flags) ->

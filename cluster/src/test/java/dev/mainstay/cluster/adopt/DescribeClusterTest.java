@@ -284,6 +284,18 @@ final class DescribeClusterTest {
   }
 
   @Test
+  void theDefaultMetricsUrlOfEtcdNeedNotBeInTheFile() {
+    ClusterSpec earlier = described();
+
+    master.edit("etcd", "http://127.0.0.1:2381", "http://[::1]:2381,http://127.0.0.1:2381");
+    AdoptionGuard.check(earlier, PlainHost.cluster(master, worker));
+
+    master.edit("etcd", "http://[::1]:2381,http://127.0.0.1:2381", "http://0.0.0.0:2381");
+    assertThatThrownBy(() -> AdoptionGuard.check(earlier, PlainHost.cluster(master, worker)))
+        .hasMessageContaining("etcd.flags.listen-metrics-urls");
+  }
+
+  @Test
   void aMissingNodeAndADowngradeOfContainerdAreRefused() {
     KubeadmCluster cluster = PlainHost.cluster(master, worker);
     KubeadmCluster listed = new KubeadmCluster(cluster.masters(), PlainHost.NOW);
