@@ -41,12 +41,12 @@ use_node_ip() {
     fi
   done
 }
-# The kubelet rejects a second address that the host has lost. Removes such an address from --node-ip in the file $1. With dual-stack
-# pods, it removes the whole flag, so that ipv6.sh finds both addresses.
+# The kubelet rejects a second address that the host has lost. Removes a lost or deprecated one from --node-ip in the file $1.
+# With dual-stack pods, it removes the whole flag, so that ipv6.sh finds both addresses.
 drop_lost_node_ip() {
   local second
   second=$(sed -nE 's/^[^#]*--node-ip=[0-9a-fA-F.:]+,([0-9a-fA-F.:]+).*/\1/p' "$1" | tail -n 1)
-  [ -n "$second" ] && [ -z "$(ip -o address show to "$second")" ] || return 0
+  [ -n "$second" ] && [ -z "$(ip -o address show to "$second" -deprecated)" ] || return 0
   if grep -qs 'ipv6.sh dual-stack' /etc/systemd/system/kubelet.service.d/10-kubeadm.conf; then
     sed -i -E 's/--node-ip=[0-9a-fA-F.:,]+ ?//' "$1"
   else

@@ -18,6 +18,8 @@ forwarding=/proc/sys/net/ipv6/conf/all/forwarding
 name=$(sed -n 's/.*"node": *"\([^"]*\)".*/\1/p' /etc/mainstay/node.json)
 first=$(sed -n '/^# BEGIN mainstay /,/^# END mainstay /p' /etc/hosts | awk -v name="$name" '$3 == name {print $1; exit}')
 case $first in *:*) other=-4 ;; *) other=-6 ;; esac
+# An adopted node keeps the second address that kubeadm was given.
+given=$(sed -nE "s/.*--node-ip=$first,([0-9a-fA-F.:]+).*/\1/p" /var/lib/kubelet/kubeadm-flags.env 2> /dev/null)
 # it may get one or the other a moment after the network is up. Behind address translation it has another one than the first, and
 # kubelet would not start with an address that the host lacks
 for _ in {1..20}; do
@@ -25,11 +27,9 @@ for _ in {1..20}; do
   interface=$(ip -o address show | awk -v first="$first" '{split($4, at, "/")} at[1] == first {print $2; exit}')
   [ -z "$interface" ] ||
     second=$(ip $other -o address show dev "$interface" scope global | awk '!/temporary|deprecated|tentative/ {split($4, at, "/"); print at[1]; exit}')
-  [ -z "$second" ] || break
+  [ -z "$interface" ] || [ -z "$given" ] || [ -z "$(ip -o address show to "$given")" ] || second=$given
+  if [ -n "$second" ] && [ "$second" = "${given:-$second}" ]; then break; fi
   sleep 0.5
 done
-# An adopted node keeps the second address that kubeadm was given.
-given=$(sed -nE "s/.*--node-ip=$first,([0-9a-fA-F.:]+).*/\1/p" /var/lib/kubelet/kubeadm-flags.env 2> /dev/null)
-[ -z "$interface" ] || [ -z "$given" ] || [ -z "$(ip -o address show to "$given")" ] || second=$given
 mkdir -p /run/mainstay
 [ -z "$second" ] || echo "KUBELET_NODE_IP=--node-ip=$first,$second" > /run/mainstay/node-ip.env
