@@ -286,10 +286,15 @@ public final class ClusterAnswers {
     }
     int ready = 0;
     for (JsonNode pod : pods) {
-      ready += isReady(pod) ? 1 : 0;
+      ready += isReady(pod) && !isTerminating(pod) ? 1 : 0;
     }
     return new Workload(
         workload.kind(), workload.name(), workload.wanted(), Math.min(workload.ready(), ready));
+  }
+
+  /** Such a pod stays Ready for a while. */
+  private static boolean isTerminating(JsonNode pod) {
+    return pod.path("metadata").has("deletionTimestamp");
   }
 
   private static List<Member> members(JsonNode list, JsonNode status) {
@@ -376,7 +381,7 @@ public final class ClusterAnswers {
   private static Dns dns(Map<String, JsonNode> parts, String trouble) {
     List<String> nodes = new ArrayList<>();
     for (JsonNode pod : part(parts, "dns").path("items")) {
-      if (!pod.path("metadata").has("deletionTimestamp")) {
+      if (!isTerminating(pod)) {
         nodes.add(pod.path("spec").path("nodeName").asString(""));
       }
     }

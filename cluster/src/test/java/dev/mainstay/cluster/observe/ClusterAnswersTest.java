@@ -184,6 +184,9 @@ public final class ClusterAnswersTest {
     assertThat(readyPodsOfDns(WHOLE)).isEqualTo(2);
     assertThat(readyPodsOfDns(WHOLE + pods(ready, pod.formatted("False")))).isEqualTo(1);
     assertThat(readyPodsOfDns(WHOLE + pods(ready, ready, ready))).isEqualTo(2);
+    String terminating =
+        "{\"metadata\":{\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"}," + ready.substring(1);
+    assertThat(readyPodsOfDns(WHOLE + pods(ready, terminating))).isEqualTo(1);
     // somebody's own CoreDNS, with other labels
     assertThat(readyPodsOfDns(WHOLE + pods())).isEqualTo(2);
   }
