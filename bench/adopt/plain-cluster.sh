@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Creates a cluster with kubeadm alone on empty playground hosts, for the tests and the benchmark of adoption.
 # Usage: plain-cluster.sh PLAYGROUND-DIRECTORY BUNDLE-DIRECTORY HOST...      (hosts named m* become masters; m1 comes first)
-# If the playground lists IPv6 addresses, the cluster is dual-stack with IPv6 first.
+# If the playground lists IPv6 addresses, the cluster is dual-stack with IPv6 first. Each kubelet then needs --node-ip=IPV6,IPV4.
 # Optional variables:
 #   CLUSTER   more lines of the ClusterConfiguration
 #   INIT      more lines of the InitConfiguration

@@ -63,6 +63,8 @@ final class AdoptE2E {
         .contains(
             "1 master and 1 worker",
             "They join first.",
+            "endpoint changes from https://" + PLAIN.address("m1"),
+            "etcd listens on all addresses",
             "clusterName changes from kubernetes to adopted");
 
     assertThat(PLAIN.file())

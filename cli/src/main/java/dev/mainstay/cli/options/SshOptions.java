@@ -53,7 +53,7 @@ public final class SshOptions {
     if (host(address).isEmpty()) {
       throw Usage.error(
           argument + ": \"" + address + "\" is not an IP address or a host name",
-          "Give the address of one of the masters.");
+          "Give the address of one of the masters, without brackets, a user or a port.");
     }
   }
 

@@ -28,10 +28,14 @@ public record AdoptionReport(List<String> changes, List<String> restarts, List<P
     changes.add(
         "the API server certificates get the name %s and keep their other names"
             .formatted(spec.domain().endpointName()));
-    changes.add(
-        "the cluster's endpoint changes from %s to https://%s"
-            .formatted(cluster.master().text("endpoint"), spec.endpoint()));
+    String endpoint = cluster.master().text("endpoint");
+    if (!endpoint.equals("https://" + spec.endpoint())) {
+      changes.add(
+          "the cluster's endpoint changes from %s to https://%s"
+              .formatted(endpoint, spec.endpoint()));
+    }
     changes.add("etcd members address each other by name");
+    changes.add("etcd listens on all addresses of the masters, on ports 2379 and 2380");
     String name = cluster.master().manifest(Controller.MANAGER.component()).flag("cluster-name");
     if (!name.equals(spec.name().value())) {
       changes.add(

@@ -120,7 +120,8 @@ final class Requirements {
       findings.refuse(
           name,
           "the API server does not respond on 127.0.0.1:6443: " + master.text("api-error"),
-          "Repair this master, or remove it from the cluster.");
+          "If it or etcd has just restarted, try again in a minute. Otherwise, repair this master"
+              + " or remove it from the cluster.");
     }
     checkVersion(name, PodManifest.API_SERVER, apiServer.imageTag());
     if (!minor(master.text("kubeadm-version")).equals(minor(version))) {
