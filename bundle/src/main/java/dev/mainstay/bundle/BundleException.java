@@ -48,6 +48,14 @@ public sealed class BundleException extends RuntimeException implements Reportab
         ErrorCode code, String where, String what, CharSequence advice, Throwable cause) {
       super(code, where, what, advice, cause);
     }
+
+    /** The note that {@code subject} is built from source because of this failure. */
+    public Message fallback(String subject) {
+      return Message.of(
+          "Building %s from source, because %s is not available from this machine (%s). The result"
+              + " is cached.",
+          subject, where(), what().replaceFirst(".*the last error was: ", ""));
+    }
   }
 
   /** The server responded that it does not have the file. */

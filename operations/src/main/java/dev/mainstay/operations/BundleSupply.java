@@ -197,11 +197,7 @@ public final class BundleSupply {
     try {
       return fetch(version, architecture);
     } catch (BundleException.Unreachable unreachable) {
-      listener.note(unreachable.report());
-      listener.note(
-          Message.from(
-              "Upstream releases cannot be downloaded here. Building the bundle from source, which"
-                  + " takes about fifteen minutes the first time."));
+      listener.note(unreachable.fallback("the bundle"));
       return build(version, architecture);
     }
   }

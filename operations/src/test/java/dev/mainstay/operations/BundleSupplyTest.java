@@ -62,10 +62,9 @@ final class BundleSupplyTest {
     assertThatThrownBy(() -> supply.forPlayground(KubernetesVersion.DEFAULT))
         .hasMessageContaining("it was begun");
     assertThat(String.join("\n", notes))
-        .containsSubsequence(
-            "https://upstream.example/kubeadm: no answer",
-            "check the network",
-            "Building the bundle from source");
+        .startsWith("Building the bundle from source")
+        .contains("https://upstream.example/kubeadm", "(no answer)")
+        .doesNotContain("[local-io]");
   }
 
   @Test

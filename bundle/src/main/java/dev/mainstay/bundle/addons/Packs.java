@@ -7,7 +7,6 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Source;
 import dev.mainstay.bundle.Upstream;
 import dev.mainstay.model.Architecture;
-import dev.mainstay.model.Message;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,13 +50,7 @@ final class Packs {
           throw unreachable;
         }
         isUpstreamUnreachable = true;
-        store.listener().note(unreachable.report());
-        store
-            .listener()
-            .note(
-                Message.from(
-                    "Upstream releases cannot be downloaded here. Building the add-ons from source,"
-                        + " which takes a few minutes for each one the first time."));
+        store.listener().note(unreachable.fallback("the add-ons"));
       }
     }
     return get(pack, architectures, Source.BUILD);

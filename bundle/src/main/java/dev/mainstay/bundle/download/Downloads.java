@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -407,11 +408,16 @@ public final class Downloads implements AutoCloseable {
 
   /** The JDK's client leaves some failures without words, and the cause has them. */
   private static String reason(Throwable failure) {
-    String name = failure.getClass().getSimpleName();
-    if (failure.getMessage() != null) {
-      return name + ": " + failure.getMessage();
+    if (failure instanceof SSLHandshakeException) {
+      return "the TLS handshake failed: " + failure.getMessage();
     }
-    return failure.getCause() == null ? name : name + ", " + reason(failure.getCause());
+    if (failure instanceof UnresolvedAddressException) {
+      return "the host name cannot be resolved";
+    }
+    if (failure.getMessage() != null) {
+      return failure.getMessage();
+    }
+    return failure.getCause() == null ? "the connection failed" : reason(failure.getCause());
   }
 
   private static String seconds(Duration duration) {

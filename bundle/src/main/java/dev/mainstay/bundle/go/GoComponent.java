@@ -29,15 +29,14 @@ public enum GoComponent {
     }
   },
   ETCD("etcd", "go.etcd.io/etcd/server/v3", ""),
-  CONTAINERD(
-      "containerd", "github.com/containerd/containerd/v2", "urfave_cli_no_docs,grpcnotrace") {
+  CONTAINERD("containerd", "github.com/containerd/containerd/v2", "urfave_cli_no_docs") {
     @Override
     String variables(Pins pins) {
       return "-X " + module() + "/version.Version=v" + pins.module(component());
     }
   },
   /** Its udp backend is written in C, which is why a C compiler is needed. */
-  FLANNEL("flannel", "github.com/flannel-io/flannel", "netgo,osusergo") {
+  FLANNEL("flannel", "github.com/flannel-io/flannel", "") {
     @Override
     boolean isC() {
       return true;
@@ -52,7 +51,7 @@ public enum GoComponent {
     }
   },
   /** Upstream's own build has libpathrs too, which is written in Rust; it does without. */
-  RUNC("runc", "github.com/opencontainers/runc", "seccomp,urfave_cli_no_docs,netgo,osusergo") {
+  RUNC("runc", "github.com/opencontainers/runc", "seccomp,urfave_cli_no_docs") {
     @Override
     boolean isC() {
       return true;
@@ -63,8 +62,8 @@ public enum GoComponent {
       return "-linkmode external -extldflags -static";
     }
   },
-  COREDNS("coredns", "github.com/coredns/coredns", "grpcnotrace"),
-  KUBERNETES("kubernetes", "k8s.io/kubernetes", "selinux,notest,grpcnotrace") {
+  COREDNS("coredns", "github.com/coredns/coredns", ""),
+  KUBERNETES("kubernetes", "k8s.io/kubernetes", "selinux") {
     @Override
     String variables(Pins pins) {
       KubernetesVersion version = pins.kubernetes();
@@ -99,7 +98,7 @@ public enum GoComponent {
     return module;
   }
 
-  /** Build tags, divided by commas; may be empty. */
+  /** The build tags that only this component has, separated by commas; may be empty. */
   String tags() {
     return tags;
   }

@@ -188,9 +188,14 @@ public final class GoToolchain {
    * @param libraries environment variables that lead to its C libraries
    * @param folder an empty directory; its subdirectory {@code out} holds the programs afterwards,
    *     each under the last word of its package's path
+   * @param onPackage called for each package that is not in Go's cache
    */
   public void build(
-      GoComponent component, Pins pins, Map<String, String> libraries, Path folder, Parts.Part part)
+      GoComponent component,
+      Pins pins,
+      Map<String, String> libraries,
+      Path folder,
+      Runnable onPackage)
       throws IOException, InterruptedException {
     Files.write(folder.resolve("go.mod"), pins.goMod(component.component()));
     Files.write(folder.resolve("go.sum"), pins.goSum(component.component()));
@@ -209,7 +214,7 @@ public final class GoToolchain {
         component.variables(pins),
         variables,
         folder,
-        part);
+        onPackage);
   }
 
   /** Compiles all binaries of {@code module} into the directory {@code out} in {@code folder}. */
@@ -218,7 +223,12 @@ public final class GoToolchain {
     Files.writeString(folder.resolve("go.mod"), module.goMod());
     Files.writeString(folder.resolve("go.sum"), module.goSum());
     compile(
-        module.name() + " " + module.version(), "", module.linkerFlags(), with("0"), folder, part);
+        module.name() + " " + module.version(),
+        "",
+        module.linkerFlags(),
+        with("0"),
+        folder,
+        () -> part.add(0));
   }
 
   /**
@@ -254,32 +264,21 @@ public final class GoToolchain {
       String linkerFlags,
       Map<String, String> variables,
       Path folder,
-      Parts.Part part)
+      Runnable onPackage)
       throws IOException, InterruptedException {
-    List<String> line =
-        new ArrayList<>(
-            List.of(
-                go.toString(),
-                "build",
-                "-v",
-                "-mod=readonly",
-                "-trimpath",
-                "-buildvcs=false",
-                "-tags",
-                tags,
-                "-ldflags",
-                ("-s -w " + linkerFlags).strip(),
-                "-o",
-                folder.resolve("out") + "/",
-                // The programs are the tools of the go.mod.
-                "tool"));
+    List<String> line = new ArrayList<>(List.of(go.toString(), "build", "-v", "-mod=readonly"));
+    line.addAll(CompilerFlags.of(go, folder, variables, tags));
+    line.addAll(List.of("-ldflags", ("-s -w " + linkerFlags).strip()));
+    // The programs are the tools of the go.mod.
+    line.addAll(List.of("-o", folder.resolve("out") + "/", "tool"));
     Deque<String> errors = new ArrayDeque<>();
     Command.Ended ended =
         new Command(line, folder, variables)
             .run(text -> {
-              part.add(0);
               // -v prints each package when its compilation starts.
-              if (!PACKAGE_NAME.matcher(text).matches()) {
+              if (PACKAGE_NAME.matcher(text).matches()) {
+                onPackage.run();
+              } else {
                 synchronized (errors) {
                   errors.addLast(text);
                   if (errors.size() > QUOTED_LINES) {

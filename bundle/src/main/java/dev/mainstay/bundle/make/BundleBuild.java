@@ -100,6 +100,7 @@ public final class BundleBuild {
     private final Target target;
     private final Making making;
     private final Parts parts;
+    private final BuildEstimate estimate;
     private final Path work;
     private final Map<GoComponent, Path> programs = new EnumMap<>(GoComponent.class);
 
@@ -107,6 +108,7 @@ public final class BundleBuild {
       this.pins = pins;
       this.target = target;
       this.parts = parts;
+      this.estimate = new BuildEstimate(System::nanoTime, parts::note);
       this.making = new Making(pins, directory, target.architecture(), ArtifactLock.none());
       this.work = making.work();
     }
@@ -195,7 +197,16 @@ public final class BundleBuild {
           part -> {
             Path folder =
                 Files.createDirectories(work.resolve("go").resolve(component.component()));
-            go.build(component, pins, libraries, folder, part);
+            go.build(
+                component,
+                pins,
+                libraries,
+                folder,
+                () -> {
+                  part.add(0);
+                  estimate.compiling(component);
+                });
+            estimate.finished(component);
             Path out = folder.resolve("out");
             programs.put(component, out);
             part.add(Making.size(out));

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.BundleException;
-import dev.mainstay.bundle.BundleProgress;
-import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GoToolchainTest {
   private static final Pins PINS = Pins.of(KubernetesVersion.DEFAULT);
@@ -46,7 +46,7 @@ class GoToolchainTest {
     assertThatThrownBy(() -> GoToolchain.find(PINS, HERE, environment()))
         .isInstanceOf(BundleException.class)
         .hasMessageContaining(
-            "bin/go: the installed Go version is go1.22.1, but Kubernetes 1.36.3 requires go1.26")
+            "bin/go: the installed Go version is go1.22.1, but Kubernetes 1.36.8 requires go1.26")
         .hasMessageContaining("https://go.dev/dl")
         .hasMessageContaining("GOTOOLCHAIN=auto");
   }
@@ -94,15 +94,17 @@ class GoToolchainTest {
         .noneMatch(line -> line.endsWith("=foreign"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"gcstart, -dwarf=false -d=gcstart=", "gcprog, -dwarf=false -ldflags"})
+  void passesOnlyOptionsThatTheCompilerKnows(String known, String flags) throws Exception {
+    go("go1.99.0", "echo '\t%s\tits help'; echo \"$@\" > %s/line".formatted(known, directory));
+    build(GoToolchain.find(PINS, HERE, environment()));
+    assertThat(directory.resolve("line")).content().contains(flags);
+  }
+
   private void build(GoToolchain go) throws IOException, InterruptedException {
     Path folder = Files.createDirectory(directory.resolve("work"));
-    new Parts(BundleProgress.NONE)
-        .run(
-            "crictl",
-            part -> {
-              go.build(GoComponent.CRICTL, PINS, Map.of(), folder, part);
-              return folder;
-            });
+    go.build(GoComponent.CRICTL, PINS, Map.of(), folder, () -> {});
     assertThat(folder.resolve("go.sum")).hasBinaryContent(PINS.goSum("crictl"));
   }
 

@@ -23,7 +23,7 @@ public final class BundleView implements BundleSupply.Listener {
 
   @Override
   public BundleProgress starting() {
-    return progress("Preparing the bundle (" + session.clock().instant() + ")");
+    return progress("Preparing the bundle");
   }
 
   @Override
