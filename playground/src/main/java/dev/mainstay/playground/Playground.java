@@ -156,6 +156,11 @@ public final class Playground {
     Preflight.requireRoot();
   }
 
+  /** Starts the slow parts of {@link #up} without creating the playground. */
+  public MachinePreparation prepare(PlaygroundSpec spec, PlaygroundProgress progress) {
+    return new MachinePreparation(home, spec, progress);
+  }
+
   /**
    * Makes the hosts of {@code spec} and waits until ssh answers on all of them. On a playground
    * that exists, starts those of its {@link #nodes} that are stopped and changes nothing else.
@@ -163,16 +168,8 @@ public final class Playground {
    * @throws PlaygroundException.Busy where another process is at work on it
    */
   public void up(PlaygroundSpec spec, PlaygroundProgress progress) {
-    Preflight.requireRoot();
     PlaygroundProgress one = oneAtATime(progress);
-    Preflight.tools(one);
-    Preflight.machineId(one);
-    if (spec.families() != IpFamilies.IPV4 && !Bridge.machineHasIpv6()) {
-      throw new PlaygroundException(
-          PlaygroundError.PLAYGROUND_IPV6_DISABLED,
-          "IPv6 is disabled on this machine",
-          "Enable IPv6, or use `--ip-family ipv4`.");
-    }
+    Preflight.machine(spec, one);
     try (PlaygroundLock _ = lock()) {
       bridge().requireOwn();
       PlaygroundRecord record = record(spec);

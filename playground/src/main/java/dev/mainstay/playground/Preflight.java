@@ -33,6 +33,19 @@ final class Preflight {
 
   private Preflight() {}
 
+  /** Checks the user and the IP families, and installs what is missing. */
+  static void machine(PlaygroundSpec spec, PlaygroundProgress progress) {
+    requireRoot();
+    tools(progress);
+    machineId(progress);
+    if (spec.families() != IpFamilies.IPV4 && !Bridge.machineHasIpv6()) {
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_IPV6_DISABLED,
+          "IPv6 is disabled on this machine",
+          "Enable IPv6, or use `--ip-family ipv4`.");
+    }
+  }
+
   /** Anything but looking needs root. */
   static void requireRoot() {
     if (!System.getProperty("os.name").equals("Linux")) {
@@ -51,7 +64,7 @@ final class Preflight {
   }
 
   /** Installs what is missing, having said so. */
-  static void tools(PlaygroundProgress progress) {
+  private static void tools(PlaygroundProgress progress) {
     Set<String> packages = new LinkedHashSet<>();
     PROGRAMS.forEach((program, of) -> {
       if (Tools.find(program).isEmpty()) {
@@ -92,7 +105,7 @@ final class Preflight {
   }
 
   /** systemd-nspawn derives hardware addresses from it; machines made from images may lack it. */
-  static void machineId(PlaygroundProgress progress) {
+  private static void machineId(PlaygroundProgress progress) {
     Path file = Path.of("/etc/machine-id");
     try {
       if (!Files.exists(file) || Files.readString(file).isBlank()) {

@@ -21,6 +21,7 @@ import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.playground.IpFamilies;
+import dev.mainstay.playground.MachinePreparation;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundHost;
 import dev.mainstay.playground.PlaygroundSpec;
@@ -112,12 +113,13 @@ final class PlaygroundUpCommand implements Callable<Integer> {
             : Optional.empty();
     if (playground.exists()) {
       ignored(asked, present, playground.hosts()).forEach(session.terminal()::tell);
-    }
-    if (!hostsOnly) {
-      present
-          .map(spec -> options.bundles(session, spec))
-          .orElseGet(() -> BundleChoice.plainSupply(session))
-          .forPlayground(present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes()));
+      provideBundle(asked, present);
+    } else {
+      try (MachinePreparation machine =
+          playground.prepare(asked, PlaygroundCommand.talk(session))) {
+        provideBundle(asked, present);
+        machine.await();
+      }
     }
     playground.up(asked, PlaygroundCommand.talk(session));
     if (addons != null) {
@@ -143,6 +145,16 @@ final class PlaygroundUpCommand implements Callable<Integer> {
                       .formatted(playground.clusterFile(), suggestions(playground, present)));
     }
     return code;
+  }
+
+  private void provideBundle(PlaygroundSpec asked, Optional<ClusterSpec> present)
+      throws InterruptedException {
+    if (!hostsOnly) {
+      present
+          .map(spec -> options.bundles(session, spec))
+          .orElseGet(() -> BundleChoice.plainSupply(session))
+          .forPlayground(present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes()));
+    }
   }
 
   PlaygroundSpec asked() {
