@@ -14,7 +14,7 @@ spec:
   containers:
   - name: server
     image: "@IMAGE@"
-    command: [/bin/busybox, sh, -c, "/bin/busybox mkdir /www; echo ok > /www/index.html; exec /bin/busybox httpd -f -p 8080 -h /www"]
+    command: [/bin/busybox, sh, -c, "/bin/busybox mkdir /www; echo ok > /www/index.html; /bin/busybox httpd -f -p 8080 -h /www || nc -lk -p 8080 -e sh -c 'sed -n /^.$/q; echo HTTP/1.0 200 OK; echo; echo ok'"]
 ---
 apiVersion: v1
 kind: Pod

@@ -37,7 +37,7 @@ by_hand() {
   done
 }
 for master in m1 m2 m3; do
-  on $master 'printf "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: v1.36.3\nencryptionAlgorithm: ECDSA-P256\n" > /root/renew.yaml'
+  on $master 'printf "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: $(kubeadm version -o short)\nencryptionAlgorithm: ECDSA-P256\n" > /root/renew.yaml'
 done
 containers() { for master in m1 m2 m3; do on $master "crictl ps -q --name '^(etcd|kube-apiserver)\$' | sort"; done; }
 before=$(containers)

@@ -160,7 +160,7 @@ patches: {directory: /etc/by-hand/patches}
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
-kubernetesVersion: v1.36.3
+kubernetesVersion: $(jq -r .kubernetes "$bundle/manifest.json")
 controlPlaneEndpoint: api.$domain:7443
 encryptionAlgorithm: ECDSA-P256
 networking: {podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/12}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Upgrades three masters and two workers from 1.36.3 to 1.37.2, with `mainstay apply` and with kubeadm alone, each on a fresh cluster.
+# Upgrades three masters and two workers from the default version to 1.37.2, with `mainstay apply` and with kubeadm alone, each on a fresh cluster.
 # RESULTS.md describes the method.
 # Usage: bench/upgrade/run.sh [ROUNDS [ROUNDS_WITH_KUBEADM]]
 set -euo pipefail

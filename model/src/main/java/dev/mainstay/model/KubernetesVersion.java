@@ -12,8 +12,8 @@ public record KubernetesVersion(int major, int minor, int patch)
   /** The minors that Mainstay makes clusters of. */
   public static final List<Integer> SUPPORTED_MINORS = List.of(34, 35, 36, 37);
 
-  /** The version of a playground, and of a bundle command without a cluster file. */
-  public static final KubernetesVersion DEFAULT = new KubernetesVersion(1, 36, 3);
+  /** The version of a new cluster file, a playground, and a bundle command without a file. */
+  public static final KubernetesVersion DEFAULT = new KubernetesVersion(1, 36, 8);
 
   private static final Pattern FORM = Pattern.compile("v?(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
 
