@@ -6,7 +6,7 @@
 
   <groupId>dev.mainstay</groupId>
   <artifactId>mainstay</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Mainstay</name>
   <description>Highly available Kubernetes by kubeadm over SSH, with no load balancer</description>
@@ -37,10 +37,9 @@
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- tests that run for seconds gain nothing from code that is compiled twice -->
-    <short.run>-XX:TieredStopAtLevel=1</short.run>
+    <short.run>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</short.run>
     <!-- As in dev/java.sh. Only the optimizing compiler uses the CPU's instructions for AES and SHA, which transfers of artifacts need. -->
     <long.run>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</long.run>
-    <it.forks>1</it.forks>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -50,7 +49,6 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.20.0</commons-io.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
-    <errorprone.version>2.52.0</errorprone.version>
     <flyway.version>13.13.0</flyway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <helidon.version>4.5.0</helidon.version>
@@ -66,7 +64,6 @@
     <junit.version>6.1.3</junit.version>
     <mock-oauth2.version>6.0.2</mock-oauth2.version>
     <nimbus-oidc.version>11.39</nimbus-oidc.version>
-    <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
     <postgresql.version>42.7.15</postgresql.version>
@@ -77,8 +74,7 @@
     <sshd.version>2.20.0</sshd.version>
     <xz.version>1.10</xz.version>
 
-    <!-- SystemConsoleNull: NullAway says the opposite, and is right for other JDKs -->
-    <compiler.plugin>-Xplugin:ErrorProne -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/generated-sources/.*</compiler.plugin>
+    <maven.main.skip>false</maven.main.skip>
     <skipTestSources>false</skipTestSources>
 
     <!-- what the option "version" says; dev/build.sh and ./package set them -->
@@ -371,25 +367,9 @@
             <arg>-Werror</arg>
             <!-- processing: annotations need no processor; serial: exceptions are never serialised; requires-*: no module-info -->
             <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-            <arg>-XDcompilePolicy=simple</arg>
             <!-- else the first + of a run costs some 30 ms: the JDK writes the code for it then -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>${compiler.plugin}</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
         <executions>
           <execution>
@@ -446,7 +426,6 @@
         </executions>
         <configuration>
           <argLine>--enable-native-access=ALL-UNNAMED ${long.run}</argLine>
-          <forkCount>${it.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <golden>${golden}</golden>

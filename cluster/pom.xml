@@ -6,16 +6,12 @@
   <parent>
     <groupId>dev.mainstay</groupId>
     <artifactId>mainstay</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
   <artifactId>mainstay-cluster</artifactId>
   <name>Mainstay: cluster</name>
   <description>The domain: kubeadm, etcd, local proxy, hosts block</description>
 
-  <properties>
-    <!-- The tests of scripts often wait, and each has its own sandbox. -->
-    <it.forks>2</it.forks>
-  </properties>
 
   <dependencies>
     <dependency>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.mainstay</groupId>
     <artifactId>mainstay</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
   <artifactId>mainstay-engine</artifactId>
   <name>Mainstay: engine</name>

@@ -16,10 +16,12 @@ architecture_of() {
 
 uname_of() { case $1 in amd64) echo x86_64 ;; arm64) echo aarch64 ;; esac; }
 
+pom_version() { sed -n '/<artifactId>mainstay</,/<version>/s|.*<version>\(.*\)</version>.*|\1|p' pom.xml; }
+
 # The POM's version; that of a snapshot has the time of its commit, so that a later one replaces it.
 package_version() {
   local version
-  version=$(sed -n '/<artifactId>mainstay</,/<version>/s|.*<version>\(.*\)</version>.*|\1|p' pom.xml)
+  version=$(pom_version)
   case $version in
     *-SNAPSHOT) echo "${version%-SNAPSHOT}-dev.$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M)" ;;
     *) echo "$version" ;;
@@ -32,7 +34,7 @@ build_program() {
   mkdir -p "$source" "$1"
   git archive HEAD | tar -x -C "$source"
   # shellcheck disable=SC2086 # words
-  if ! (cd "$source" && mvn -q -pl "${MODULES// /,}" -Ppackages $PROGRAM_ONLY "-Dbuild.version=$version" \
+  if ! (cd "$source" && "$MVN" -q -pl "${MODULES// /,}" -Ppackages $PROGRAM_ONLY "-Dbuild.version=$version" \
       "-Dbuild.commit= ($(git -C "$here" rev-parse --short=10 HEAD))" \
       "-Dproject.build.outputTimestamp=$SOURCE_DATE_EPOCH" package) > "$work/build.log" 2>&1; then
     cat "$work/build.log" >&2

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.mainstay</groupId>
     <artifactId>mainstay</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
   <artifactId>mainstay-ssh</artifactId>
   <name>Mainstay: ssh</name>
@@ -45,7 +45,7 @@
             <!-- dev/learn.sh runs Rehearsal -->
             <id>default-testCompile</id>
             <configuration>
-              <skip>false</skip>
+              <skip>${maven.main.skip}</skip>
             </configuration>
           </execution>
         </executions>

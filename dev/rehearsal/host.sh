@@ -71,20 +71,20 @@ encoded etcd-status <<'LINES'
 [{"Status": {"header": {"member_id": 10276657743932975437}, "leader": 10276657743932975437}}]
 LINES
 
-# health.sh; the certificate is one that openssl made
+# health.sh; the certificate is valid for 100 years
 echo "backend masters self no check 3600"
 echo "backend alive self UP 3600"
 echo "backend ready self UP 3600"
 encoded "certificate /etc/kubernetes/pki/apiserver.crt" <<'LINES'
 -----BEGIN CERTIFICATE-----
-MIIBcTCCARagAwIBAgIUW34Yu0z85ft+5nZrvhXpu99IZI4wCgYIKoZIzj0EAwIw
-DzENMAsGA1UEAwwEbGVhZjAeFw0yNjExMjMxNjQwMDFaFw0yNzExMjMxNjQwMDFa
-MA8xDTALBgNVBAMMBGxlYWYwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAASoCIGu
-N4GwfAmOVa0cAO/l0V1xPEcWh3G3272y9dGQ2gHWgP7cM1RclzahdJznhY9OT+X5
-oKz/+hDjnNfVZ8jpo1AwTjAdBgNVHQ4EFgQU8VdKKJZcdaqhO1waM+7soB94L3Uw
-HwYDVR0jBBgwFoAU8VdKKJZcdaqhO1waM+7soB94L3UwDAYDVR0TAQH/BAIwADAK
-BggqhkjOPQQDAgNJADBGAiEA0/JqgItiiMEiOcZBZMp2g5HMD3qMoTRkg0YUUevJ
-n4UCIQDjLXpZeGekYXC/Oe0lKVosOgzklMyqQgrHX5KL/XlllQ==
+MIIBcTCCARigAwIBAgIUGiC63zf2JgFev/Xre1W02NvGip0wCgYIKoZIzj0EAwIw
+DzENMAsGA1UEAwwEbGVhZjAgFw0yNjExMjMxNjQwMDBaGA8yMTI2MTAzMDE2NDAw
+MFowDzENMAsGA1UEAwwEbGVhZjBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABCNl
+rQAf+9sg939OHsJwJsi8ISSe6mBLWKbVZBuesjq0xC8e9/jn6Ieq4PUmUQlRTJLm
+WpzmxcBuQPPJJeUKyLyjUDBOMB0GA1UdDgQWBBRqFyZQEHYo5LxSRxTdRhDzWi3g
+fDAfBgNVHSMEGDAWgBRqFyZQEHYo5LxSRxTdRhDzWi3gfDAMBgNVHRMBAf8EAjAA
+MAoGCCqGSM49BAMCA0cAMEQCIGmMgsQeOPN2Xq7xvr758rFdeIgeW9SHPyeheZ/v
+TAOeAiBYsMVWjAeIuc/Yl1JIQ39xs7WNV0zQ8ZGisxvIwUkWKQ==
 -----END CERTIFICATE-----
 LINES
 echo "end ok"

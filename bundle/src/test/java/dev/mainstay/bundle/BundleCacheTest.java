@@ -109,7 +109,7 @@ class BundleCacheTest {
 
   @Test
   void removesWhatADeadProcessLeft() throws IOException, InterruptedException {
-    Path left = cache.directory().resolve(".unfinished-v1.36.3-build-0123456789abcdef/bin");
+    Path left = cache.directory().resolve(".unfinished-v1.36.8-build-0123456789abcdef/bin");
     Files.createDirectories(left);
     Files.writeString(left.resolve("kubelet"), "half of it");
 

@@ -125,11 +125,11 @@ final class EarlierBundleTest {
         .singleElement()
         .asString()
         .contains(
-            "warning: this plan uses a cached amd64 bundle of Kubernetes 1.36.3",
+            "warning: this plan uses a cached amd64 bundle of Kubernetes 1.36.8",
             "instead of 1.5.3 (fixes CVE-2026-151720",
             "instead of 0.28.4 (fixes a crash",
             "haproxy " + HostToolPins.minimum().get("haproxy") + " instead of 3.0.11-1",
-            "mainstay bundle fetch --kubernetes 1.36.3 --arch amd64")
+            "mainstay bundle fetch --kubernetes 1.36.8 --arch amd64")
         .doesNotContain("socat");
   }
 

@@ -21,7 +21,8 @@ final class CheckScriptTest {
 
   private static Result bash(String script, String... arguments) throws Exception {
     List<String> command =
-        new ArrayList<>(List.of("bash", "-c", ". dev/reports.sh; " + script, "check"));
+        new ArrayList<>(
+            List.of("bash", "-c", ". dev/reports.sh; . dev/suites.sh; " + script, "check"));
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true).start();
@@ -82,6 +83,58 @@ final class CheckScriptTest {
     bash("cd \"$1\"; LONG_TESTS=list; record_long_times", tree.toString());
 
     assertThat(list).hasContent("# comment\nEtcd\t3\tone thing\nMove\t9\tanother\n");
+  }
+
+  @Test
+  void suitesAndModulesAreChosenByName() throws Exception {
+    assertThat(bash("suite_classes etcd").output()).isEqualTo("BucketE2E,EtcdE2E\n");
+    assertThat(bash("./check e2e smoke etdc"))
+        .isEqualTo(
+            new Result(2, "There is no suite \"etdc\". Run ./check e2e --list to see them.\n"));
+    assertThat(bash("./check e2e").exit()).isEqualTo(2);
+    assertThat(bash("./check unit modle").exit()).isEqualTo(2);
+  }
+
+  @Test
+  void everyClassThatIsNotEntirelyLongIsInOneSuite() throws Exception {
+    String classes =
+        bash("grep -rL --include='*E2E.java' '^@Tag(\"long\")' */src/test | sed 's|.*/||;"
+                + " s|.java||'")
+            .output();
+    assertThat(
+            bash("for suite in $(suite_names all); do suite_classes $suite; done | tr , '\\n'")
+                .output()
+                .lines())
+        .contains("SmokeE2E")
+        .containsExactlyInAnyOrderElementsOf(classes.lines().toList());
+  }
+
+  @Test
+  void whatIsLeftOutIsNamedAndIsAnErrorInCi() throws Exception {
+    String withoutRclone = ". dev/test-tools.sh; LEFT_OUT[rclone]='it is missing'; ";
+    assertThat(bash(withoutRclone + "CI= require_everything_in_ci")).isEqualTo(new Result(0, ""));
+    Result refused = bash(withoutRclone + "list_left_out; CI=true require_everything_in_ci");
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.output()).contains("because it is missing", "BucketIT UploadScriptIT");
+  }
+
+  @Test
+  void aReleaseNeedsItsVersionInThePomAndInTheChangelog() throws Exception {
+    String notes = "cd \"$1\"; \"$OLDPWD/packaging/release-notes.sh\" ";
+    Files.writeString(
+        tree.resolve("pom.xml"), "<artifactId>mainstay</artifactId>\n<version>1.2.0</version>\n");
+    Files.writeString(tree.resolve("CHANGELOG.md"), "## 1.1.0\nold\n");
+    assertThat(bash(notes + "v1.2.0", tree.toString()).exit()).isOne();
+    assertThat(bash(notes + "v1.1.0", tree.toString()).exit()).isOne();
+    Files.writeString(tree.resolve("CHANGELOG.md"), "## 1.2.0\nnew\n## 1.1.0\nold\n");
+    assertThat(bash(notes + "v1.2.0", tree.toString())).isEqualTo(new Result(0, "new\n"));
+  }
+
+  @Test
+  void everyTestIsInThePackageWhereTheScriptLooksForIt() throws Exception {
+    assertThat(bash("find */src/test/java -name '*Test.java' -o -name '*IT.java'").output().lines())
+        .isNotEmpty()
+        .allMatch(file -> file.matches("(\\w+)/src/test/java/dev/mainstay/\\1/.*"));
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.mainstay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.KubernetesVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,9 @@ final class DocsTest {
 
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
-    Stream.of("CONTRIBUTING.md", "CHANGELOG.md", "STYLE.md").map(ROOT::resolve).forEach(pages::add);
+    Stream.of("CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md", "STYLE.md")
+        .map(ROOT::resolve)
+        .forEach(pages::add);
     for (String folder : List.of("docs", "bench", "examples")) {
       try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
         all.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
@@ -59,6 +62,17 @@ final class DocsTest {
     }
     assertThat(commands).isGreaterThan(100);
     assertThat(wrong).isEmpty();
+  }
+
+  @Test
+  void theReadmeAndInitUseTheDefaultKubernetesVersion() {
+    for (String file :
+        List.of(
+            "README.md", "operations/src/main/resources/dev/mainstay/operations/cluster.yaml")) {
+      assertThat(ROOT.resolve(file))
+          .content()
+          .containsPattern("\nkubernetes: " + KubernetesVersion.DEFAULT + "\\s");
+    }
   }
 
   /** As GitHub makes them of headings. */

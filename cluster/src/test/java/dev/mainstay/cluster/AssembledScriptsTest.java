@@ -20,6 +20,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,6 +139,7 @@ final class AssembledScriptsTest {
 
   @Test
   @Timeout(600)
+  @Tag("shellcheck")
   void shellcheckAcceptsEveryScript(@TempDir Path directory) throws Exception {
     List<String> command =
         new ArrayList<>(

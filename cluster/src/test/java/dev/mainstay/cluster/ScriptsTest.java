@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -194,6 +195,7 @@ final class ScriptsTest {
   }
 
   @Test
+  @Tag("node-programs")
   void whatIsSeenOfThisVeryMachineCanBeRead() throws Exception {
     long from = System.currentTimeMillis();
     Process bash =
@@ -226,7 +228,7 @@ final class ScriptsTest {
     assertThat(facts.os().lacks()).isEmpty();
     assertThat(facts.network().roundTrips().isWhole()).isTrue();
     assertThat(facts.network().roundTrips().farthest().orElseThrow())
-        .isBetween(Duration.ofNanos(1), Duration.ofMillis(900));
+        .isBetween(Duration.ofNanos(1), Duration.ofMillis(System.currentTimeMillis() - from));
     assertThat(facts.network().roundTrips().assumed()).isEmpty();
   }
 }

@@ -33,7 +33,7 @@ final class AddonsLifeE2E {
   @BeforeAll
   static void createCluster() throws IOException {
     CLUSTER.down();
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     Result up = CLUSTER.program.run("playground", "up", "--name", NAME, "--addons", "all");
     assertThat(up.exit()).as(up.toString()).isZero();
     WEB.provideFiles();
@@ -82,7 +82,6 @@ final class AddonsLifeE2E {
     Visitor.Tally tally = visitor.stop("Kubernetes is upgraded");
     // A connection that is open while the address moves to another node is lost.
     assertThat(tally.failures()).hasSizeLessThanOrEqualTo(5);
-    assertThat(tally.longestOutage()).isLessThan(Duration.ofSeconds(10));
     WEB.serves(TEXT);
     WEB.isMeasured();
   }

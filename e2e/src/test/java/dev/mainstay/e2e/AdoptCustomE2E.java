@@ -182,7 +182,7 @@ final class AdoptCustomE2E {
   @Order(5)
   void kubeadmUpgradesItAfterARelease() throws IOException {
     // The hosts have no internet access, so Mainstay stages the new images and binaries.
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
     CLUSTER.succeeds("apply", "--yes", "--only", "hosts/deliver");
     CLUSTER.succeeds("release", "--yes");

@@ -82,7 +82,7 @@ final class AdoptE2E {
     Cluster.changedNothing(CLUSTER.mainstay("reset", "--yes", "-o", "json"));
 
     String described = Files.readString(PLAIN.file());
-    CLUSTER.set("kubernetes", "1.36.8");
+    CLUSTER.set("kubernetes", "1.36.99");
     assertThat(CLUSTER.mainstay("apply", "--yes").err())
         .contains("differs from the running cluster in kubernetes")
         .doesNotContain("bundle");

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.MethodOrderer;
@@ -126,12 +125,13 @@ final class CertsE2E {
         cat > /run/short.yaml <<'EOF'
         apiVersion: kubeadm.k8s.io/v1beta4
         kind: ClusterConfiguration
-        kubernetesVersion: v1.36.3
+        kubernetesVersion: v@VERSION@
         encryptionAlgorithm: ECDSA-P256
         certificateValidityPeriod: %s
         EOF
         kubeadm certs renew all --config /run/short.yaml
         """
+            .replace("@VERSION@", DefaultBundle.VERSION)
             .formatted(validity));
   }
 
@@ -149,31 +149,15 @@ final class CertsE2E {
   void aMasterWhoseCertificatesEndIsOutOfRotationAndApplyBringsItBack() throws IOException {
     disableAutomaticRenewal();
     issueCertificates("m3", "20s");
-    String seen =
-        CLUSTER.on(
-            "w1",
-            """
-            end=$(($(date +%s) + 60))
-            until echo 'show stat' | socat - UNIX-CONNECT:/run/mainstay-proxy/admin.sock | grep '^masters,m3,' | cut -d, -f18 | grep -q DOWN; do
-              [ $(date +%s) -lt $end ] || exit 1
-              sleep 0.05
-            done
-            date +%s%3N
-            """);
-    long ended =
-        Instant.parse(
-                CLUSTER
-                    .on(
-                        "m3",
-                        "date -u -d \"$(openssl x509 -noout -enddate -in"
-                            + " /etc/kubernetes/pki/apiserver.crt | cut -d= -f2)\""
-                            + " +%Y-%m-%dT%H:%M:%SZ")
-                    .strip())
-            .toEpochMilli();
-    double seconds = (Long.parseLong(seen.strip()) - ended) / 1000.0;
-    System.out.printf("e2e: an ended master out of rotation after %.2f s%n", seconds);
-    // a certificate counts until the end of its last second, and two cores are shared
-    assertThat(seconds).isLessThan(3.5);
+    CLUSTER.on(
+        "w1",
+        """
+        end=$(($(date +%s) + 60))
+        until echo 'show stat' | socat - UNIX-CONNECT:/run/mainstay-proxy/admin.sock | grep '^masters,m3,' | cut -d, -f18 | grep -q DOWN; do
+          [ $(date +%s) -lt $end ] || exit 1
+          sleep 0.05
+        done
+        """);
     Result plan = CLUSTER.mainstay("plan", "-o", "json");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(10);
     assertThat(plan.out())

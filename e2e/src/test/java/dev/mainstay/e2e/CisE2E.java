@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Hardens a small running cluster, which then stays compliant through its life cycle. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 final class CisE2E {
   private static final Cluster CLUSTER = new Cluster("cis", Program.here());
   private static final Path FILE = CLUSTER.playground.clusterFile();
@@ -48,7 +49,6 @@ final class CisE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(1)
   void oneApplyHardensARunningCluster() throws IOException {
     String file = Files.readString(FILE);
@@ -63,11 +63,10 @@ final class CisE2E {
         .containsSubsequence("certificates/serving", "kubelet-certificate-authority");
     isHardened();
     CLUSTER.applyChangesNothing();
-    assertThat(CLUSTER.isHealthy().path("problems")).isEmpty();
+    assertThat(Cluster.problems(CLUSTER.isHealthy())).isEmpty();
   }
 
   @Test
-  @Tag("long")
   @Order(2)
   void itStaysHardenedAfterRestoringAnOlderBackup() {
     CLUSTER.succeeds("etcd", "restore", backup(), "--yes");
@@ -79,7 +78,6 @@ final class CisE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(3)
   void itStaysHardenedAfterReconfiguringTheKubelets() throws IOException {
     Files.writeString(FILE, Files.readString(FILE) + "kubelet: {maxPods: 77}\n");
@@ -88,10 +86,9 @@ final class CisE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(4)
   void itStaysHardenedAfterAnUpgrade() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     Files.writeString(
         FILE,
         Files.readString(FILE)
@@ -102,7 +99,6 @@ final class CisE2E {
   }
 
   @Test
-  @Tag("long")
   @Order(5)
   void aResetDeletesTheKeyAndTheEtcdUser() {
     CLUSTER.succeeds("reset", "--yes");

@@ -246,7 +246,7 @@ final class CloudE2E {
   @Order(7)
   @Tag("long")
   void anUpgradeShowsItsImagesAndKeepsTheProvider() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
     assertThat(changedLines(plan(10, "--diff", "-o", "json").json(), SCHEDULER))
         .contains("+    image: registry.k8s.io/kube-scheduler:v" + UpgradeE2E.NEXT);

@@ -227,6 +227,15 @@ final class Cluster {
     return look("status", "-o", "json").json();
   }
 
+  /** The problems in {@code status}, except the one that every version gets when it is old. */
+  static List<JsonNode> problems(JsonNode status) {
+    return status
+        .path("problems")
+        .valueStream()
+        .filter(problem -> !problem.path("code").asString("").equals("kubernetes-end-of-life"))
+        .toList();
+  }
+
   /** Waits until the cluster is healthy, and returns its status. Prints the problems until then. */
   JsonNode isHealthy(Duration within) {
     Instant deadline = Instant.now().plus(within);

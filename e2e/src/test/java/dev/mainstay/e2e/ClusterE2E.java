@@ -177,7 +177,8 @@ final class ClusterE2E {
                 + kubeconfig.out()
                 + "EOF\n");
     assertThat(nodes.lines()).hasSize(4).allMatch(line -> line.contains(" Ready "));
-    assertThat(nodes).contains("m1.shared.internal", "w1.shared.internal", "v1.36.3");
+    assertThat(nodes)
+        .contains("m1.shared.internal", "w1.shared.internal", "v" + DefaultBundle.VERSION);
   }
 
   @Test

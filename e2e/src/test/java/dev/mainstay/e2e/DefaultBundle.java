@@ -1,49 +1,66 @@
 package dev.mainstay.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.mainstay.bundle.BundleProgress;
 import dev.mainstay.bundle.Pins;
-import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.KubernetesVersion;
-import java.util.Map;
-import java.util.stream.Stream;
+import dev.mainstay.model.Message;
+import dev.mainstay.operations.BundleSupply;
+import java.time.Duration;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * Builds the default bundle before the first test class. In a run of all classes, the other bundles
- * are then built in the background.
- */
+/** Provides the default bundle before the first test class. */
 public final class DefaultBundle implements BeforeAllCallback {
   /** Every node has this image. It contains busybox, so tests use it for their own pods. */
   static final String FLANNEL_IMAGE =
       "ghcr.io/flannel-io/flannel:v" + Pins.of(KubernetesVersion.DEFAULT).module("flannel");
 
+  /** The command of a pod that serves "hello" on port 8080. Upstream's image has no httpd. */
+  static final String WEB_SERVER =
+      """
+      [/bin/busybox, sh, -c, "/bin/busybox mkdir -p /tmp/www; echo hello > /tmp/www/index.html; \
+      /bin/busybox httpd -f -p 8080 -h /tmp/www || \
+      nc -lk -p 8080 -e sh -c 'sed -n /^.$/q; echo HTTP/1.0 200 OK; echo; echo hello'"]\
+      """;
+
+  static final String VERSION = KubernetesVersion.DEFAULT.toString();
+
   @Override
   public void beforeAll(ExtensionContext context) {
-    context
-        .getRoot()
-        .getStore(ExtensionContext.Namespace.create(getClass()))
-        .computeIfAbsent(
-            getClass(),
-            _ -> {
-              Program program = new Program(Map.of());
-              build(program);
-              return System.getenv("MAINSTAY_BUILD_AHEAD") != null
-                  ? new BackgroundBuilds(program)
-                  : program;
-            });
+    of(VERSION);
   }
 
-  private static void build(Program program, String... options) {
-    Result bundle =
-        program.run(
-            Stream.concat(Stream.of("bundle", "build"), Stream.of(options)).toArray(String[]::new));
-    assertThat(bundle.exit()).as(bundle.toString()).isZero();
+  /** Downloads a bundle unless it is cached, or builds it if upstream is unreachable. */
+  static void of(String version) {
+    try {
+      new BundleSupply(System.getenv(), new Printer())
+          .forPlayground(KubernetesVersion.parse(version).orElseThrow());
+    } catch (InterruptedException interrupted) {
+      throw new AssertionError("interrupted", interrupted);
+    }
   }
 
-  /** Builds the bundle of another version, unless it is in the cache. */
-  static void of(String version, Program program) {
-    build(program, "--kubernetes", version);
+  private static final class Printer implements BundleSupply.Listener, BundleProgress {
+    @Override
+    public BundleProgress starting() {
+      return this;
+    }
+
+    @Override
+    public void part(String part, long done, long total, Duration elapsed) {
+      if (elapsed.isZero()) {
+        note(part);
+      }
+    }
+
+    @Override
+    public void note(Message message) {
+      note(message.toString());
+    }
+
+    @Override
+    public void note(String text) {
+      System.out.println("e2e: bundle: " + text);
+    }
   }
 }

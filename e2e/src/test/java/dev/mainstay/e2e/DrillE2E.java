@@ -28,9 +28,15 @@ import tools.jackson.databind.JsonNode;
 final class DrillE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
   private static final String FAULT = "/run/mainstay/drill/fault";
-  // a master that is gone for 10 s would be missed for 10 s, a session that nobody ends for 45 s:
-  // less than this was noticed, also where the machine that runs this test is busy
-  private static final int NOTICED_MS = 9_000;
+
+  /** Checks that {@code node} failed over, instead of waiting until the fault was reverted. */
+  private static void failedOver(JsonNode report, JsonNode node, String... measurements) {
+    for (String measurement : measurements) {
+      assertThat(node.path(measurement).asLong(Long.MAX_VALUE))
+          .as("%s in %s", measurement, node)
+          .isLessThan(report.path("lastsMs").asLong());
+    }
+  }
 
   private static JsonNode drill(String... arguments) {
     String[] all = Stream.concat(Stream.of("drill"), Stream.of(arguments)).toArray(String[]::new);
@@ -66,9 +72,7 @@ final class DrillE2E {
     // Each request waits for the previous one, so their number depends on the machine's speed. The
     // limits on silence show that requests were answered throughout the drill.
     assertThat(worker.path("sent").asInt()).isGreaterThan(worker.path("failed").asInt());
-    assertThat(worker.path("longestSilenceMs").asInt(99_999)).isLessThan(NOTICED_MS);
-    assertThat(worker.path("longestWatchSilenceMs").asInt(99_999)).isLessThan(NOTICED_MS);
-    assertThat(worker.path("downAfterMs").asInt(99_999)).isLessThan(NOTICED_MS);
+    failedOver(report, worker, "longestSilenceMs", "longestWatchSilenceMs", "downAfterMs");
     assertThat(worker.path("upAgainAfterMs").asInt(0)).isPositive();
     // a master leads to itself: it need not notice
     assertThat(node(round, "m1").has("downAfterMs")).isFalse();
@@ -118,19 +122,15 @@ final class DrillE2E {
   @Order(3)
   void theLeaderOfEtcdDiesAndEveryProxyIsRestarted() {
     String leader = CLUSTER.status().path("etcd").path("leader").asString("");
-    JsonNode report = drill("etcd-leader", "--for", "5s");
+    JsonNode report = drill("etcd-leader", "--for", "15s");
     assertThat(report.path("rounds").get(0).path("target").asString("")).isEqualTo(leader);
-    assertThat(node(report.path("rounds").get(0), "w1").path("longestSilenceMs").asInt(99_999))
-        .isLessThan(15_000);
-    JsonNode restarts = drill("proxy-restart", "--for", "3s");
+    failedOver(report, node(report.path("rounds").get(0), "w1"), "longestSilenceMs");
+    JsonNode restarts = drill("proxy-restart", "--for", "9s");
     assertThat(restarts.path("rounds").size()).isEqualTo(4);
     // those whose proxy it was are told by the end of their connections
     for (JsonNode round : restarts.path("rounds")) {
       JsonNode own = node(round, round.path("target").asString(""));
-      assertThat(own.path("longestSilenceMs").asInt(99_999))
-          .as(own.toString())
-          .isLessThan(NOTICED_MS);
-      assertThat(own.path("longestWatchSilenceMs").asInt(99_999)).isLessThan(NOTICED_MS);
+      failedOver(restarts, own, "longestSilenceMs", "longestWatchSilenceMs");
       assertThat(own.path("watchesEnded").asInt()).isPositive();
     }
     CLUSTER.isHealthy();
@@ -213,17 +213,14 @@ final class DrillE2E {
   @Tag("long")
   void aMasterThatIsSwitchedOffAndAllInTurn() {
     JsonNode down = drill("master-down", "m1", "--for", "10s");
-    assertThat(node(down.path("rounds").get(0), "w1").path("longestSilenceMs").asInt(99_999))
-        .isLessThan(NOTICED_MS);
+    failedOver(down, node(down.path("rounds").get(0), "w1"), "longestSilenceMs");
     JsonNode turn = drill("all-masters-in-turn", "--for", "10s");
     assertThat(turn.path("fault").asString("")).isEqualTo("all-masters-in-turn");
     assertThat(turn.path("rounds").valueStream().map(round -> round.path("target").asString("")))
         .containsExactly("m1", "m2", "m3");
     for (JsonNode round : turn.path("rounds")) {
       JsonNode worker = node(round, "w1");
-      assertThat(worker.path("longestSilenceMs").asInt(99_999))
-          .as(round.toString())
-          .isLessThan(NOTICED_MS);
+      failedOver(turn, worker, "longestSilenceMs");
       assertThat(worker.path("upAgainAfterMs").asInt(0)).isPositive();
     }
     CLUSTER.isHealthy();

@@ -24,7 +24,7 @@ final class EchoPods implements AutoCloseable {
             containers:
             - name: echo
               image: @IMAGE@
-              command: [/bin/busybox, sh, -c, "/bin/busybox mkdir -p /tmp/www; echo hello > /tmp/www/index.html; exec /bin/busybox httpd -f -p 8080 -h /tmp/www"]
+              command: @WEB_SERVER@
       ---
       apiVersion: v1
       kind: Service
@@ -32,7 +32,8 @@ final class EchoPods implements AutoCloseable {
       spec:
         selector: {app: echo}
         ports: [{port: 8080}]
-      """;
+      """
+          .replace("@WEB_SERVER@", DefaultBundle.WEB_SERVER);
 
   private final UnaryOperator<String> kubectl;
 

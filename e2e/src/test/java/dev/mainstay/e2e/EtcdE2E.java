@@ -242,7 +242,7 @@ final class EtcdE2E {
     assertThat(CLUSTER.status().path("problems").toString())
         .contains("the scheduled etcd backup failed; the last successful backup is 1m old");
     CLUSTER.on("m2", "/etc/mainstay/etcd-backup.sh");
-    assertThat(CLUSTER.status().path("problems")).isEmpty();
+    assertThat(Cluster.problems(CLUSTER.status())).isEmpty();
     CLUSTER.on(
         "m3",
         "systemctl disable -q --now mainstay-etcd-backup.timer; echo >>"

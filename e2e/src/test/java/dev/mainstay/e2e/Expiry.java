@@ -21,7 +21,7 @@ final class Expiry {
             cat > /root/user.yaml <<'END'
             apiVersion: kubeadm.k8s.io/v1beta4
             kind: ClusterConfiguration
-            kubernetesVersion: v1.36.3
+            kubernetesVersion: v@VERSION@
             controlPlaneEndpoint: api.shared.internal:7443
             END
             config=$(kubeadm kubeconfig user --config /root/user.yaml --client-name system:node:%s \\
@@ -30,6 +30,7 @@ final class Expiry {
               printf '%%s\\n' "$config" | sed -n "s/^ *$part: //p" | base64 -d
             done
             """
+                .replace("@VERSION@", DefaultBundle.VERSION)
                 .formatted(kubernetesName));
     cluster.on(
         node,

@@ -255,7 +255,7 @@ final class FaultsE2E {
   @Test
   @Order(11)
   void anUpgradeNamesWhatIsInItsWayAndRecoversItsImages() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
     CLUSTER.kubectl(
         "-n kube-system get configmap kube-proxy -o yaml | sed 's/strictARP: false/strictARP:"
@@ -276,15 +276,17 @@ final class FaultsE2E {
         """
         systemctl stop kubelet
         crictl pods -q --label component=kube-apiserver | xargs crictl rmp -f
-        crictl rmi registry.k8s.io/kube-apiserver:v1.36.3
+        crictl rmi registry.k8s.io/kube-apiserver:v@VERSION@
         systemctl start kubelet
-        """);
-    assertThat(output(10, "plan")).contains("import registry.k8s.io/kube-apiserver:v1.36.3");
+        """
+            .replace("@VERSION@", DefaultBundle.VERSION));
+    assertThat(output(10, "plan"))
+        .contains("import registry.k8s.io/kube-apiserver:v" + DefaultBundle.VERSION);
     CLUSTER.applyTwice();
     assertThat(
             CLUSTER.on(
                 "m1", "ctr -n k8s.io images ls -q 'labels.\"io.cri-containerd.pinned\"==pinned'"))
         .contains("kube-apiserver:v" + UpgradeE2E.NEXT)
-        .doesNotContain("kube-apiserver:v1.36.3");
+        .doesNotContain("kube-apiserver:v" + DefaultBundle.VERSION);
   }
 }

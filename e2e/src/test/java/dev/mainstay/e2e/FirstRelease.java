@@ -16,6 +16,9 @@ final class FirstRelease {
   /** The flannel image in its bundles. */
   static final String FLANNEL_IMAGE = "ghcr.io/flannel-io/flannel:v0.28.4";
 
+  /** The only patch release of 1.36 that it can install. */
+  static final String KUBERNETES = "1.36.3";
+
   private static final String COMMIT = "b0fa952";
 
   private FirstRelease() {}

@@ -9,6 +9,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.PlaygroundProgress;
+import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades a single-master cluster that the first release created with a custom network plugin, and
- * grows it to three masters. It is the last of the small clusters, because its bundles are built
- * while other classes run.
+ * grows it to three masters.
  */
-@Order(SharedCluster.ORDER - 2)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class GrowE2E {
   private static final String NAME = "grow";
@@ -37,10 +36,12 @@ final class GrowE2E {
 
   @BeforeAll
   static void makeHosts() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(FirstRelease.KUBERNETES);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     CLUSTER.down();
     CLUSTER.playground.up(
-        PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
+        PlaygroundSpec.DEFAULT.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
+    CLUSTER.set("kubernetes", FirstRelease.KUBERNETES);
     Path file = CLUSTER.playground.clusterFile();
     // a network of the user's own: here the bridge plugin alone, which one node of a kind needs
     Files.writeString(
@@ -114,7 +115,7 @@ final class GrowE2E {
     Files.writeString(
         file,
         Files.readString(file)
-                .replace("1.36.3", UpgradeE2E.NEXT)
+                .replace(FirstRelease.KUBERNETES, UpgradeE2E.NEXT)
                 .replace("maxPods: 77", "maxPods: 78")
             + "etcd: {flags: {quota-backend-bytes: 4294967296}}\n");
     // the cluster's lock ends with the only master that holds it, and is taken anew
@@ -255,7 +256,7 @@ final class GrowE2E {
       Result removal = CLUSTER.mainstay("apply", "--yes");
       assertThat(removal.exit()).as(removal.toString()).isEqualTo(6);
       assertThat(removal.err()).contains("w1: in the cluster but not in the cluster file");
-      Files.writeString(file, text.replace(UpgradeE2E.NEXT, "1.36.3"));
+      Files.writeString(file, text.replace(UpgradeE2E.NEXT, FirstRelease.KUBERNETES));
       Result back = CLUSTER.mainstay("plan");
       assertThat(back.exit()).as(back.toString()).isEqualTo(6);
       assertThat(back.err()).contains("[downgrade-not-supported]");

@@ -42,7 +42,7 @@ final class HardenedStartE2E {
     Secrets secrets = new Secrets(CLUSTER);
     secrets.create("first");
     secrets.areEncrypted(masters);
-    assertThat(CLUSTER.isHealthy().path("problems")).isEmpty();
+    assertThat(Cluster.problems(CLUSTER.isHealthy())).isEmpty();
   }
 
   @Test

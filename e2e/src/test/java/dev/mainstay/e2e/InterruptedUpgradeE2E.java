@@ -33,13 +33,13 @@ final class InterruptedUpgradeE2E {
 
   @Test
   void eachApplyGoesOnWhereTheLastOneEnded() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     CLUSTER.playground.up(PreparedHost.SPEC, PlaygroundProgress.SILENT);
     CLUSTER.applyTwice();
     CLUSTER.serve("served", 2, "");
     CLUSTER.lead("m3");
     Path file = CLUSTER.playground.clusterFile();
-    Files.writeString(file, Files.readString(file).replace("1.36.3", UpgradeE2E.NEXT));
+    Files.writeString(file, Files.readString(file).replace(DefaultBundle.VERSION, UpgradeE2E.NEXT));
 
     killAt(
         "hosts/deliver",
@@ -83,7 +83,7 @@ final class InterruptedUpgradeE2E {
             "kube-scheduler is unhealthy",
             "/none",
             "it was rolled back to its old version and is healthy again");
-    assertThat(CLUSTER.on("m2", "kubelet --version")).contains("v1.36.3");
+    assertThat(CLUSTER.on("m2", "kubelet --version")).contains("v" + DefaultBundle.VERSION);
     CLUSTER.on("m1", "rm " + patch);
   }
 
@@ -107,7 +107,8 @@ final class InterruptedUpgradeE2E {
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(failed.err())
         .contains("SidecarContainers", "so it was rolled back to its old version");
-    assertThat(CLUSTER.kubectl(VERSIONS)).endsWith(UpgradeE2E.NEXT + " v1.36.3 v1.36.3");
+    assertThat(CLUSTER.kubectl(VERSIONS))
+        .endsWith(UpgradeE2E.NEXT + (" v" + DefaultBundle.VERSION).repeat(2));
     assertThat(CLUSTER.kubectl("get nodes")).doesNotContain("SchedulingDisabled");
     CLUSTER.on("w1", "systemctl is-active kubelet && rm /etc/default/kubelet");
   }

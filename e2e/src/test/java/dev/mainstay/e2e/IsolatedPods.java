@@ -27,8 +27,9 @@ final class IsolatedPods implements AutoCloseable {
         containers:
         - name: web
           image: %3$s
-          command: [/bin/busybox, sh, -c, "/bin/busybox mkdir -p /tmp/www; echo hello > /tmp/www/index.html; exec /bin/busybox httpd -f -p 8080 -h /tmp/www"]
-      """;
+          command: @WEB_SERVER@
+      """
+          .replace("@WEB_SERVER@", DefaultBundle.WEB_SERVER);
   private static final String POLICIES =
       """
       ---

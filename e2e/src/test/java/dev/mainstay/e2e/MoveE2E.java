@@ -109,7 +109,7 @@ final class MoveE2E {
     CLUSTER.applyChangesNothing();
     Map<String, String> now = addresses();
     JsonNode status = CLUSTER.isHealthy();
-    assertThat(status.path("problems").size()).as(status.toString()).isZero();
+    assertThat(Cluster.problems(status)).isEmpty();
     assertThat(
             CLUSTER
                 .kubectl(

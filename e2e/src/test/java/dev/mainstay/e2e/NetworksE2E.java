@@ -116,7 +116,7 @@ final class NetworksE2E {
 
   @Test
   void aClusterWithoutKubeProxyGetsNoneFromAJoinOrAnUpgrade() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     createHosts(IpFamilies.IPV4);
     CLUSTER.set("network", "{plugin: none}");
     CLUSTER.set("kubeProxy", "none");
@@ -169,7 +169,7 @@ final class NetworksE2E {
 
   @Test
   void dnsSettingsAndManualEditsSurviveAnUpgrade() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     createHosts(IpFamilies.IPV4);
     CLUSTER.set("network", "{policies: true}");
     CLUSTER.set(

@@ -143,7 +143,7 @@ final class OtherHostsE2E {
   private static String file() {
     return """
     name: other
-    kubernetes: 1.36.3
+    kubernetes: @VERSION@
     ssh: {user: root}
     kubeProxy: {mode: nftables}
     masters:
@@ -154,6 +154,7 @@ final class OtherHostsE2E {
       w1: W1
       w2: {address: W2, ssh: {jump: {address: W1, key: KEY}}}
     """
+        .replace("@VERSION@", DefaultBundle.VERSION)
         .replace("KEY", key)
         .replace("M1", ADDRESS.get("m1"))
         .replace("M2", ADDRESS.get("m2"))

@@ -72,20 +72,22 @@ final class OwnNetworkE2E {
     String file =
         """
         name: own
-        kubernetes: 1.36.3
+        kubernetes: @VERSION@
         masters: {m1: first}
         workers: {w1: second}
         network: {plugin: none, pods: 10.244.0.0/24, dnsDomain: lab}
         certificates: {certSANs: [pi-1]}
         kubelet: {cgroupDriver: systemd}
-        """;
+        """
+            .replace("@VERSION@", DefaultBundle.VERSION);
     Files.writeString(work.resolve("cluster.yaml"), file + METRICS);
 
     assertThat(mainstay(0, "apply").err()).contains("nodes stay NotReady");
     mainstay(0, "plan");
     assertThat(mainstay(11, "status").out()).contains("until a pod network is installed");
-    Files.writeString(work.resolve("cluster.yaml"), file.replace("1.36.3", UpgradeE2E.NEXT));
-    DefaultBundle.of(UpgradeE2E.NEXT, HOSTS.program);
+    Files.writeString(
+        work.resolve("cluster.yaml"), file.replace(DefaultBundle.VERSION, UpgradeE2E.NEXT));
+    DefaultBundle.of(UpgradeE2E.NEXT);
     assertThat(mainstay(6, "plan").err()).contains("no pod network is installed");
     String probe = ": > /dev/tcp/" + address("m1") + "/2381";
     HOSTS.on("w1", probe);

@@ -20,18 +20,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/**
- * Uses the packages of the last commit as a user without a checkout would. It runs when the
- * parallel checks leave a core free for the build.
- */
-@Order(SharedCluster.ORDER - 1)
+/** Uses the packages of the last commit as a user without a checkout would. */
 final class PackageE2E {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Pattern MADE = Pattern.compile("(?m)^ *\\d+ MB  (dist/\\S+)$");

@@ -145,7 +145,7 @@ final class PlainCluster {
   }
 
   void upgradesAllFourNodes() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, cluster.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     cluster.set("kubernetes", UpgradeE2E.NEXT);
     cluster.applyTwice();
     assertThat(cluster.kubectl("get nodes --no-headers").lines())

@@ -40,7 +40,7 @@ final class PreparationE2E {
 
   @Test
   void settingsSurviveAndAFailedScriptStopsOnlyItsHost() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     CLUSTER.playground.up(
         PreparedHost.SPEC.withMasters(1).withWorkers(2), PlaygroundProgress.SILENT);
     Path file = CLUSTER.playground.clusterFile();

@@ -84,15 +84,11 @@ final class Program {
     this.isHere = isHere;
   }
 
-  /** The same program on processors that nobody else wants. */
-  Program whenIdle() {
+  /** The same program, started by the command {@code wrapper}. */
+  Program under(String... wrapper) {
     return new Program(
         environment,
-        command ->
-            Stream.concat(
-                    Stream.of("ionice", "-c", "3", "chrt", "--idle", "0"),
-                    launcher.apply(command).stream())
-                .toList());
+        command -> Stream.concat(Stream.of(wrapper), launcher.apply(command).stream()).toList());
   }
 
   /** What a run came to. */

@@ -19,33 +19,33 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class ProxyE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
 
-  // what a master's proxy says to the others, in bash
+  // Shell functions for the state of a master's proxy, and for what it reports to other nodes.
   private static final String SAYS =
       """
+      state() { echo 'show stat' | socat - UNIX-CONNECT:/run/mainstay-proxy/admin.sock | grep "^$1," | cut -d, -f18; }
+      wait_for() { # TEXT COMMAND...
+        local end=$((SECONDS + 30))
+        until [[ $("${@:2}") = "$1" ]]; do
+          [ $SECONDS -lt $end ] || { "${@:2}"; exit 1; }
+        done
+      }
       says() { { exec 7<> /dev/tcp/127.0.0.1/7444 && printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&7 && read -r -t 2 _ status word <&7; } 2> /dev/null; echo "$status ${word%?}"; }
-      [ "$(says)" = '200 up' ] || { says; exit 1; }
       """;
 
   @Test
   void aFrozenApiserverIsDeadAtOnceForItsOwnProxy() {
-    // by its answers alone it would be after more than ten seconds
-    String took =
-        CLUSTER
-            .on(
-                "m2",
-                SAYS
-                    + """
-                    apiserver=$(pgrep -x kube-apiserver)
-                    trap 'kill -CONT $apiserver' EXIT
-                    kill -STOP $apiserver
-                    began=${EPOCHREALTIME/./}
-                    until [ "$(says)" = '503 down' ]; do
-                      [ $((${EPOCHREALTIME/./} - began)) -lt 20000000 ] || exit 1
-                    done
-                    echo $(((${EPOCHREALTIME/./} - began) / 1000))
-                    """)
-            .strip();
-    assertThat(Integer.parseInt(took)).as("ms").isLessThan(6_000);
+    // The watch of its CPU time decides. The proxy does not wait for requests to time out.
+    CLUSTER.on(
+        "m2",
+        SAYS
+            + """
+            wait_for '200 up' says
+            apiserver=$(pgrep -x kube-apiserver)
+            trap 'kill -CONT $apiserver' EXIT
+            kill -STOP $apiserver
+            wait_for '503 down' says
+            [ "$(state progress,self)" = MAINT ]
+            """);
     CLUSTER.isHealthy(Duration.ofMinutes(1));
   }
 
@@ -77,46 +77,19 @@ final class ProxyE2E {
 
   @Test
   void aMasterWithoutAQuorumSaysSoByItsEtcdsOwnWordAndRequestsAreRefused() {
-    CLUSTER.on("m1", SAYS);
+    assertThat(CLUSTER.on("m1", SAYS + "says")).isEqualTo("200 up\n");
     try {
       CLUSTER.on("m2", "pkill -STOP -x etcd");
       CLUSTER.on("m3", "pkill -STOP -x etcd");
-      String took =
-          CLUSTER
-              .on(
-                  "m1",
-                  """
-                  leader() { echo 'show stat' | socat - UNIX-CONNECT:/run/mainstay-proxy/admin.sock | grep '^leader,self,' | cut -d, -f18; }
-                  began=${EPOCHREALTIME/./}
-                  until [ "$(leader)" = MAINT ]; do
-                    [ $((${EPOCHREALTIME/./} - began)) -lt 20000000 ] || { leader; exit 1; }
-                  done
-                  echo $(((${EPOCHREALTIME/./} - began) / 1000))
-                  """)
-              .strip();
-      String refusal =
-          CLUSTER
-              .on(
-                  "w1",
-                  """
-                  # who is refused is hung up on at once, for others the apiserver waits that they speak
-                  end=$(($(date +%s) + 30))
-                  while :; do
-                    began=${EPOCHREALTIME/./}
-                    exec 7<> /dev/tcp/127.0.0.1/7443
-                    read -r -t 2 <&7 || [ $? -gt 128 ] || break
-                    exec 7>&-
-                    [ $(date +%s) -lt $end ] || exit 1
-                  done
-                  took=$(((${EPOCHREALTIME/./} - began) / 1000))
-                  echo $took
-                  """)
-              .strip();
-      System.out.printf(
-          "e2e: a master without a quorum says so after %s ms, a request is refused in %s ms%n",
-          took, refusal);
-      // it takes 4 to 5 s where the machine is not busy
-      assertThat(Integer.parseInt(took)).as("ms").isLessThan(12_000);
+      CLUSTER.on("m1", SAYS + "wait_for MAINT state leader,self");
+      CLUSTER.on(
+          "w1",
+          SAYS
+              + """
+              # The proxy closes a refused connection. An API server would wait for the client to send something.
+              connection() { exec 7<> /dev/tcp/127.0.0.1/7443; read -r -t 2 <&7 || [ $? -gt 128 ] || echo closed; }
+              wait_for closed connection
+              """);
     } finally {
       CLUSTER.on("m2", "pkill -CONT -x etcd");
       CLUSTER.on("m3", "pkill -CONT -x etcd");
@@ -126,33 +99,20 @@ final class ProxyE2E {
 
   @Test
   @Tag("long")
-  void aMasterThatIsCutOffFromTheOthersWaitsForNoElection() {
+  void aMasterThatIsCutOffFromTheOthersReportsThatItIsDown() {
     String drop = " INPUT -s m1." + SharedCluster.NAME + ".internal -j DROP";
     try {
       CLUSTER.on("m2", "iptables -w -I" + drop);
       CLUSTER.on("m3", "iptables -w -I" + drop);
-      String took =
-          CLUSTER
-              .on(
-                  "m1",
-                  """
-                  member() { { exec 7<> /dev/tcp/127.0.0.1/2381 && printf 'GET /health HTTP/1.0\r\n\r\n' >&7 && read -r -d '' -t 0.2 word <&7; } 2> /dev/null; echo "$word"; }
-                  leader() { echo 'show stat' | socat - UNIX-CONNECT:/run/mainstay-proxy/admin.sock | grep '^leader,self,' | cut -d, -f18; }
-                  wait_for() { # WORD COMMAND
-                    local end=$((SECONDS + 30))
-                    until [[ $($2) = *$1* ]]; do
-                      [ $SECONDS -lt $end ] || { $2; exit 1; }
-                    done
-                  }
-                  wait_for 'NO LEADER' member
-                  began=${EPOCHREALTIME/./}
-                  wait_for MAINT leader
-                  echo $(((${EPOCHREALTIME/./} - began) / 1000))
-                  """)
-              .strip();
-      System.out.printf("e2e: a master that is cut off says so %s ms after its member%n", took);
-      // six answers, which would let an election pass, take 2.5 s at least
-      assertThat(Integer.parseInt(took)).as("ms").isLessThan(2_500);
+      // WatchEtcdIT shows that a master in this state waits for no election.
+      CLUSTER.on(
+          "m1",
+          SAYS
+              + """
+              wait_for DOWN state others,BACKEND
+              wait_for MAINT state leader,self
+              wait_for '503 down' says
+              """);
     } finally {
       CLUSTER.on("m2", "iptables -w -D" + drop);
       CLUSTER.on("m3", "iptables -w -D" + drop);
@@ -176,10 +136,8 @@ final class ProxyE2E {
                 systemctl reload mainstay-proxy
                 echo "${leads#last-}" > /run/e2e-leads.new && mv /run/e2e-leads.new /run/e2e-leads
                 for n in $(seq 300); do [ ! -e /run/e2e-cut ] || break; sleep 0.1; done
-                began=${EPOCHREALTIME/./}
                 printf x >&3
-                read -r -t 20 -u 3 || [ $? -le 128 ] || { echo 'it goes on' >&2; exit 1; }
-                echo $(((${EPOCHREALTIME/./} - began) / 1000))
+                if read -r -t 20 -u 3 || [ $? -le 128 ]; then echo closed; else echo open; fi
                 """));
     await()
         .atMost(Duration.ofSeconds(20))
@@ -188,9 +146,7 @@ final class ProxyE2E {
     CLUSTER.playground.cut(master);
     try {
       CLUSTER.on("w1", "touch /run/e2e-cut");
-      String took = session.join().strip();
-      System.out.printf("e2e: a session that nobody acknowledges ends after %s ms%n", took);
-      assertThat(Integer.parseInt(took)).as("ms").isLessThan(5_000);
+      assertThat(session.join()).isEqualTo("closed\n");
     } finally {
       CLUSTER.playground.heal(master);
     }

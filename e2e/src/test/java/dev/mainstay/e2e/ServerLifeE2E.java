@@ -306,7 +306,7 @@ final class ServerLifeE2E {
   @Test
   @Order(7)
   void anotherInstanceResumesAnUpgradeWhenTheFirstIsKilled() throws IOException {
-    DefaultBundle.of(UpgradeE2E.NEXT, CLUSTER.program);
+    DefaultBundle.of(UpgradeE2E.NEXT);
     JsonNode run = approve(author.post(PATH + "/changes/upgrade", "version", UpgradeE2E.NEXT));
     awaitRun(author, run, "\"state\":\"running\",\"startedAt\"");
     ServerProcess killed = first;

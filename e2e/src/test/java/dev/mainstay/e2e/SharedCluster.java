@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
+import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.IpFamilies;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -56,7 +58,11 @@ final class SharedCluster implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
     if (!isMade || CLUSTER.mainstay("apply", "--yes", "-o", "json").exit() != 0) {
-      makeHosts(PreparedHost.SPEC);
+      // Tests compare these two hosts with their empty state.
+      makeHosts(
+          PreparedHost.SPEC
+              .with(new NodeName("m3"), HostOptions.DEFAULT)
+              .with(new NodeName("w1"), HostOptions.DEFAULT));
       CLUSTER.applyTwice();
     }
     reduceIdleLoad();
@@ -77,9 +83,6 @@ final class SharedCluster implements BeforeAllCallback {
   /** Makes the hosts anew, with the options of {@code spec}. */
   static void makeHosts(PlaygroundSpec spec) {
     if (!isMade) {
-      // Even an idle cluster of this size uses almost one core, so other work is cheaper before it
-      // starts. Its tests also count failed requests, which an overloaded machine would cause.
-      BackgroundBuilds.awaitIdleMachine();
       Runtime.getRuntime().addShutdownHook(new Thread(CLUSTER::down));
     }
     CLUSTER.down();
@@ -87,24 +90,22 @@ final class SharedCluster implements BeforeAllCallback {
         spec.withWorkers(1).withFamilies(IpFamilies.DUAL_STACK), PlaygroundProgress.SILENT);
     isMade = true;
     BEFORE.clear();
-    if (!spec.equals(PreparedHost.SPEC)) {
-      NODES.forEach(host -> BEFORE.put(host, CLUSTER.on(host, SNAPSHOT)));
+    for (String host : NODES) {
+      if (spec.exceptions().getOrDefault(new NodeName(host), spec.options()).copyOf().isEmpty()) {
+        BEFORE.put(host, CLUSTER.on(host, SNAPSHOT));
+      }
     }
   }
 
-  /**
-   * Looks whether {@code host} has everything that it had before it was a node, and no more. That
-   * is known after ClusterE2E.
-   */
+  /** Checks that {@code host} has everything that it had before it was a node, and no more. */
   static void isAsBefore(String host) {
-    if (BEFORE.containsKey(host)) {
-      String before = BEFORE.get(host);
-      String now = CLUSTER.on(host, SNAPSHOT);
-      // A summary of failed tests keeps only the first line of a message.
-      assertThat(now)
-          .as("%s gained %s and lost %s", host, linesOnlyIn(now, before), linesOnlyIn(before, now))
-          .isEqualTo(before);
-    }
+    String before =
+        Objects.requireNonNull(BEFORE.get(host), host + " did not start as an empty host");
+    String now = CLUSTER.on(host, SNAPSHOT);
+    // A summary of failed tests keeps only the first line of a message.
+    assertThat(now)
+        .as("%s gained %s and lost %s", host, linesOnlyIn(now, before), linesOnlyIn(before, now))
+        .isEqualTo(before);
   }
 
   private static List<String> linesOnlyIn(String text, String other) {

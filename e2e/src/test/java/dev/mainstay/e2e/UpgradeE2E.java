@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Upgrades a cluster to the next minor version while it is in use, removes a worker and resets the
- * cluster. The upgrade that is not a long test is in GrowE2E.
+ * cluster.
  */
 @Order(SharedCluster.ORDER + 8)
 @ExtendWith(SharedCluster.class)
@@ -31,7 +31,7 @@ final class UpgradeE2E {
 
   @BeforeAll
   static void makeBundle() throws IOException {
-    DefaultBundle.of(NEXT, CLUSTER.program);
+    DefaultBundle.of(NEXT);
     SharedCluster.withSecondWorker();
   }
 
@@ -107,7 +107,7 @@ final class UpgradeE2E {
             CLUSTER.on(
                 "m2", "ctr -n k8s.io images ls -q 'labels.\"io.cri-containerd.pinned\"==pinned'"))
         .as("a rollback needs the old images")
-        .contains("kube-apiserver:v1.36.3", "kube-apiserver:v" + NEXT);
+        .contains("kube-apiserver:v" + DefaultBundle.VERSION, "kube-apiserver:v" + NEXT);
     staysAtTheOldVersion();
   }
 
@@ -129,12 +129,11 @@ final class UpgradeE2E {
     CLUSTER.applyTwice();
     assertThat(
             CLUSTER.kubectl("get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}'"))
-        .isEqualTo("v1.36.3 v1.36.3 v1.36.3 v1.36.3 v1.36.3");
+        .isEqualTo("v%1$s v%1$s v%1$s v%1$s v%1$s".formatted(DefaultBundle.VERSION));
     CLUSTER.isHealthy();
   }
 
   @Test
-  @Tag("long")
   @Order(3)
   void theClusterIsUpgradedWhileItIsUsed() throws IOException {
     Path file = CLUSTER.playground.clusterFile();

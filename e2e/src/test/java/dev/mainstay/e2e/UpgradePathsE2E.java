@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class UpgradePathsE2E {
   private static final String FIRST = "1.34.4";
-  private static final String PATCH = "1.36.8";
+  private static final String PATCH = DefaultBundle.VERSION;
   private static final Cluster CLUSTER = new Cluster("minors");
 
   @BeforeEach
@@ -53,7 +53,7 @@ final class UpgradePathsE2E {
   @Test
   void oneApplyGoesThroughEveryMinor() throws IOException {
     for (String version : List.of(FIRST, "1.35.12", PATCH, UpgradeE2E.NEXT)) {
-      DefaultBundle.of(version, CLUSTER.program);
+      DefaultBundle.of(version);
     }
     upgradeTo(FIRST);
     assertThat(CLUSTER.kubectl("get nodes --no-headers").lines())
@@ -64,7 +64,8 @@ final class UpgradePathsE2E {
 
   @Test
   void threeMastersOfTheFirstReleaseGetAPatchVersion() throws IOException {
-    DefaultBundle.of(PATCH, CLUSTER.program);
+    DefaultBundle.of(PATCH);
+    CLUSTER.set("kubernetes", FirstRelease.KUBERNETES);
     Program first = FirstRelease.program();
     Result itsBundle = first.run("bundle", "build");
     assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();

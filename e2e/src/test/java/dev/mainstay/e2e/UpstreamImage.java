@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Digests;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -110,7 +112,11 @@ final class UpstreamImage {
   }
 
   private void copy(byte[] layer, TarArchiveOutputStream out) throws IOException {
-    try (TarArchiveInputStream in = new TarArchiveInputStream(new ByteArrayInputStream(layer))) {
+    InputStream bytes = new ByteArrayInputStream(layer);
+    // The layers of a downloaded bundle are compressed.
+    boolean isGzip = GzipCompressorInputStream.matches(layer, layer.length);
+    try (TarArchiveInputStream in =
+        new TarArchiveInputStream(isGzip ? new GzipCompressorInputStream(bytes) : bytes)) {
       for (TarArchiveEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
         String name = entry.getName();
         if (name.equals("coredns") || name.equals("usr/local/bin/kube-apiserver")) {

@@ -41,7 +41,9 @@ final class WebApp {
     CachedAddons supply = CachedAddons.ofUser(System.getenv());
     ClusterSpec spec =
         ClusterFile.decode(
-                "{name: a, kubernetes: 1.36.3, masters: {m1: 192.0.2.1}, addons: {local-storage:"
+                "{name: a, kubernetes: "
+                    + DefaultBundle.VERSION
+                    + ", masters: {m1: 192.0.2.1}, addons: {local-storage:"
                     + " {}}}",
                 directory,
                 directory)

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ final class BackgroundIT {
 
   @ParameterizedTest
   @EnumSource(Engine.class)
+  @Tag("postgres")
   void anUnreachableClusterAndAFailedScheduledBackupAreReported(Engine engine) throws IOException {
     List<String> received = new CopyOnWriteArrayList<>();
     AtomicBoolean isAvailable = new AtomicBoolean();
@@ -126,6 +128,7 @@ final class BackgroundIT {
   }
 
   @Test
+  @Tag("postgres")
   void dataMovesToPostgresWhereTwoInstancesFireAScheduleOnce() {
     ServerStorage sqlite = RunningServer.storage(directory, Optional.empty());
     String url = Postgres.newDatabase();

@@ -31,6 +31,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import no.nav.security.mock.oauth2.MockOAuth2Server;
 import no.nav.security.mock.oauth2.token.DefaultOAuth2TokenCallback;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -181,6 +182,7 @@ final class SignInIT {
   }
 
   @Test
+  @Tag("openssl")
   void anotherAddressThanLoopbackNeedsTlsOrAProxy() throws Exception {
     assertThatThrownBy(() ->
             new Exposure(new Address("0.0.0.0"), 0, Optional.empty(), List.of(), Optional.empty()))

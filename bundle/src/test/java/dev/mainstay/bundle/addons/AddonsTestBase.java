@@ -117,7 +117,7 @@ abstract class AddonsTestBase {
     Path file =
         Files.writeString(
             directory.resolve("cluster.yaml"),
-            "name: demo\nkubernetes: 1.36.3\nmasters: {m1: 192.0.2.11}\n" + yaml);
+            "name: demo\nkubernetes: 1.36.8\nmasters: {m1: 192.0.2.11}\n" + yaml);
     ClusterFile.Decoded decoded = ClusterFile.read(file, directory);
     return decoded.spec().orElseThrow(() -> new AssertionError(decoded.toString()));
   }
@@ -129,7 +129,7 @@ abstract class AddonsTestBase {
     Files.writeString(
         folder.resolve("manifest.json"),
         """
-        {"format": 3, "kubernetes": "v1.36.3", "arch": "%1$s", "source": "%2$s", "pins": "p", "artifacts": [
+        {"format": 3, "kubernetes": "v1.36.8", "arch": "%1$s", "source": "%2$s", "pins": "p", "artifacts": [
          {"name": "registry.k8s.io/pause", "version": "3", "arch": "%1$s", "kind": "image", "file": "pause.tar",
           "size": 0, "sha256": "%3$s", "destination": "", "roles": ["master"], "origin": ""}]}
         """

@@ -42,7 +42,7 @@ final class ArtifactLockIT extends FetchTestBase {
 
     assertThat(recorded)
         .contains(
-            "\"kubeadm v1.36.3 amd64\" : \"sha256:" + Digests.of(server.content(KUBEADM)),
+            "\"kubeadm v1.36.8 amd64\" : \"sha256:" + Digests.of(server.content(KUBEADM)),
             manifest.substring(manifest.indexOf("sha256:")));
     fetchOnAnotherMachine(PINS);
     assertThat(file()).hasContent(recorded);
@@ -54,7 +54,7 @@ final class ArtifactLockIT extends FetchTestBase {
     server.publish(KUBEADM, FakeUpstream.program("replaced"));
 
     assertThatThrownBy(() -> fetch(PINS))
-        .hasMessageStartingWith(file() + ": kubeadm v1.36.3 amd64 has the digest")
+        .hasMessageStartingWith(file() + ": kubeadm v1.36.8 amd64 has the digest")
         .hasMessageContaining("If you trust the new content, remove the entry \"");
     assertThat(cache.list()).isEmpty();
   }

@@ -52,7 +52,7 @@ public class BundleFetchIT {
   private static final String MIDDLE = "bytes=[1-9]\\d+-";
 
   private static final Duration SHORT = Duration.ofMillis(400);
-  private static final String KUBEADM = "/v1.36.3/bin/linux/amd64/kubeadm";
+  private static final String KUBEADM = "/v1.36.8/bin/linux/amd64/kubeadm";
 
   @TempDir private static Path shared;
   private static KeyStore keys;
@@ -120,7 +120,7 @@ public class BundleFetchIT {
     assertThat(archive.keySet().stream().filter(name -> name.matches("blobs/sha256/.+")))
         .hasSize(3);
     assertThat(text(archive, "index.json"))
-        .contains("\"io.containerd.image.name\":\"registry.k8s.io/kube-proxy:v1.36.3\"")
+        .contains("\"io.containerd.image.name\":\"registry.k8s.io/kube-proxy:v1.36.8\"")
         .contains("sha256:" + digest);
   }
 
@@ -196,11 +196,11 @@ public class BundleFetchIT {
 
   @Test
   void saysWhatUpstreamDoesNotHave() {
-    upstream.remove("/v1.36.3/bin/linux/amd64/kubelet");
+    upstream.remove("/v1.36.8/bin/linux/amd64/kubelet");
 
     assertThatThrownBy(this::fetch)
         .isInstanceOf(BundleException.Unreachable.class)
-        .hasMessageContaining("/v1.36.3/bin/linux/amd64/kubelet")
+        .hasMessageContaining("/v1.36.8/bin/linux/amd64/kubelet")
         .hasMessageContaining("HTTP 404")
         .hasMessageContaining("Check that upstream has this release");
   }
@@ -245,7 +245,7 @@ public class BundleFetchIT {
 
   @Test
   void goesOnInALaterRunWhereAnEarlierOneFailed() {
-    String kubelet = "/v1.36.3/bin/linux/amd64/kubelet";
+    String kubelet = "/v1.36.8/bin/linux/amd64/kubelet";
     FakeUpstream.Fault half = upstream.breaksAfter(100_000);
     upstream.fault(
         kubelet,
@@ -472,7 +472,7 @@ public class BundleFetchIT {
 
     assertThatThrownBy(() -> fetch(BundleProgress.NONE, strangers))
         .isInstanceOf(BundleException.Unreachable.class)
-        .hasMessageContaining("SSLHandshakeException");
+        .hasMessageContaining("the TLS handshake failed");
   }
 
   private String largestBlob(String repository) {

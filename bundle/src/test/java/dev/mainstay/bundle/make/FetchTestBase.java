@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A fake upstream and an empty cache for each test, and a fetch without host tools. */
 abstract class FetchTestBase {
   static final Pins PINS = Pins.of(KubernetesVersion.DEFAULT);
-  static final String KUBEADM = "/v1.36.3/bin/linux/amd64/kubeadm";
+  static final String KUBEADM = "/v1.36.8/bin/linux/amd64/kubeadm";
 
   @TempDir private static Path shared;
   static KeyStore keys;

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Mainstay's own Debian client against a local mirror. apt downloads the mirror's content once, so
  * the indexes, signatures and packages are Debian's real ones.
  */
+@Tag("apt")
 final class HostToolsWithoutAptIT {
   private static final Architecture ARCH = Architecture.AMD64;
   private static final String RELEASE = "trixie_InRelease";

@@ -18,6 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The host tools, downloaded from Debian's archive. */
 @Tag("root")
+@Tag("apt")
+@Tag("qemu")
 final class HostToolsIT {
   private static final Map<String, String> ENVIRONMENT = System.getenv();
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** keepalived, downloaded from Debian's archive. */
 @Tag("root")
+@Tag("apt")
 final class KeepalivedIT {
   @Test
   void runsInARootThatHasNothingElse(@TempDir Path work) throws Exception {

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The control machine reads from a real S3 server, which verifies the signatures. */
+@Tag("rclone")
 final class BucketIT {
   @TempDir private Path directory = Path.of("");
 

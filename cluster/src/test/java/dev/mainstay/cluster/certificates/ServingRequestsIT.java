@@ -13,9 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks requests that openssl has created. */
+@Tag("openssl")
 final class ServingRequestsIT {
   private static final ClusterSpec SPEC = Fixture.spec(1, 1);
   private static final String USER = "system:node:w1.demo.internal";

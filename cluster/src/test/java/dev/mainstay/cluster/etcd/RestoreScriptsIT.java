@@ -274,12 +274,21 @@ final class RestoreScriptsIT extends ScriptSandbox {
   void probesMastersInParallel() throws Exception {
     Result result =
         amongOthers(
-            "begin=$SECONDS; "
+            """
+            # Each of the 15 probes waits until all have started.
+            cat > /usr/local/bin/timeout <<'EOF'
+            #!/bin/bash
+            echo >> /run/probes
+            until [ "$(wc -l < /run/probes)" -ge 15 ]; do sleep 0.1; done
+            exec /usr/bin/timeout "$@"
+            EOF
+            chmod 755 /usr/local/bin/timeout
+            """
                 + script("etcd/others")
                 + SILENT
-                + "; echo \"exit $?\"; [ $((SECONDS - begin)) -lt 8 ] && echo soon");
+                + "; echo \"exit $?\"; wc -l < /run/probes");
     assertThat(result.err()).isEmpty();
-    assertThat(result.out()).isEqualTo("exit 0\nsoon\n");
+    assertThat(result.out()).isEqualTo("exit 0\n15\n");
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.mainstay.model.Architecture;
 import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.SecretSource;
+import dev.mainstay.ssh.Shell;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A master encrypts and uploads its backups with the real host tools, to rclone's S3 server with a
  * private CA. Only etcd is faked.
  */
+@Tag("apt")
+@Tag("rclone")
 final class UploadScriptIT extends ScriptSandbox {
   private static final String SECRET = "s3cr\\et/+=";
   private static final String BACKUP = "bash /etc/mainstay/etcd-backup.sh";
@@ -124,7 +128,7 @@ final class UploadScriptIT extends ScriptSandbox {
         .replace("SCRIPT", input(script).toString())
         .replace("FOLDER", folder.toString())
         .replace("SECRET", SECRET)
-        .replace("RCLONE", S3Server.program().toString());
+        .replace("RCLONE", Shell.quote(S3Server.program().toString()));
   }
 
   private String connected(Duration every, int keep) throws IOException {

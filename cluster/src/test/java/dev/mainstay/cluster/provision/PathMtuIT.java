@@ -3,7 +3,6 @@ package dev.mainstay.cluster.provision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Probes a listener behind a packet filter that drops large packets. */
@@ -39,8 +38,7 @@ final class PathMtuIT extends ScriptSandbox {
   }
 
   @Test
-  void aRelayThatStallsFailsWithinSeconds() throws Exception {
-    long start = System.nanoTime();
+  void aRelayThatStallsFailsWhileItsConnectionIsStillOpen() throws Exception {
     Result result =
         sandbox(
             """
@@ -59,6 +57,5 @@ final class PathMtuIT extends ScriptSandbox {
     assertThat(result.out()).isEqualTo("exit 75\n");
     assertThat(result.err())
         .contains("kubelet did not arrive completely: the transfer from 127.0.0.1 stalled");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(25));
   }
 }

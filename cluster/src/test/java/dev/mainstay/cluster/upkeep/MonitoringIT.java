@@ -10,18 +10,20 @@ import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the metrics and the alert rules with Prometheus's own promtool. */
+@Tag("promtool")
 final class MonitoringIT extends ScriptSandbox {
-  private static final Path RULES = Path.of("../docs/examples/alerts.yaml").toAbsolutePath();
+  private static final Path RULES = Path.of("../docs/examples/alerts.yaml");
 
   /** ./check finds or downloads it. */
-  private static final String PROMTOOL = System.getenv().getOrDefault("PROMTOOL", "promtool");
+  private static final String PROMTOOL = "\"${PROMTOOL:-promtool}\"";
 
   @Test
   void theRulesFireAsTheirTestsExpect() throws Exception {
-    Path tests = Path.of("src/test/resources/alerts-test.yaml").toAbsolutePath();
+    Path tests = Path.of("src/test/resources/alerts-test.yaml");
     Result result =
         sandbox(
             "%1$s check rules %2$s && %1$s test rules %3$s; echo $?"

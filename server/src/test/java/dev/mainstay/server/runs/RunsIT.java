@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +61,7 @@ final class RunsIT {
 
   @ParameterizedTest
   @EnumSource(Engine.class)
+  @Tag("postgres")
   void runsGetDistinctNumbersOneApprovalAndTheirTurn(Engine engine) throws InterruptedException {
     try (Database database = engine.open(directory)) {
       Runs runs = new Runs(database, clusters(database), clock);
@@ -93,6 +95,7 @@ final class RunsIT {
 
   @ParameterizedTest
   @EnumSource(Engine.class)
+  @Tag("postgres")
   void aRunThatChangesTheFilesMakesOtherPlansLapse(Engine engine) {
     try (Database database = engine.open(directory)) {
       Clusters clusters = clusters(database);

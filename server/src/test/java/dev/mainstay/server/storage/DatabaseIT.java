@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ final class DatabaseIT {
 
   @ParameterizedTest
   @EnumSource(Engine.class)
+  @Tag("postgres")
   void aSealedValueNeedsItsKeyAndItsPurpose(Engine engine) throws IOException {
     try (Database database = engine.open(directory)) {
       String sealed = Vault.open(directory.resolve("key"), database).seal("a", "sesame");

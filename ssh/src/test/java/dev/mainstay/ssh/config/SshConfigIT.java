@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reference for every result is {@code ssh -G} on the same file. */
+@Tag("openssh")
 final class SshConfigIT {
   private static final List<String> ALIASES =
       List.of("m1", "m2", "M1", "w10", "db.example.com", "10.0.0.7");

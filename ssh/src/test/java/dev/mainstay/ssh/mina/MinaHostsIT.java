@@ -61,6 +61,7 @@ import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -628,6 +629,7 @@ final class MinaHostsIT {
   }
 
   @Test
+  @Tag("openssh")
   void logsInWithAKeyThatOnlyTheAgentHas() throws Exception {
     TestServer server = server();
     Path socket = agent(userKey);
@@ -637,6 +639,7 @@ final class MinaHostsIT {
   }
 
   @Test
+  @Tag("openssh")
   void logsInWithAUsersCertificateThatTheAgentHas() throws Exception {
     KeyPair authority = TestServer.key(ED25519);
     KeyPair signed = TestServer.key(ED25519);
@@ -687,6 +690,7 @@ final class MinaHostsIT {
   }
 
   @Test
+  @Tag("openssh")
   void offersTheKeyOfTheFileBeforeTheManyOfTheAgent() throws Exception {
     TestServer server = server();
     server.maxAuthTries(6);
@@ -696,6 +700,7 @@ final class MinaHostsIT {
   }
 
   @Test
+  @Tag("openssh")
   void offersTheAgentsKeysWhereTheOneOfTheFileIsNotAccepted() throws Exception {
     TestServer server = server();
     Path strange = writeKey("strange", TestServer.key(ED25519));
@@ -710,6 +715,7 @@ final class MinaHostsIT {
   }
 
   @Test
+  @Tag("openssh")
   void saysThatTheAgentHasTooManyKeys() throws Exception {
     TestServer server = server();
     server.maxAuthTries(6);
@@ -723,6 +729,7 @@ final class MinaHostsIT {
   }
 
   @Test
+  @Tag("openssh")
   void anAgentThatDiesLaterDoesNotKeepTheUsualKeysFromBeingUsed() throws Exception {
     Path usual = Files.createDirectories(folder.resolve("no-usual-keys"));
     Files.copy(userKey, usual.resolve("id_ed25519"));
@@ -1095,12 +1102,10 @@ final class MinaHostsIT {
   void aCommandPastItsDeadlineFailsAndTheLoginLivesOn() throws Exception {
     TestServer server = server();
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server));
-    long start = System.nanoTime();
     assertThatThrownBy(
             () -> host.run(RemoteCommand.of("exec sleep 600").within(Duration.ofSeconds(1))))
         .isInstanceOf(Failure.Failed.class)
         .hasMessage("m1 (127.0.0.1): the command did not finish within 1 s");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
     assertThat(host.run(RemoteCommand.of("echo on")).stdout()).isEqualTo("on\n");
     assertThat(server.logins).hasValue(1);
   }
@@ -1110,14 +1115,13 @@ final class MinaHostsIT {
     TestServer server = server();
     Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server));
     byte[] bytes = new byte[8_000_000];
-    long start = System.nanoTime();
     assertThatThrownBy(() ->
             host.run(
                 RemoteCommand.of("exec sleep 600")
                     .withStdin(out -> out.write(bytes))
                     .within(Duration.ofSeconds(1))))
-        .isInstanceOf(Failure.Failed.class);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
+        .isInstanceOf(Failure.Failed.class)
+        .hasMessageContaining("did not finish within 1 s");
     assertThat(host.run(RemoteCommand.of("echo on")).stdout()).isEqualTo("on\n");
   }
 

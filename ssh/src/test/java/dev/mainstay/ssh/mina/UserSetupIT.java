@@ -38,6 +38,7 @@ import org.apache.sshd.certificate.OpenSshCertificateBuilder;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Setups in which {@code ssh HOST} works. Keys are made by OpenSSH's own tools. */
 @Timeout(120)
+@Tag("openssh")
 final class UserSetupIT {
   private static final NodeName M1 = new NodeName("m1");
   private static final SshSpec ALIAS = SshSpec.DEFAULT.withAddress(Optional.of("box"));
@@ -143,6 +145,7 @@ final class UserSetupIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"tcsh", "fish", "zsh", "dash"})
+  @Tag("shells")
   void noScriptTextReachesTheLoginShell(String shell) throws Exception {
     TestServer server = server("key");
     server.loginShell(shell);
@@ -158,6 +161,7 @@ final class UserSetupIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"tcsh", "fish", "zsh", "bash"})
+  @Tag("shells")
   void aShellThatReadsTheInputByMistakeRunsNothing(String shell) throws Exception {
     TestServer server = server("key");
     server.before("exec " + shell + "\n");

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Charts and manifests on servers, with the real Helm. The first run compiles Helm. */
-final class RemoteChartsIT extends AddonsTestBase {
+final class RemoteChartsE2E extends AddonsTestBase {
   private static final String KEY = "addons.web";
 
   @TempDir private static Path helmCache;

@@ -1,0 +1,41 @@
+# Sourced by ./check: the linters and type checks.
+
+# The Maven goal that lint_java needs in every module.
+WRITE_CLASS_PATH="dependency:build-classpath -Dmdep.outputFile=target/class-path"
+
+# One compiler analyzes all modules. Maven would load Error Prone again for each of its 21 compilations, which takes twice as long.
+# shellcheck disable=SC2046,SC2086 # words
+lint_java() {
+  local work=dev/analyzers/target
+  "$MVN" -q -f dev/analyzers $WRITE_CLASS_PATH || return 1
+  # A package can have only one package-info.java.
+  find ./*/src/{main,test}/java -name '*.java' | awk -F /java/ '!/package-info/ || !seen[$2]++' > $work/sources
+  "$JAVA_HOME/bin/javac" $(sed -n 's/^\(--add-[a-z]*\) /-J\1=/p' .mvn/jvm.config) -J-XX:+UseSerialGC -J-Xms1500m -J-Xmx2g -J-XX:+UseTransparentHugePages \
+    -processorpath "$(< $work/class-path)" -cp "$(awk 1 ./*/target/class-path | tr : '\n' | awk '/[.]jar$/ && !seen[$0]++' | paste -sd :)" \
+    -d $work @dev/analyzers/javac-options @$work/sources
+}
+
+lint_scripts() {
+  find . \( -name target -o -name golden -o -name .git -o -name dist \) -prune -o \
+    \( -name '*.sh' -o -path ./check -o -path ./.ci/run -o -path ./mainstay -o -path ./package -o -path './packaging/*mainstay' \) -type f -print0 |
+    xargs -0 shellcheck -S warning
+}
+
+lint_javascript() {
+  local modules=$TOOLS/javascript-checks/node_modules script=server/src/main/resources/dev/mainstay/server/pages/mainstay.js
+  NODE_PATH=$modules "$modules/.bin/eslint" -c dev/eslint.config.cjs $script &&
+    "$modules/.bin/tsc" --noEmit --strict --allowJs --skipLibCheck --target es2022 $script
+}
+
+lint_go() {
+  CGO_ENABLED=0 go vet -C e2e/load -buildvcs=false '-gcflags=all=-N -l -dwarf=false' . && ! "$(go env GOROOT)/bin/gofmt" -d e2e/load | grep .
+}
+
+lint_other_languages() {
+  local status=0
+  is_left_out shellcheck || lint_scripts || status=1
+  is_left_out npm || lint_javascript || status=1
+  is_left_out go || lint_go || status=1
+  is_left_out actionlint || actionlint .github/workflows/*.yaml || status=1
+  return $status
+}
