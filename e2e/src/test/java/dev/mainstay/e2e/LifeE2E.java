@@ -200,8 +200,7 @@ final class LifeE2E {
   void aJoinThatIsKilledBeforeItsMemberIsAddedLeavesNoTrace() throws IOException {
     putIn("masters", CLUSTER.playground.line(new NodeName("m3")).indent(2).stripTrailing());
     Running apply =
-        applyUntil(
-            "m3", "[ -e /etc/kubernetes/pki/ca.key ] && pid=$(pgrep -x kubeadm) && kill -9 $pid");
+        applyUntil("m3", "pkill -9 -f '^kubeadm join (phase control-plane-prepare|--skip-phases)'");
     Result failed = apply.await();
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(1);
     assertThat(members().lines()).hasSize(2);

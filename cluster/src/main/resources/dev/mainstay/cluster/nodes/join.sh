@@ -1,6 +1,6 @@
 # Joins this host. Standard input: MODE PATH BASE64 a line (configuration, discovery, and for a master the CA files). $2: its role.
 # The token is removed again whatever happens.
-# Needs: clients cross-signing failures files input kubeconfig leftovers node step-lock write-files
+# Needs: clients cross-signing files input kubeconfig leftovers node nodes/kubeadm step-lock write-files
 take_input "$1"
 one_at_a_time
 grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75
@@ -53,15 +53,19 @@ hasten_etcd() {
   done
 }
 forget_idle_bridge
+: > /var/lib/mainstay/log/join.log
 if [ "$2" = master ]; then
+  run_kubeadm join phase preflight
+  run_kubeadm join phase control-plane-prepare all
+  start_with_own_apiserver controller-manager scheduler
   # without what it would hold open: the lock of this host's steps, the connection of who waits for this one
   (exec < /dev/null > /dev/null 2>&1 8>&-; hasten_etcd) &
   (exec < /dev/null > /dev/null 2>&1 8>&-; hasten_bootstrap) &
+  run_kubeadm join --skip-phases preflight,control-plane-prepare
+  attach_cross_certificates /etc/kubernetes/pki
+else
+  run_kubeadm join
 fi
-if ! kubeadm join --config /etc/mainstay/kubeadm/join.yaml > /var/lib/mainstay/log/join.log 2>&1; then
-  kubeadm_error /var/lib/mainstay/log/join.log
-fi
-[ "$2" != master ] || attach_cross_certificates /etc/kubernetes/pki
 # A worker's kubelet whose certificate took its time asked for its pods without one, and asks again only after a back-off of up to ten seconds
 if [ "$2" = worker ] && [ $(($(stat -L -c %Y /var/lib/kubelet/pki/kubelet-client-current.pem) - $(stat -c %Y /var/lib/kubelet/config.yaml))) -gt 1 ]; then
   systemctl restart kubelet.service

@@ -12,45 +12,48 @@ final class NodeScriptsIT extends ScriptSandbox {
   private static final String CONFIGURATION =
       new HostFile("/etc/mainstay/kubeadm/init.yaml", "600", "kind: InitConfiguration\n").line();
 
+  /** The phases that write files, and an etcd that runs until it is stopped. */
+  private static final String PHASES =
+      """
+      mkdir /usr/local/sbin
+      cat > /usr/local/sbin/kubeadm <<'EOF'
+      #!/bin/bash
+      [ "$2" = phase ] || exec /usr/local/bin/kubeadm "$@"
+      cd /etc/kubernetes && mkdir -p manifests
+      case $3 in
+        preflight) cp /etc/mainstay/stage /run/stage-then ;;
+        kubeconfig | control-plane-prepare)
+          echo '    server: https://10.77.0.11:6443' | tee {kubelet,controller-manager,scheduler}.conf > /dev/null ;;
+        etcd) printf '    %s\\n' '- --initial-cluster=m1=https://10.77.0.11:2380' '- --name=m1' 'image: etcd:3' > manifests/etcd.yaml ;;
+      esac
+      EOF
+      cat > /usr/local/bin/ctr <<'EOF'
+      #!/bin/bash
+      [ "$3" = run ] || exit 1
+      echo "${*:9:5}" >> /run/calls
+      trap 'trap "" TERM; echo "etcd stopped" >> /run/calls; exit' TERM
+      echo 'ready to serve client requests'
+      while :; do sleep 0.1; done
+      EOF
+      chmod 755 /usr/local/sbin/kubeadm
+      """;
+
+  /** A sandbox in which the kubeadm of {@code lines} runs only the remaining phases. */
+  private Result afterPhases(String lines) throws Exception {
+    return sandbox(PHASES + lines);
+  }
+
   @Test
-  void initRecordsItsStageBeforeAndAfterKubeadm() throws Exception {
+  void initRecordsItsStageAndStartsTheControlPlaneWithItsFinalSettings() throws Exception {
     Result result =
-        sandbox(
+        afterPhases(
             """
-            cat > /usr/local/bin/kubeadm <<'EOF'
-            #!/bin/bash
-            cat /etc/mainstay/stage > /run/stage-then
-            mkdir -p /etc/kubernetes/manifests
-            for part in kubelet controller-manager scheduler; do
-              echo '    server: https://10.77.0.11:6443' > /etc/kubernetes/$part.conf
-            done
-            cat > /etc/kubernetes/manifests/etcd.yaml <<'END'
-              - command:
-                - etcd
-                - --initial-cluster=m1.demo.internal=https://10.77.0.11:2380
-                - --name=m1.demo.internal
-            END
-            EOF
-            cat > /usr/local/bin/crictl <<'EOF'
-            #!/bin/bash
-            case $* in
-              'ps '*name=kube-apiserver*) echo a1 ;;
-              'ps '*name=etcd*) echo e1 ;;
-              'ps '*) ;;
-              *) echo "crictl $*" >> /run/calls; cat /etc/kubernetes/manifests/etcd.yaml > /run/manifest-then ;;
-            esac
-            EOF
-            cat > /usr/local/bin/kubectl <<'EOF'
-            #!/bin/bash
-            echo "kubectl ${*: -1}" >> /run/calls
-            [ "$(grep -c ^kubectl /run/calls)" -gt 2 ] || { echo 'connection refused' >&2; exit 1; }
-            EOF
-            chmod 755 /usr/local/bin/crictl
+            echo 'cat /etc/kubernetes/{*.conf,manifests/etcd.yaml} >> /run/calls' > /usr/local/bin/kubeadm
             %1$s; echo "exit $?"
             cat /run/stage-then /etc/mainstay/stage
             stat -c %%a /etc/mainstay/kubeadm/init.yaml /etc/kubernetes/manifests/etcd.yaml
             ls -A /etc/kubernetes /etc/kubernetes/manifests
-            cat /etc/kubernetes/*.conf /run/manifest-then /run/calls
+            cat /run/calls
             %1$s; echo "exit $?"
             """
                 .formatted(fed("nodes/init", CONFIGURATION, "{}", "-")));
@@ -70,22 +73,15 @@ final class NodeScriptsIT extends ScriptSandbox {
 
             /etc/kubernetes/manifests:
             etcd.yaml
+            etcd:3 mainstay-etcd-init etcd --initial-cluster=m1=https://10.77.0.11:2380 --name=m1
+            etcd stopped
                 server: https://127.0.0.1:6443
                 server: https://127.0.0.1:6443
                 server: https://127.0.0.1:6443
-              - command:
-                - etcd
-                - --initial-cluster=m1.demo.internal=https://10.77.0.11:2380
+                - --initial-cluster=m1=https://10.77.0.11:2380
                 - --initial-cluster-state=existing
-                - --name=m1.demo.internal
-            systemctl stop kubelet.service
-            systemctl try-restart kubelet.service
-            crictl stop -t 0 a1
-            crictl stop -t 5 e1
-            systemctl start kubelet.service
-            kubectl /api/v1/nodes?limit=1
-            kubectl /api/v1/nodes?limit=1
-            kubectl /api/v1/nodes?limit=1
+                - --name=m1
+                image: etcd:3
             exit 75
             """);
     assertThat(result.err())
@@ -95,17 +91,12 @@ final class NodeScriptsIT extends ScriptSandbox {
   @Test
   void aClusterThatIsMadeAnewBeginsWithTheKeysAndDataOfItsBackup() throws Exception {
     Result result =
-        sandbox(
+        afterPhases(
             """
             cat > /usr/local/bin/kubeadm <<'EOF'
             #!/bin/bash
             cat /etc/mainstay/patches/*
             cat /etc/kubernetes/pki/etcd/ca.key /var/lib/etcd/member/data
-            mkdir -p /etc/kubernetes/manifests
-            for part in kubelet controller-manager scheduler; do
-              echo '    server: https://127.0.0.1:6443' > /etc/kubernetes/$part.conf
-            done
-            echo '    - --initial-cluster=m1=https://10.77.0.11:2380' > /etc/kubernetes/manifests/etcd.yaml
             printf '    - %%s\n' --secure-port=6443 "$(sed 's/.*value": "//; s/".*//' /etc/mainstay/patches/*)" > /etc/kubernetes/manifests/kube-apiserver.yaml
             EOF
             printf '#!/bin/bash\necho "kubectl ${*:7}" >> /run/calls\necho node/m1.demo.internal\necho node/m4.demo.internal\n' > /usr/local/bin/kubectl
@@ -116,7 +107,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             echo data > /var/lib/etcd/mainstay-restored/member/data
             %s; echo "exit $?"
             cat /var/lib/mainstay/log/init.log /var/lib/mainstay/etcd-restore/state /etc/mainstay/stage
-            grep delete /run/calls
+            grep -e delete -e etcd-init /run/calls
             cat /etc/kubernetes/manifests/kube-apiserver.yaml; ls /etc/mainstay/patches
             """
                 .formatted(
@@ -147,26 +138,17 @@ final class NodeScriptsIT extends ScriptSandbox {
   }
 
   @Test
-  void initFailsWhenEtcdCannotBeStopped() throws Exception {
+  void initFailsWhenEtcdCannotCreateItsData() throws Exception {
     Result result =
-        sandbox(
+        afterPhases(
             """
-            cat > /usr/local/bin/kubeadm <<'EOF'
-            #!/bin/bash
-            mkdir -p /etc/kubernetes/manifests
-            for part in kubelet controller-manager scheduler; do
-              echo '    server: https://10.77.0.11:6443' > /etc/kubernetes/$part.conf
-            done
-            echo '    - --initial-cluster=m1=https://10.77.0.11:2380' > /etc/kubernetes/manifests/etcd.yaml
-            EOF
-            printf '#!/bin/sh\\nexit 1\\n' > /usr/local/bin/crictl
-            chmod 755 /usr/local/bin/crictl
+            printf '#!/bin/sh\\necho no space left; exit 1\\n' > /usr/local/bin/ctr
             %s; echo "exit $?"
-            cat /etc/mainstay/stage
+            cat /etc/mainstay/stage /run/calls
             """
                 .formatted(fed("nodes/init", CONFIGURATION, "{}", "-")));
     assertThat(result.out()).isEqualTo("exit 1\nstarted\n");
-    assertThat(result.err()).contains("the container runtime does not respond");
+    assertThat(result.err()).contains("etcd could not create its data: no space left");
   }
 
   @Test
@@ -188,7 +170,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             + new HostFile("/etc/mainstay/kubeadm/discovery.conf", "600", "token").line()
             + new HostFile("/etc/mainstay/kubeadm/join.yaml", "600", "token").line();
     Result result =
-        sandbox(
+        afterPhases(
             """
             cat > /usr/local/bin/kubeadm <<'EOF'
             #!/bin/bash
@@ -234,12 +216,12 @@ final class NodeScriptsIT extends ScriptSandbox {
         """;
     String calls = "; echo \"exit $?\"; grep -c can-i /run/calls; grep kubelet.service /run/calls";
     String serving = "listen 127.0.0.1:6443\n" + kubeadm;
-    assertThat(sandbox(serving + fed("nodes/join", "", "master") + calls).out())
+    assertThat(afterPhases(serving + fed("nodes/join", "", "master") + calls).out())
         .isEqualTo("exit 0\n3\nsystemctl restart kubelet.service\n");
     String none = kubeadm.replace("{1..200}", "{1..20}");
-    assertThat(sandbox(none + fed("nodes/join", "", "master") + calls).out())
+    assertThat(afterPhases(none + fed("nodes/join", "", "master") + calls).out())
         .isEqualTo("exit 1\n0\n");
-    assertThat(sandbox(none + fed("nodes/join", "", "worker") + calls).out())
+    assertThat(afterPhases(none + fed("nodes/join", "", "worker") + calls).out())
         .isEqualTo("exit 1\n0\n");
   }
 
@@ -419,7 +401,7 @@ final class NodeScriptsIT extends ScriptSandbox {
   @Test
   void namesTheComponentThatKubeadmWaitedFor() throws Exception {
     Result result =
-        sandbox(
+        afterPhases(
             """
             cat > /usr/local/bin/kubeadm <<'EOF'
             #!/bin/bash
