@@ -27,7 +27,7 @@ public final class BundleChoice {
   @Option(
       names = "--kubernetes",
       paramLabel = "VERSION",
-      description = "The Kubernetes version (default: the one in the cluster file, or 1.36.3).")
+      description = "The Kubernetes version (default: the one in the cluster file, or 1.36.8).")
   @Nullable String text;
 
   /** The version, where its bundle comes from, and the cluster file if there is one. */
