@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A running cluster gets a virtual IP and an external endpoint, and loses them again. */
-// Its long test measures seconds, so it runs when the drills do.
 @Order(SharedCluster.ORDER + 5)
 @ExtendWith(SharedCluster.class)
 final class ApiAddressE2E {
@@ -111,15 +110,17 @@ final class ApiAddressE2E {
 
     // an election in etcd would add its own time
     CLUSTER.lead(first);
-    JsonNode measured =
+    JsonNode report =
         CLUSTER
             .succeeds("drill", "master-black-hole", next, "--for", "8s", "--yes", "-o", "json")
-            .json()
-            .at("/rounds/0/virtualIP");
+            .json();
+    JsonNode measured = report.at("/rounds/0/virtualIP");
     System.out.println("e2e: " + measured);
     assertThat(measured.path("holder").asString()).isEqualTo(next);
     assertThat(measured.path("sent").asInt()).isGreaterThan(measured.path("failed").asInt());
-    assertThat(measured.path("longestSilenceMs").asInt()).isBetween(500, 5_000);
+    assertThat(measured.path("longestSilenceMs").asInt())
+        .as("the address moved before the fault was reverted")
+        .isStrictlyBetween(500, report.path("lastsMs").asInt());
   }
 
   private static void checkRefuses(String address, String code) throws IOException {

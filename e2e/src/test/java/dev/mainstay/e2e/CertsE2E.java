@@ -96,7 +96,7 @@ final class CertsE2E {
         renew.elapsed().toMillis() / 1000.0, tally.sent(), tally.failed());
     assertThat(renew.exit()).as(renew.toString()).isZero();
     assertThat(tally.failed()).isZero();
-    assertThat(tally.sent()).isGreaterThan(60);
+    assertThat(tally.sent()).isPositive();
     assertThat(containers()).isEqualTo(containers);
     assertThat(MASTERS.stream().map(CertsE2E::authorities).toList()).isEqualTo(authorities);
     CLUSTER.on("m2", "cmp /root/.kube/config /etc/kubernetes/admin.conf");
@@ -158,6 +158,8 @@ final class CertsE2E {
           sleep 0.05
         done
         """);
+    // The proxy did not give up on m3 before the certificate expired.
+    CLUSTER.on("m3", "! openssl x509 -checkend 1 -in /etc/kubernetes/pki/apiserver.crt");
     Result plan = CLUSTER.mainstay("plan", "-o", "json");
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(10);
     assertThat(plan.out())

@@ -1,7 +1,9 @@
 package dev.mainstay.e2e;
 
 import dev.mainstay.bundle.BundleProgress;
+import dev.mainstay.bundle.Manifest;
 import dev.mainstay.bundle.Pins;
+import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.BundleSupply;
@@ -33,8 +35,17 @@ public final class DefaultBundle implements BeforeAllCallback {
   /** Downloads a bundle unless it is cached, or builds it if upstream is unreachable. */
   static void of(String version) {
     try {
-      new BundleSupply(System.getenv(), new Printer())
-          .forPlayground(KubernetesVersion.parse(version).orElseThrow());
+      KubernetesVersion wanted = KubernetesVersion.parse(version).orElseThrow();
+      BundleSupply supply = new BundleSupply(System.getenv(), new Printer());
+      Manifest found = supply.forPlayground(wanted).manifest();
+      Architecture here = Architecture.here();
+      // The playground also accepts a cached bundle with earlier pins.
+      if (!found.pins().equals(Pins.of(wanted).key(found.source(), here))) {
+        switch (found.source()) {
+          case FETCH -> supply.fetch(wanted, here);
+          case BUILD -> supply.build(wanted, here);
+        }
+      }
     } catch (InterruptedException interrupted) {
       throw new AssertionError("interrupted", interrupted);
     }

@@ -44,7 +44,7 @@ final class ProxyE2E {
             trap 'kill -CONT $apiserver' EXIT
             kill -STOP $apiserver
             wait_for '503 down' says
-            [ "$(state progress,self)" = MAINT ]
+            [[ $(state alive,self) = UP* && $(state progress,self) = MAINT ]]
             """);
     CLUSTER.isHealthy(Duration.ofMinutes(1));
   }

@@ -111,7 +111,8 @@ final class VirtualIpE2E {
       CLUSTER.playground.cut(lost);
       CLUSTER.playground.stop(lost);
       // This waits for an answer from another master. bench/virtual-ip measures the gap.
-      System.out.println("e2e: longest gap " + client.longestGap());
+      Duration gap = client.longestGap();
+      System.out.println("e2e: longest gap " + gap);
     }
     CLUSTER.playground.heal(lost);
     CLUSTER.playground.start(lost);
