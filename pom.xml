@@ -39,7 +39,7 @@
     <!-- tests that run for seconds gain nothing from code that is compiled twice -->
     <short.run>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</short.run>
     <!-- As in dev/java.sh. Only the optimizing compiler uses the CPU's instructions for AES and SHA, which transfers of artifacts need. -->
-    <long.run>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</long.run>
+    <long.run>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,*.provider.*::*,0.01</long.run>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -405,7 +405,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${short.run}</argLine>
+          <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.net.httpserver.nodelay=true ${short.run}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <golden>${golden}</golden>

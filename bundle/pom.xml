@@ -12,6 +12,11 @@
   <name>Mainstay: bundle</name>
   <description>All artifacts of one Kubernetes version: manifest, verification, fetch, build from source</description>
 
+  <properties>
+    <!-- These tests compute many checksums. -->
+    <short.run>${long.run}</short.run>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.mainstay</groupId>

@@ -13,6 +13,11 @@
   <description>The domain: kubeadm, etcd, local proxy, hosts block</description>
 
 
+  <properties>
+    <!-- These tests compute many checksums. -->
+    <short.run>${long.run}</short.run>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.mainstay</groupId>

@@ -6,7 +6,7 @@ jdk_name() { printf '%s\n' "$JAVA_HOME"; cat "$JAVA_HOME/release" 2> /dev/null |
 is_learned() {
   local here=$1 target=$1/cli/target learned=$1/cli/target/.learned
   [ -f "$learned" ] && [ "$(jdk_name)" = "$(< "$learned")" ] &&
-    [ -z "$(find "$target/lib" "$target"/*.jar "$here/dev" -newer "$learned" -print -quit)" ]
+    [ -z "$(find "$target/lib" "$target"/*.jar "$here/dev" -name analyzers -prune -o -newer "$learned" -print -quit)" ]
 }
 
 # Under the build's lock, saying nothing: what went wrong stays in .build.log, and is tried again after the next build.

@@ -3,16 +3,31 @@
 # The Maven goal that lint_java needs in every module.
 WRITE_CLASS_PATH="dependency:build-classpath -Dmdep.outputFile=target/class-path"
 
-# One compiler analyzes all modules. Maven would load Error Prone again for each of its 21 compilations, which takes twice as long.
+# Prints the Java files that have changed since the file $1, and those that name one of them. It prints all files if $1 is missing, or
+# if the settings of the analysis have changed.
+java_files_to_lint() {
+  if [ -e "$1" ] && [ -z "$(find pom.xml ./*/pom.xml dev/lint.sh dev/analyzers/{pom.xml,javac-options} -newer "$1")" ] &&
+    [ -z "$(find ./*/src -name package-info.java -newer "$1")" ]; then
+    find ./*/src/{main,test}/java -name '*.java' -newer "$1" -exec basename -s .java {} + | grep -rlwF -f - ./*/src/{main,test}/java
+    # They turn NullAway on.
+    find ./*/src/{main,test}/java -name package-info.java
+  else
+    find ./*/src/{main,test}/java -name '*.java'
+  fi
+}
+
+# One compiler analyzes all modules. Maven would load Error Prone again for each of its compilations.
 # shellcheck disable=SC2046,SC2086 # words
 lint_java() {
-  local work=dev/analyzers/target
+  local work=dev/analyzers/target class_path
   "$MVN" -q -f dev/analyzers $WRITE_CLASS_PATH || return 1
+  touch $work/started
   # A package can have only one package-info.java.
-  find ./*/src/{main,test}/java -name '*.java' | awk -F /java/ '!/package-info/ || !seen[$2]++' > $work/sources
-  "$JAVA_HOME/bin/javac" $(sed -n 's/^\(--add-[a-z]*\) /-J\1=/p' .mvn/jvm.config) -J-XX:+UseSerialGC -J-Xms1500m -J-Xmx2g -J-XX:+UseTransparentHugePages \
-    -processorpath "$(< $work/class-path)" -cp "$(awk 1 ./*/target/class-path | tr : '\n' | awk '/[.]jar$/ && !seen[$0]++' | paste -sd :)" \
-    -d $work @dev/analyzers/javac-options @$work/sources
+  java_files_to_lint $work/passed | awk -F /java/ '!/package-info/ || !seen[$2]++' > $work/sources
+  class_path=$(printf '%s:' ./*/target/*classes; awk 1 ./*/target/class-path | tr : '\n' | awk '/[.]jar$/ && !seen[$0]++' | paste -sd :)
+  "$JAVA_HOME/bin/javac" $(sed -n 's/^\(--add-[a-z]*\) /-J\1=/p; s/^-XX/-J&/p' .mvn/jvm.config) -J-XX:+UseSerialGC -J-Xms1500m -J-Xmx2g \
+    -J-XX:+UseTransparentHugePages -processorpath "$(< $work/class-path)" -cp "$class_path" -d $work @dev/analyzers/javac-options @$work/sources &&
+    mv $work/started $work/passed
 }
 
 lint_scripts() {

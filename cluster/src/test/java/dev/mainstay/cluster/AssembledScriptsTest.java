@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.fixture.FakeHosts;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.EtcdBackupSpec;
 import java.io.IOException;
@@ -155,10 +156,18 @@ final class AssembledScriptsTest {
                 "--exclude=SC2120",
                 // The mode of "mkdir -p -m" is meant for the last directory only.
                 "--exclude=SC2174"));
-    for (Map.Entry<String, String> script : assembled().entrySet()) {
-      String file = script.getKey().replace('/', '-');
-      Files.writeString(directory.resolve(file), script.getValue());
-      command.add(file);
+    // Checking all scripts takes a minute, so a text that has passed is not checked again.
+    Path record = Path.of("target", "shellcheck-" + HostFile.sha256(command.toString()));
+    List<String> passed = Files.exists(record) ? Files.readAllLines(record) : List.of();
+    Map<String, String> scripts = assembled();
+    // shellcheck needs at least one file.
+    command.add("/dev/null");
+    for (Map.Entry<String, String> script : scripts.entrySet()) {
+      if (!passed.contains(HostFile.sha256(script.getValue()))) {
+        String file = script.getKey().replace('/', '-');
+        Files.writeString(directory.resolve(file), script.getValue());
+        command.add(file);
+      }
     }
     Process shellcheck =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
@@ -166,6 +175,7 @@ final class AssembledScriptsTest {
         new String(shellcheck.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(findings).isEmpty();
     assertThat(shellcheck.waitFor()).isZero();
+    Files.write(record, scripts.values().stream().map(HostFile::sha256).toList());
   }
 
   /** Every script that is sent to hosts or installed on them, by name. */

@@ -26,6 +26,7 @@ public final class Scripts {
   private static final String ROOT = "/dev/mainstay/cluster/";
   private static final Pattern NEEDS = Pattern.compile("^# Needs: (.+)\n", Pattern.MULTILINE);
   private static final Map<String, String> LOADED = new ConcurrentHashMap<>();
+  private static final Map<String, String> INSTALLED = new ConcurrentHashMap<>();
 
   private Scripts() {}
 
@@ -62,6 +63,10 @@ public final class Scripts {
    * shares its code with the steps instead, and is assembled like them.
    */
   public static String onHost(String name) {
+    return INSTALLED.computeIfAbsent(name, Scripts::assembleForHost);
+  }
+
+  private static String assembleForHost(String name) {
     String script = resource(name.replace("/", "/host/") + ".sh");
     if (!script.startsWith("#!")) {
       return "#!/bin/bash\n# Written by Mainstay; changes are undone by the next apply.\n"

@@ -276,7 +276,9 @@ final class UploadScriptIT extends ScriptSandbox {
       Files.writeString(objects().resolve("demo-0123abcd-0-note-" + i), "theirs");
     }
 
-    Result result = sandbox(connected(Duration.ofDays(1), 3) + BACKUP + " > /dev/null; echo $?\n");
+    // Without its cache, rclone reads the whole directory again for each object.
+    String master = connected(Duration.ofDays(1), 3).replace("--dir-cache-time 0s", "");
+    Result result = sandbox(master + BACKUP + " > /dev/null; echo $?\n");
 
     assertThat(result.out()).as(result.err()).isEqualTo("0\n");
     assertThat(snapshots())

@@ -128,9 +128,9 @@ final class ClusterKeysTest {
 
   @Test
   void theSchemaHasEveryKey() {
+    String schema = ClusterSchema.text();
     assertThat(DeclaredKey.all())
-        .allSatisfy(
-            key -> assertThat(ClusterSchema.text()).contains("\"" + key.key().name() + "\": {"));
+        .allSatisfy(key -> assertThat(schema).contains("\"" + key.key().name() + "\": {"));
   }
 
   private static boolean hasOnlyOneValue(DeclaredKey key) {
