@@ -8,7 +8,7 @@ WRITE_CLASS_PATH="dependency:build-classpath -Dmdep.outputFile=target/class-path
 java_files_to_lint() {
   if [ -e "$1" ] && [ -z "$(find pom.xml ./*/pom.xml dev/lint.sh dev/analyzers/{pom.xml,javac-options} -newer "$1")" ] &&
     [ -z "$(find ./*/src -name package-info.java -newer "$1")" ]; then
-    find ./*/src/{main,test}/java -name '*.java' -newer "$1" -exec basename -s .java {} + | grep -rlwF -f - ./*/src/{main,test}/java
+    find ./*/src/{main,test}/java -name '*.java' -newer "$1" -exec basename -s .java {} + | grep -rlwF -f /dev/stdin ./*/src/{main,test}/java
     # They turn NullAway on.
     find ./*/src/{main,test}/java -name package-info.java
   else
