@@ -74,8 +74,9 @@ final class UpkeepE2E {
     assertThat(turns).hasSize(6).isSorted();
 
     awaitOn("m2", Duration.ofMinutes(2), isFresh(KUBELET_SERVER));
-    assertThat(CLUSTER.kubectl("get --raw /api/v1/nodes/m2.shared.internal/proxy/healthz"))
-        .isEqualTo("ok");
+    // The API server closes its connections to kubelets when it loads its new client certificate.
+    String health = "get --raw /api/v1/nodes/m2.shared.internal/proxy/healthz";
+    await().untilAsserted(() -> assertThat(CLUSTER.kubectl(health)).isEqualTo("ok"));
     renewalSucceededOn(MASTERS);
   }
 
