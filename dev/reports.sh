@@ -7,6 +7,8 @@ read_reports() {
     { class = field("name"); sub(/.*[.]/, "", class); print class, field("time"), field("tests"), field("failures") + field("errors"), field("skipped") }'
 }
 
+count_failed_tests() { read_reports . 2> /dev/null | awk '{ failed += $4 } END { print failed + 0 }'; }
+
 # Prints the times and the totals of the directories after $1. It fails if a test failed or was skipped, if none ran, or if $1,
 # the failure of a build, is not empty.
 summarize_reports() {
