@@ -2,19 +2,32 @@ package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.bundle.addons.CachedAddons;
+import dev.mainstay.bundle.addons.Pack;
+import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Switches NetworkPolicies and DNS forwarding on and off on a running dual-stack cluster. */
 @Order(SharedCluster.ORDER + 2)
-@ExtendWith(SharedCluster.class)
+@ExtendWith({PoliciesE2E.ControllerImage.class, SharedCluster.class})
 final class PoliciesE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
+
+  /** Runs first, because a cluster would slow down a build from source. */
+  static final class ControllerImage implements BeforeAllCallback {
+    @Override
+    public void beforeAll(ExtensionContext context) {
+      CachedAddons.ofUser(System.getenv()).contents(Pack.NETWORK_POLICY, Architecture.here());
+    }
+  }
 
   @Test
   void enforcesPoliciesAndForwardsAZoneUntilBothAreSwitchedOff() throws IOException {

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -23,15 +25,22 @@ import tools.jackson.databind.JsonNode;
  * cluster.
  */
 @Order(SharedCluster.ORDER + 8)
-@ExtendWith(SharedCluster.class)
+@ExtendWith({UpgradeE2E.NextBundle.class, SharedCluster.class})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class UpgradeE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
   static final String NEXT = "1.37.2";
 
+  /** Runs first, because a cluster would slow down a build from source. */
+  static final class NextBundle implements BeforeAllCallback {
+    @Override
+    public void beforeAll(ExtensionContext context) {
+      DefaultBundle.of(NEXT);
+    }
+  }
+
   @BeforeAll
-  static void makeBundle() throws IOException {
-    DefaultBundle.of(NEXT);
+  static void addWorker() throws IOException {
     SharedCluster.withSecondWorker();
   }
 
