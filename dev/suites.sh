@@ -2,7 +2,8 @@
 SUITES=e2e/suites.tsv
 LONG_TESTS=e2e/long-tests.tsv
 
-list_suites() { awk -F '\t' '!/^#/ { printf "%-14s %s\n", $1, $3 }' $SUITES; }
+# Prints the name, the time and the description of each entry in the list $1.
+print_list() { awk -F '\t' '!/^#/ { printf "%-20s %7s  %s\n", $1, $2 == "-" ? "-" : $2 " min", $3 }' "$1"; }
 
 # Prints the suites that are named, with "all" expanded.
 suite_names() {
@@ -15,11 +16,7 @@ suite_names() {
 }
 
 # Prints the classes of the suite $1, separated by commas.
-suite_classes() { awk -F '\t' -v name="$1" '$1 == name { gsub(/ /, "E2E,", $2); print $2 "E2E" }' $SUITES; }
-
-list_long_tests() {
-  awk -F '\t' '!/^#/ { printf "%-20s %7s  %s\n", $1, $2 == "-" ? "-" : $2 " min", $3 }' "$LONG_TESTS"
-}
+suite_classes() { awk -F '\t' -v name="$1" '$1 == name { gsub(/ /, "E2E,", $4); print $4 "E2E" }' $SUITES; }
 
 # Prints the classes of the long tests that are named, separated by commas.
 long_test_classes() {
