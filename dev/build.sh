@@ -38,6 +38,18 @@ remove_outdated_jars() {
   [ ! "$1/pom.xml" -nt "$1/cli/target/lib" ] || rm -rf "$1"/cli/target/{lib,*.jar}
 }
 
+# Deletes the classes whose sources have changed or are gone, and the classes that name one of them.
+remove_outdated_classes() {
+  local class source
+  find ./*/target/{,test-}classes -path '*/dev/mainstay/*.class' ! -name '*[$-]*' ! -name 'Jte*' 2> /dev/null | while read -r class; do
+    source=${class/target\/classes/src/main/java}
+    source=${source/target\/test-classes/src/test/java}
+    source=${source%.class}.java
+    [[ -e $source && ! $source -nt $class ]] || { rm "$class"; basename "$class" .class; }
+  done | grep -rlwF -f /dev/stdin ./*/src/{main,test}/java |
+    sed 's|src/main/java|target/classes|; s|src/test/java|target/test-classes|; s|java$|class|' | xargs rm -f
+}
+
 # The commit that a build is of, as mainstay --version has it after the version: " (13bf7847a9)". Nothing where git does not know.
 built_commit() { git describe --always --abbrev=10 --exclude '*' --dirty 2> /dev/null | sed 's/.*/ (&)/'; }
 
