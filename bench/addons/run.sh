@@ -2,24 +2,8 @@
 # Measures what the four built-in add-ons add to an apply and to an empty plan, on three masters and two workers.
 # Usage: bench/addons/run.sh [ROUNDS]; prints the table that bench/addons/RESULTS.md keeps.
 set -euo pipefail
-mainstay=$(cd "$(dirname "$0")/../.." && pwd)/mainstay
 rounds=${1:-3}
-name=addons-bench
-file=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name/cluster.yaml
-out=$(mktemp -d)
-trap '"$mainstay" playground down --name $name > /dev/null 2>&1; rm -rf "$out"' EXIT
-run() { "$mainstay" "$@" > "$out/log" 2>&1 || { tail -n 20 "$out/log" >&2; exit 1; }; }
-# Appends the duration of a command to the series $1.
-measure() {
-  local series=$1 start=$EPOCHREALTIME
-  shift
-  run "$@" --playground $name
-  awk -v start="$start" -v end="$EPOCHREALTIME" 'BEGIN {print end - start}' >> "$out/$series"
-}
-row() { sort -n "$out/$1" | awk -v title="$2" '{all[NR] = $1} END {printf "| %s | %.1f s | %.1f s |\n", title, all[int((NR + 1) / 2)], all[NR]}'; }
-
-run playground down --name $name
-run playground up --name $name
+. "$(dirname "$0")/cluster.sh"
 cp "$file" "$out/without.yaml"
 subnet=$(sed -n 's/^  m1: \(.*\.\)[0-9]*$/\1/p' "$file")
 for round in $(seq "$rounds"); do
