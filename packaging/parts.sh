@@ -3,7 +3,7 @@
 NFPM=2.48.0
 
 # All that Mainstay reaches, as jdeps sees it, but for java.desktop: libraries look for it, and do without.
-MODULES_OF_JAVA=java.base,java.logging,java.management,java.naming,java.net.http,java.rmi,java.security.jgss,java.sql,java.xml,jdk.unsupported
+MODULES_OF_JAVA=java.base,java.logging,java.management,java.naming,java.net.http,java.rmi,java.security.jgss,java.sql,java.xml,jdk.httpserver,jdk.unsupported
 
 # amd64 or arm64, for the JDK at $1.
 architecture_of() {

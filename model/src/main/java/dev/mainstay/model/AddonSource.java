@@ -8,6 +8,18 @@ import java.util.Optional;
 
 /** Where the objects of an add-on come from. */
 public sealed interface AddonSource {
+  /** The entries of a {@link ManifestList}, or else this source alone. */
+  default List<AddonSource> parts() {
+    return List.of(this);
+  }
+
+  /** Two or more {@link LocalManifests} or {@link RemoteManifests}. */
+  record ManifestList(List<AddonSource> parts) implements AddonSource {
+    public ManifestList {
+      parts = List.copyOf(parts);
+    }
+  }
+
   /**
    * A chart that is part of Mainstay.
    *

@@ -1,8 +1,14 @@
 package dev.mainstay.model;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One entry of {@code addons}.
@@ -13,6 +19,8 @@ import java.util.Optional;
  * @param isAwaited whether the next add-on waits until its objects are ready
  * @param timeout how long to wait until its objects are ready
  * @param ignoreDrift whether changes that others make to its objects are left alone
+ * @param ignoreFields the fields that keep their live values, by {@code KIND} or {@code KIND/NAME}
+ * @param serverSideApply false if Helm patches the objects as Helm 3 did
  */
 public record AddonSpec(
     String name,
@@ -22,7 +30,9 @@ public record AddonSpec(
     List<ImageSource> images,
     boolean isAwaited,
     Duration timeout,
-    boolean ignoreDrift) {
+    boolean ignoreDrift,
+    Map<String, List<String>> ignoreFields,
+    boolean serverSideApply) {
   public static final String DEFAULT_NAMESPACE = "default";
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
@@ -31,6 +41,27 @@ public record AddonSpec(
 
   public AddonSpec {
     images = List.copyOf(images);
+    ignoreFields = Collections.unmodifiableMap(new TreeMap<>(ignoreFields));
+  }
+
+  /** With server-side apply, and without ignored fields. */
+  public AddonSpec(
+      String name,
+      String namespace,
+      AddonSource source,
+      ChartValues values,
+      List<ImageSource> images,
+      boolean isAwaited,
+      Duration timeout,
+      boolean ignoreDrift) {
+    this(name, namespace, source, values, images, isAwaited, timeout, ignoreDrift, Map.of(), true);
+  }
+
+  /** The paths of the ignored fields of one object. */
+  public Set<String> ignoredFields(String kind, String objectName) {
+    return Stream.of(kind, kind + "/" + objectName)
+        .flatMap(key -> ignoreFields.getOrDefault(key, List.of()).stream())
+        .collect(Collectors.toSet());
   }
 
   /** An add-on with the default of every other key. */

@@ -5,6 +5,7 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,9 @@ public interface AddonSupply {
   default boolean trustsCharts() {
     return true;
   }
+
+  /** Tells the user about slow work on an add-on. */
+  default void note(Message message) {}
 
   /** The chart as an archive. */
   Path chart(String key, AddonSource.RemoteChart chart) throws InterruptedException;

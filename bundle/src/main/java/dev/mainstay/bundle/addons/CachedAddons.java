@@ -19,6 +19,7 @@ import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.UpstreamSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,6 +96,11 @@ public final class CachedAddons implements AddonSupply {
   @Override
   public boolean trustsCharts() {
     return untrustedCache.isEmpty();
+  }
+
+  @Override
+  public void note(Message message) {
+    store.listener().note(message);
   }
 
   private AddonStore usersStore() {
@@ -253,13 +259,16 @@ public final class CachedAddons implements AddonSupply {
       helm();
     }
     for (AddonSpec addon : spec.addons()) {
-      switch (addon.source()) {
-        case AddonSource.RemoteChart chart -> chart(addon.key(), chart);
-        case AddonSource.RemoteManifests manifests -> manifests(addon.key(), manifests);
-        case AddonSource.BuiltIn _,
-            AddonSource.LocalChart _,
-            AddonSource.LocalManifests _,
-            AddonSource.None _ -> {}
+      for (AddonSource part : addon.source().parts()) {
+        switch (part) {
+          case AddonSource.RemoteChart chart -> chart(addon.key(), chart);
+          case AddonSource.RemoteManifests manifests -> manifests(addon.key(), manifests);
+          case AddonSource.BuiltIn _,
+              AddonSource.LocalChart _,
+              AddonSource.LocalManifests _,
+              AddonSource.ManifestList _,
+              AddonSource.None _ -> {}
+        }
       }
     }
     usersImages().of(spec.addons(), List.of(architecture));

@@ -1,10 +1,12 @@
 package dev.mainstay.cluster.builtin;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,7 +39,9 @@ public final class Cilium {
             own.images(),
             own.isAwaited(),
             timeout,
-            own.ignoreDrift()));
+            own.ignoreDrift(),
+            own.ignoreFields(),
+            own.serverSideApply()));
   }
 
   /** The values that fit Cilium's chart to the cluster, as JSON. */
@@ -69,6 +73,19 @@ public final class Cilium {
         .put("replicas", Math.min(2, spec.nodes().size()))
         .put("rollOutPods", true);
     values.putObject("hubble").putObject("peerService").put("clusterDomain", network.dnsDomain());
+    if (CloudNodes.areUsed(spec)) {
+      // Cilium must become ready before the cloud controller manager, which may need the pod
+      // network.
+      for (String part :
+          List.of("/hubble/relay", "/hubble/ui", "/certgen", "/clustermesh/apiserver")) {
+        values
+            .withObject(part)
+            .putArray("tolerations")
+            .addObject()
+            .put("key", CloudNodes.TAINT)
+            .put("operator", "Exists");
+      }
+    }
     return values.toString();
   }
 }

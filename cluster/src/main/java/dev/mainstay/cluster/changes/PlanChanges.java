@@ -387,7 +387,7 @@ public final class PlanChanges {
     encryption.flatMap(PlanEncryption::postponement).ifPresent(warnings::add);
     PlanCharts charts =
         wishes.inspectsAddons()
-            ? charts(spec, wanted.kubernetes(), facts, addons)
+            ? charts(spec, wanted.kubernetes(), facts, kubernetes, addons)
             : PlanCharts.NOT_INSPECTED;
     warnings.addAll(charts.warnings());
     if (!charts.removals().isEmpty()) {
@@ -422,18 +422,22 @@ public final class PlanChanges {
    * manager. While the API is down, the next plan inspects them.
    */
   private PlanCharts charts(
-      ClusterSpec spec, KubernetesVersion last, ClusterFacts facts, AddonSupply addons)
+      ClusterSpec spec,
+      KubernetesVersion last,
+      ClusterFacts facts,
+      Bundle bundle,
+      AddonSupply addons)
       throws InterruptedException {
     if (Changes.isApiDown(spec, facts)) {
       return PlanCharts.NOT_INSPECTED;
     }
-    PlanCharts charts = new FindChartChanges(hosts, spec.with(last), facts, addons).find();
+    PlanCharts charts = FindChartChanges.find(hosts, spec.with(last), facts, bundle, addons);
     if (spec.kubernetes().equals(last)) {
       return charts;
     }
     return charts.removals().isEmpty() && !CloudNodes.needControllerNow(spec, facts)
         ? charts.withoutInstalls()
-        : new FindChartChanges(hosts, spec, facts, addons).find();
+        : FindChartChanges.find(hosts, spec, facts, bundle, addons);
   }
 
   /** A rebuilt cluster must be able to read the Secrets in its backup, whatever its file says. */

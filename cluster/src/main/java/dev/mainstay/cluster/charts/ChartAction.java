@@ -1,63 +1,64 @@
 package dev.mainstay.cluster.charts;
 
-import dev.mainstay.cluster.objects.KubeObject;
+import dev.mainstay.cluster.objects.DiffText;
+import dev.mainstay.cluster.objects.HiddenValues;
+import dev.mainstay.cluster.objects.ObjectChange;
 import dev.mainstay.cluster.plan.Action;
 import java.util.List;
 
-/** The actions that change Helm releases. */
-public sealed interface ChartAction extends Action.OfCharts {
-  /** Installs or upgrades a release. It is not a record, so that its content is never printed. */
-  final class Install implements ChartAction {
+/** The actions that change Helm releases. Their content may be secret, so they never print it. */
+public abstract sealed class ChartAction implements Action.OfCharts {
+  /** What the plan shows. The step stops if it would have to do more. */
+  final List<ObjectChange> changes;
+
+  private final List<String> diff;
+
+  private ChartAction(List<ObjectChange> changes, DiffText text) {
+    this.changes = List.copyOf(changes);
+    this.diff = text.lines(changes);
+  }
+
+  @Override
+  public final List<String> diff() {
+    return diff;
+  }
+
+  /** Installs or upgrades a release. */
+  static final class Install extends ChartAction {
     final WantedRelease wanted;
+    final RenderChart renderer;
     final RenderedChart rendered;
-
-    /** The prerequisites of the chart that belong to this add-on, or to nobody yet. */
-    final List<KubeObject> prerequisites;
-
-    /** Whether objects exist that the release takes over, as the plan says. */
-    final boolean adopts;
-
-    private final List<String> diff;
 
     Install(
         WantedRelease wanted,
+        RenderChart renderer,
         RenderedChart rendered,
-        List<KubeObject> prerequisites,
-        boolean adopts,
-        List<String> diff) {
+        List<ObjectChange> changes,
+        DiffText text) {
+      super(changes, text);
       this.wanted = wanted;
+      this.renderer = renderer;
       this.rendered = rendered;
-      this.prerequisites = List.copyOf(prerequisites);
-      this.adopts = adopts;
-      this.diff = List.copyOf(diff);
-    }
-
-    @Override
-    public List<String> diff() {
-      return diff;
     }
   }
 
-  /** Applies the current revision again, so that values which the chart generated stay the same. */
-  final class Restore implements ChartAction {
+  /** Applies the drifted objects of the current revision again. */
+  static final class Restore extends ChartAction {
     final WantedRelease wanted;
-    private final List<String> diff;
 
-    Restore(WantedRelease wanted, List<String> diff) {
+    Restore(WantedRelease wanted, List<ObjectChange> changes, DiffText text) {
+      super(changes, text);
       this.wanted = wanted;
-      this.diff = List.copyOf(diff);
-    }
-
-    @Override
-    public List<String> diff() {
-      return diff;
     }
   }
 
   /** Uninstalls a release, except for its {@link KeptObjects}. */
-  record Remove(ReleaseName release, List<String> diff) implements ChartAction {
-    public Remove {
-      diff = List.copyOf(diff);
+  static final class Remove extends ChartAction {
+    final ReleaseName release;
+
+    Remove(ReleaseName release, List<ObjectChange> changes) {
+      super(changes, new DiffText(release.namespace(), new HiddenValues(List.of()), false));
+      this.release = release;
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.charts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.objects.ApiKinds;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.LiveObjects;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Checks for {@code status} that each add-on is installed and that its workloads run. */
 public final class ChartHealth {
@@ -59,7 +61,7 @@ public final class ChartHealth {
                 .filter(object -> object.id().group().equals("apps"))
                 .toList()));
     LiveObjects live =
-        queries.find(workloads.values().stream().flatMap(List::stream).toList()).objects();
+        queries.find(ApiKinds.STANDARD, workloads.values().stream().flatMap(List::stream).toList());
     List<Problem> problems = new ArrayList<>();
     for (AddonSpec addon : addons) {
       Release release = releases.get(ReleaseName.of(addon));
@@ -91,6 +93,26 @@ public final class ChartHealth {
       }
     }
     return problems;
+  }
+
+  /** What is missing until all pods of a workload that has just changed are ready. */
+  static Optional<String> unfinishedRollout(KubeObject workload) {
+    JsonNode status = workload.tree().path("status");
+    JsonNode strategy = workload.tree().at("/spec/updateStrategy");
+    boolean isManual =
+        strategy.path("type").asString("").equals("OnDelete")
+            || strategy.at("/rollingUpdate/partition").asInt(0) > 0
+            || workload.tree().at("/spec/paused").asBoolean(false)
+            || workload.id().kind().equals("ReplicaSet");
+    boolean hasOldPods =
+        status.path("updatedReplicas").asInt(0) < status.path("replicas").asInt(0)
+            || status.path("updatedNumberScheduled").asInt(0)
+                < status.path("desiredNumberScheduled").asInt(0);
+    return status.path("observedGeneration").asLong(0)
+                < workload.tree().at("/metadata/generation").asLong(0)
+            || (hasOldPods && !isManual)
+        ? Optional.of("has not replaced all of its pods")
+        : shortage(workload);
   }
 
   private static Optional<String> shortage(KubeObject workload) {

@@ -2,11 +2,14 @@ package dev.mainstay.cluster.charts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.objects.ApiKind;
+import dev.mainstay.cluster.objects.ApiKinds;
+import dev.mainstay.cluster.objects.ApiRequest;
+import dev.mainstay.cluster.objects.ApiResponse;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.LiveObjects;
-import dev.mainstay.cluster.objects.Manifests;
+import dev.mainstay.cluster.objects.ObjectId;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -14,49 +17,40 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
-/** Reads releases and their objects through one master. Changes nothing. */
+/** Reaches the Kubernetes API through one master. A query that fails never yields a result. */
 final class ChartQueries {
-
   /**
-   * What a chart that changes needs to know about the cluster.
-   *
-   * @param apiVersions as {@code GROUP/VERSION} and {@code GROUP/VERSION/KIND}
-   * @param releases all Helm releases, whoever installed them
+   * From this number of objects of one kind in a namespace, one list is faster than single reads.
    */
-  record Survey(List<String> apiVersions, Set<ReleaseName> releases) {
-    static final Survey EMPTY = new Survey(List.of(), Set.of());
-  }
-
-  /**
-   * Objects in the cluster.
-   *
-   * @param prerequisites all CRDs and namespaces, each as {@code KIND/NAME}
-   */
-  record Found(LiveObjects objects, Set<String> prerequisites) {
-    static final Found NOTHING = new Found(new LiveObjects(Map.of()), Set.of());
-  }
+  private static final int LIST_THRESHOLD = 4;
 
   private final RemoteScripts remote;
   private final NodeSpec master;
   private final Duration deadline;
 
   ChartQueries(RemoteScripts remote, NodeSpec master) {
-    this(remote, master, Duration.ofMinutes(2));
+    this(remote, master, Duration.ofMinutes(5));
   }
 
-  /** {@code deadline} applies to each query. */
+  /** {@code deadline} applies to each batch of requests. */
   ChartQueries(RemoteScripts remote, NodeSpec master, Duration deadline) {
     this.deadline = deadline;
     this.remote = remote;
@@ -65,82 +59,203 @@ final class ChartQueries {
 
   /** The releases that Mainstay installed. */
   List<Release> releases() throws InterruptedException {
-    return Release.parse(check(remote.look(master, "charts/releases", List.of(), deadline)));
+    JsonNode list = json(check(remote.look(master, "charts/releases", List.of(), deadline)));
+    if (!list.has("items")) {
+      throw failed("the list of Helm releases is incomplete");
+    }
+    return Release.parse(list);
   }
 
-  /**
-   * One release, whoever installed it. First waits up to {@code patience} for an earlier run's
-   * Helm.
-   */
-  Optional<Release> release(ReleaseName name, Duration patience) throws InterruptedException {
-    List<String> arguments =
-        List.of(name.namespace(), name.name(), String.valueOf(patience.toSeconds()));
+  /** One release, whoever installed it. */
+  Optional<Release> release(ReleaseName name) throws InterruptedException {
+    return Release.parse(get(revisions(name, "status!=superseded"))).stream().findFirst();
+  }
+
+  /** The same, after waiting up to {@code timeout} for the Helm of an earlier run. */
+  Optional<Release> idleRelease(ReleaseName name, Duration timeout) throws InterruptedException {
     return Release.parse(
-            check(remote.look(master, "charts/release", arguments, patience.plus(deadline))))
+            body(write(List.of(revisions(name, "status!=superseded")), timeout).getFirst()))
         .stream()
         .findFirst();
   }
 
-  Survey survey() throws InterruptedException {
-    Map<String, List<String>> lines =
-        KeyedLines.parse(check(remote.look(master, "charts/survey", List.of(), deadline)));
-    return new Survey(
-        lines.getOrDefault("api", List.of()),
-        lines.getOrDefault("release", List.of()).stream()
-            .map(line -> line.split(" ", 2))
-            .map(words -> new ReleaseName(words[0], words[1]))
-            .collect(Collectors.toSet()));
+  /** Whether any revision has succeeded. */
+  boolean wasDeployed(Release release) throws InterruptedException {
+    return release.base().status().equals(Revision.DEPLOYED)
+        || !get(revisions(release.name(), "status=superseded")).path("items").isEmpty();
   }
 
-  /** Those of {@code manifests} that exist. */
-  Found find(Collection<KubeObject> manifests) throws InterruptedException {
-
-    Map<String, List<String>> lines =
-        KeyedLines.parse(feed("charts/objects", Manifests.references(manifests), List.of()));
-    String json =
-        new String(
-            Base64.getDecoder().decode(String.join("", lines.getOrDefault("objects", List.of()))),
-            StandardCharsets.UTF_8);
-    return new Found(LiveObjects.parse(json), Set.copyOf(lines.getOrDefault("exists", List.of())));
+  private static ApiRequest revisions(ReleaseName name, String selector) {
+    return ApiRequest.get(Revision.SECRETS.path(name.namespace()))
+        .with("labelSelector", "owner=helm,name=" + name.name() + "," + selector);
   }
 
   /**
-   * What {@code manifests}, which are all in {@code namespace}, would become if Helm applied them.
+   * The live form of each of {@code manifests}. An object of a kind that is not served is absent.
    */
-  LiveObjects dryRun(String namespace, List<KubeObject> manifests) throws InterruptedException {
-    return LiveObjects.parse(feed("charts/dry-run", Manifests.join(manifests), List.of(namespace)));
+  LiveObjects find(ApiKinds served, Collection<KubeObject> manifests) throws InterruptedException {
+    Map<ObjectId, Optional<KubeObject>> found = new HashMap<>();
+    Map<ObjectId, ApiKind> unread = new LinkedHashMap<>();
+    for (KubeObject manifest : manifests) {
+      if (served.isUnavailable(manifest.id().group())) {
+        throw failed("the API " + manifest.apiVersion() + " is unavailable");
+      }
+      served
+          .inAnyVersion(manifest)
+          .filter(_ -> !manifest.id().name().isEmpty())
+          .ifPresentOrElse(
+              kind -> unread.put(manifest.id(), kind),
+              () -> found.put(manifest.id(), Optional.empty()));
+    }
+    for (KubeObject listed : listManagedByHelm(unread)) {
+      if (unread.remove(listed.id(), served.of(listed).orElseThrow())) {
+        found.put(listed.id(), Optional.of(listed));
+      }
+    }
+    Iterator<ApiResponse> responses =
+        read(unread.entrySet().stream()
+                .map(entry -> ApiRequest.get(entry.getValue().path(entry.getKey())))
+                .toList())
+            .iterator();
+    for (ObjectId id : unread.keySet()) {
+      found.put(id, object(responses.next()));
+    }
+    return new LiveObjects(found);
   }
 
-  /** The pods and the warning events in the namespaces of {@code objects}. */
+  /** Only a shortcut: the objects that these lists do not return are then read one by one. */
+  private List<KubeObject> listManagedByHelm(Map<ObjectId, ApiKind> objects)
+      throws InterruptedException {
+    Map<String, List<ApiKind>> byPath = new TreeMap<>();
+    objects.forEach((id, kind) ->
+        byPath.computeIfAbsent(kind.path(id.namespace()), _ -> new ArrayList<>()).add(kind));
+    byPath.values().removeIf(kinds -> kinds.size() < LIST_THRESHOLD);
+    Iterator<ApiResponse> responses =
+        read(byPath.keySet().stream()
+                .map(path ->
+                    ApiRequest.get(path).with("labelSelector", "app.kubernetes.io/managed-by=Helm"))
+                .toList())
+            .iterator();
+    List<KubeObject> listed = new ArrayList<>();
+    byPath
+        .values()
+        .forEach(kinds -> listed.addAll(kinds.getFirst().itemsOf(responses.next().body())));
+    return listed;
+  }
+
+  /**
+   * The pods and the warning events in the namespaces of {@code objects}, as far as they can be
+   * read.
+   */
   List<KubeObject> podsAndEvents(Collection<KubeObject> objects) throws InterruptedException {
-    List<String> namespaces =
-        objects.stream().map(object -> object.id().namespace()).distinct().toList();
-    return check(remote.look(master, "charts/trouble", namespaces, deadline))
-        .lines()
-        .flatMap(list -> KubeObject.itemsOf(JsonMapper.shared().readTree(list)).stream())
+    return read(
+            objects.stream()
+                .map(object -> object.id().namespace())
+                .distinct()
+                .filter(namespace -> !namespace.isEmpty())
+                .flatMap(namespace ->
+                    Stream.of(
+                        ApiRequest.get(new ApiKind("v1", "Pod", "pods", true).path(namespace)),
+                        ApiRequest.get(new ApiKind("v1", "Event", "events", true).path(namespace))
+                            .with("fieldSelector", "type=Warning")))
+                .toList())
+        .stream()
+        .flatMap(list -> KubeObject.itemsOf(list.body()).stream())
         .toList();
   }
 
-  private String feed(String script, String input, List<String> arguments)
+  JsonNode get(ApiRequest request) throws InterruptedException {
+    return body(read(List.of(request)).getFirst());
+  }
+
+  /** The result of a query for one object. Empty only if the object does not exist. */
+  Optional<KubeObject> object(ApiResponse response) {
+    return response.isNotFound() ? Optional.empty() : Optional.of(KubeObject.of(body(response)));
+  }
+
+  /** The result of a query that must succeed. */
+  JsonNode body(ApiResponse response) {
+    if (!response.isSuccess()) {
+      throw failed(response + " " + response.message());
+    }
+    return response.body();
+  }
+
+  /** Sends queries and dry runs. Returns their responses in the same order. */
+  List<ApiResponse> read(List<ApiRequest> requests) throws InterruptedException {
+    return send("charts/read", requests, Duration.ZERO);
+  }
+
+  /** Sends requests under the master's step lock, for which it waits up to {@code timeout}. */
+  List<ApiResponse> write(List<ApiRequest> requests, Duration timeout) throws InterruptedException {
+    return send("charts/write", requests, timeout);
+  }
+
+  private List<ApiResponse> send(String script, List<ApiRequest> requests, Duration lockTimeout)
       throws InterruptedException {
-    List<String> all =
-        Stream.concat(Stream.of(HostFile.sha256(input)), arguments.stream()).toList();
-    return check(remote.tryRun(master, script, all, Stdin.of(Secret.of(input)), deadline));
+    if (requests.isEmpty()) {
+      return List.of();
+    }
+    // The digest of the input is on a command line, and must not allow guessing a secret.
+    String input =
+        requests.stream()
+            .map(request ->
+                String.join(
+                    "\t", request.method(), request.path(), request.header(), request.body()))
+            .collect(Collectors.joining("\n", UUID.randomUUID() + "\n", "\n"));
+    String output =
+        check(
+            remote.tryRun(
+                master,
+                script,
+                List.of(HostFile.sha256(input), String.valueOf(lockTimeout.toSeconds())),
+                Stdin.of(Secret.of(input)),
+                deadline.plus(lockTimeout)));
+    List<ApiResponse> responses = new ArrayList<>();
+    StringBuilder body = new StringBuilder();
+    for (String line : output.split("\n", -1)) {
+      if (line.startsWith("--") && line.matches("--\\d{3}") && responses.size() < requests.size()) {
+        responses.add(
+            new ApiResponse(
+                requests.get(responses.size()),
+                Integer.parseInt(line.substring(2)),
+                json(body.toString())));
+        body.setLength(0);
+      } else {
+        body.append(line);
+      }
+    }
+    if (responses.size() < requests.size()) {
+      throw failed("the responses of the API server are incomplete");
+    }
+    return responses;
+  }
+
+  private static JsonNode json(String text) {
+    try {
+      return JsonMapper.shared().readTree(text);
+    } catch (JacksonException notJson) {
+      return MissingNode.getInstance();
+    }
   }
 
   /** A failure never quotes standard output, which contains Secrets. */
   private String check(Output output) {
     if (!output.isSuccess()) {
-      throw new Failure.Failed(
-          ChartError.ADDON_QUERY_FAILED,
-          master.name().value(),
-          "cannot inspect the add-ons: "
-              + RemoteScripts.message(
-                  new Output(output.exit(), "exit status " + output.exit(), output.stderr()), 3),
-          Message.of(
-              "Run %s to check the API servers, then run the same command again.",
-              mainstay("status")));
+      throw failed(
+          RemoteScripts.message(
+              new Output(output.exit(), "exit status " + output.exit(), output.stderr()), 3));
     }
     return output.stdout();
+  }
+
+  private Failure failed(String why) {
+    return new Failure.Failed(
+        ChartError.ADDON_QUERY_FAILED,
+        master.name().value(),
+        "cannot inspect the add-ons: " + why.strip(),
+        Message.of(
+            "Run %s to check the API servers, then run the same command again.",
+            mainstay("status")));
   }
 }

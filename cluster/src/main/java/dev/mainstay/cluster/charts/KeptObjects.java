@@ -13,10 +13,12 @@ final class KeptObjects {
 
   /** Whether it stays when its add-on no longer contains it. A chart can also ask for that. */
   static boolean includes(KubeObject object) {
-    ObjectId id = object.id();
-    return id.isCrd()
-        || (id.group().isEmpty() && CORE_KINDS.contains(id.kind()))
+    return holdsData(object.id())
         || object.annotation("helm.sh/resource-policy").strip().equalsIgnoreCase("keep");
+  }
+
+  static boolean holdsData(ObjectId id) {
+    return id.isCrd() || (id.group().isEmpty() && CORE_KINDS.contains(id.kind()));
   }
 
   /** Whether Kubernetes deletes volumes together with {@code object}. */

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.charts;
 
+import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cluster.builtin.BuiltInChart;
@@ -7,7 +8,6 @@ import dev.mainstay.cluster.builtin.Cilium;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.Manifests;
 import dev.mainstay.cluster.objects.ObjectId;
-import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Architecture;
@@ -21,30 +21,22 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads the charts, manifests, values and secrets that the add-ons of a cluster file refer to. */
 final class LoadAddons {
-  /** The manifests are files of the chart and not templates, so that braces in them stay text. */
-  private static final String INCLUDE_MANIFESTS =
-      """
-      {{- range $path, $_ := .Files.Glob "objects/*" }}
-      {{ $.Files.Get $path }}
-      {{- end }}
-      """;
 
   private final ClusterSpec spec;
   private final AddonSupply supply;
-  private final Architecture architecture;
+  private final Bundle bundle;
 
-  /** {@code architecture} is that of any host: image names and CRDs are the same for all. */
-  LoadAddons(ClusterSpec spec, AddonSupply supply, Architecture architecture) {
+  LoadAddons(ClusterSpec spec, AddonSupply supply, Bundle bundle) {
     this.spec = spec;
     this.supply = supply;
-    this.architecture = architecture;
+    this.bundle = bundle;
   }
 
   /** The add-ons that have a release, in the order of their installation. */
@@ -57,6 +49,8 @@ final class LoadAddons {
 
   /** Throws {@link Failure.InvalidFile} if a file or a secret is missing or invalid. */
   WantedRelease load(AddonSpec addon) throws InterruptedException {
+    // Image names and CRDs are the same for all architectures.
+    Architecture architecture = bundle.architectures().getFirst();
     try {
       return switch (addon.source()) {
         case AddonSource.BuiltIn source -> {
@@ -72,16 +66,17 @@ final class LoadAddons {
         case AddonSource.None _ ->
             release(
                 addon,
-                new Chart.OnDisk(supply.contents(Pack.CILIUM, architecture).chart().orElseThrow()),
+                Chart.OnDisk.read(supply.contents(Pack.CILIUM, architecture).chart().orElseThrow()),
                 List.of(Cilium.values(spec)),
                 "");
         case AddonSource.LocalChart(Path path) ->
-            release(addon, new Chart.OnDisk(path), List.of(), "");
+            release(addon, Chart.OnDisk.read(path), List.of(), "");
         case AddonSource.RemoteChart chart ->
-            release(addon, new Chart.OnDisk(supply.chart(addon.key(), chart)), List.of(), "");
-        case AddonSource.LocalManifests(Path path) -> manifests(addon, path);
-        case AddonSource.RemoteManifests download ->
-            manifests(addon, supply.manifests(addon.key(), download));
+            release(addon, Chart.OnDisk.read(supply.chart(addon.key(), chart)), List.of(), "");
+        case AddonSource.LocalManifests _,
+            AddonSource.RemoteManifests _,
+            AddonSource.ManifestList _ ->
+            manifests(addon);
       };
     } catch (IOException unreadable) {
       throw invalid(
@@ -95,8 +90,12 @@ final class LoadAddons {
       AddonSpec addon, Chart chart, List<String> defaults, String prerequisites)
       throws IOException {
     List<String> values = new ArrayList<>(defaults);
-    Optional<Path> file = addon.values().file();
-    values.add(file.isPresent() ? YamlText.read(file.get()) : addon.values().inline());
+    for (Path file : addon.values().files()) {
+      values.add(YamlText.read(file));
+    }
+    if (addon.values().files().isEmpty() || !addon.values().inline().isEmpty()) {
+      values.add(addon.values().inline());
+    }
     Map<String, String> secrets = new HashMap<>();
     addon
         .values()
@@ -104,53 +103,71 @@ final class LoadAddons {
         .forEach((path, source) ->
             secrets.put(
                 path, source.reveal(addon.key() + ".secretValues." + path, System.getenv())));
-    String digest =
-        HostFile.sha256(
-            String.join("\0", chart.digest(), String.join("\0", values), prerequisites));
-    return new WantedRelease(addon, chart, values, secrets, prerequisites, digest);
+    return new WantedRelease(addon, chart, values, secrets, prerequisites);
   }
 
   /** CRDs and namespaces stay outside of the release, so that objects in it can depend on them. */
-  private static WantedRelease manifests(AddonSpec addon, Path root) throws IOException {
+  private WantedRelease manifests(AddonSpec addon) throws IOException, InterruptedException {
     Map<ObjectId, KubeObject> objects = new LinkedHashMap<>();
+    for (AddonSource part : addon.source().parts()) {
+      Path root =
+          part instanceof AddonSource.RemoteManifests download
+              ? supply.manifests(addon.key(), download)
+              : ((AddonSource.LocalManifests) part).path();
+      int before = objects.size();
+      texts(addon, root)
+          .forEach((file, text) -> {
+            for (KubeObject object : parse(addon, file, text)) {
+              if (objects.put(object.id(), object) != null) {
+                throw invalid(
+                    addon,
+                    file + " defines " + object.id().shown(addon.namespace()) + " a second time",
+                    "Remove one of the two definitions.");
+              }
+            }
+          });
+      if (objects.size() == before) {
+        throw invalid(
+            addon,
+            root + " contains no Kubernetes objects",
+            "Add manifests, or delete the add-on from the cluster file.");
+      }
+    }
+    Predicate<KubeObject> isPrerequisite =
+        object -> object.id().isCrd() || object.id().isNamespace();
+    return release(
+        addon,
+        new Chart.Plain(objects.values().stream().filter(isPrerequisite.negate()).toList()),
+        List.of(),
+        Manifests.join(objects.values().stream().filter(isPrerequisite).toList()));
+  }
+
+  private Map<Path, String> texts(AddonSpec addon, Path root)
+      throws IOException, InterruptedException {
+    Optional<Path> kustomization = Kustomize.directory(root);
+    if (kustomization.isPresent()) {
+      return Map.of(
+          root, Kustomize.of(bundle, supply.trustsCharts()).build(addon, kustomization.get()));
+    }
+    Map<Path, String> texts = new LinkedHashMap<>();
     for (Path file : SourceFiles.in(root)) {
       if (file.equals(root)
           || (!SourceFiles.isHidden(file) && file.toString().matches("(?is).*\\.(ya?ml|json)"))) {
-        for (KubeObject object : parse(addon, file)) {
-          if (objects.put(object.id(), object) != null) {
-            throw invalid(
-                addon,
-                file + " defines " + object.id().shown(addon.namespace()) + " a second time",
-                "Remove one of the two definitions.");
-          }
+        if (Kustomize.directory(file).isPresent()) {
+          throw invalid(
+              addon,
+              file + " is a kustomization in a subdirectory",
+              "Set `manifests` to the directory of the kustomization that you want to build.");
         }
+        texts.put(file, YamlText.read(file));
       }
     }
-    if (objects.isEmpty()) {
-      throw invalid(
-          addon,
-          root + " contains no Kubernetes objects",
-          "Add manifests, or delete the add-on from the cluster file.");
-    }
-    Map<String, String> files = new HashMap<>();
-    files.put("Chart.yaml", "apiVersion: v2\nname: manifests\nversion: 0.0.0\n");
-    files.put("templates/objects.yaml", INCLUDE_MANIFESTS);
-    List<KubeObject> prerequisites = new ArrayList<>();
-    for (KubeObject object : objects.values()) {
-      if (object.id().isCrd() || object.id().is("", "Namespace")) {
-        prerequisites.add(object);
-      } else {
-        files.put(
-            String.format(Locale.ROOT, "objects/%05d.yaml", files.size()),
-            Manifests.join(List.of(object)));
-      }
-    }
-    return release(addon, new Chart.Generated(files), List.of(), Manifests.join(prerequisites));
+    return texts;
   }
 
-  private static List<KubeObject> parse(AddonSpec addon, Path file) throws IOException {
+  private static List<KubeObject> parse(AddonSpec addon, Path file, String text) {
     try {
-      return Manifests.parse(YamlText.read(file), addon.namespace());
+      return Manifests.parse(text, addon.namespace());
     } catch (Manifests.Invalid invalid) {
       throw invalid(
           addon,

@@ -1,8 +1,5 @@
 package dev.mainstay.cluster.charts;
 
-import dev.mainstay.cluster.objects.DiffText;
-import dev.mainstay.cluster.objects.HiddenValues;
-import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
@@ -19,7 +16,8 @@ import java.util.stream.Stream;
  *
  * @param removals in the reverse order of installation
  * @param installs in the order of the cluster file
- * @param contents the digests of the charts and values that the steps use
+ * @param contents the digests of the charts and values that the steps use, and the objects that
+ *     they change
  * @param isComplete false if the plan leaves releases that may differ from the cluster file
  */
 public record PlanCharts(
@@ -57,7 +55,14 @@ public record PlanCharts(
   }
 
   public PlanCharts withoutInstalls() {
-    return new PlanCharts(removals, List.of(), List.of(), warnings, installs.isEmpty());
+    return new PlanCharts(
+        removals, List.of(), List.of(), warnings, isComplete && installs.isEmpty());
+  }
+
+  /** With some of its installations, in a new order. */
+  PlanCharts withInstalls(List<Step<Action>> possible) {
+    return new PlanCharts(
+        removals, possible, contents, warnings, isComplete && possible.size() == installs.size());
   }
 
   /** The names of the add-ons that {@code plan} removes. */
@@ -65,7 +70,7 @@ public record PlanCharts(
     return plan.steps().stream()
         .flatMap(step ->
             step.action() instanceof ChartAction.Remove remove
-                ? Stream.of(remove.release().name())
+                ? Stream.of(remove.release.name())
                 : Stream.empty())
         .toList();
   }
@@ -76,9 +81,8 @@ public record PlanCharts(
         INSTALL + "/" + wanted.addon().name(), "", reason, what, Disruption.NONE, Set.of(), action);
   }
 
-  static Step<Action> removalStep(Release release) {
-    ReleaseName name = release.name();
-    DiffText text = new DiffText(name.namespace(), new HiddenValues(List.of()), false);
+  static Step<Action> removalStep(ChartAction.Remove action) {
+    ReleaseName name = action.release;
     return new Step<>(
         REMOVE + "/" + name,
         "",
@@ -87,19 +91,6 @@ public record PlanCharts(
             .formatted(name.name(), name.namespace()),
         Disruption.NONE,
         Set.of(),
-        new ChartAction.Remove(
-            name,
-            Stream.concat(
-                    release.latest().deleteHooks().stream()
-                        .map(hook -> text.line('+', hook.id(), "a delete hook of the chart")),
-                    release.objects().stream().map(object -> removalLine(object, text)))
-                .toList()));
-  }
-
-  /** What happens to an object that is no longer part of a release. */
-  static String removalLine(KubeObject object, DiffText text) {
-    return KeptObjects.includes(object)
-        ? text.line('=', object.id(), "is kept")
-        : text.line('-', object.id(), "");
+        action);
   }
 }

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A Helm release in the cluster.
@@ -16,8 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record Release(List<Revision> revisions) {
   /** The releases in a JSON list of Helm's Secrets, in the order of their first installation. */
-  static List<Release> parse(String json) {
-    return KubeObject.itemsOf(JsonMapper.shared().readTree(json)).stream()
+  static List<Release> parse(JsonNode list) {
+    return KubeObject.itemsOf(list).stream()
         .map(Revision::new)
         .collect(Collectors.groupingBy(Revision::release, LinkedHashMap::new, Collectors.toList()))
         .values()
@@ -49,6 +49,13 @@ record Release(List<Revision> revisions) {
 
   Revision latest() {
     return revisions.getLast();
+  }
+
+  /** The revision with which Helm compares an upgrade. */
+  Revision base() {
+    return revisions.getFirst().status().equals(Revision.DEPLOYED)
+        ? revisions.getFirst()
+        : latest();
   }
 
   boolean isDeployed() {

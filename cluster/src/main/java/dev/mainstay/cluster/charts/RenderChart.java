@@ -1,60 +1,93 @@
 package dev.mainstay.cluster.charts;
 
 import dev.mainstay.bundle.BundleCache;
+import dev.mainstay.cluster.charts.TemplateApi.SecretAccess;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.Manifests;
+import dev.mainstay.cluster.objects.ObjectId;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Packages and renders a chart with Helm on the control machine. It contacts no cluster. */
-final class RenderChart {
-  private static final Duration DEADLINE = Duration.ofMinutes(2);
-  private static final int MAX_OUTPUT = 64 << 20;
-  private static final Pattern SOURCE = Pattern.compile("\\A# Source: (.*)");
-  private static final Pattern CRD_DIRECTORY = Pattern.compile("[^/]+(/charts/[^/]+)*/crds/.*");
-
-  private final Path helm;
-  private final boolean trustsCharts;
-  private final KubernetesVersion kubernetes;
-
-  RenderChart(Path helm, KubernetesVersion kubernetes, boolean trustsCharts) {
-    this.trustsCharts = trustsCharts;
-    this.helm = helm;
-    this.kubernetes = kubernetes;
-  }
-
+/**
+ * Renders a chart with Helm on the control machine. Helm gets the release's history from memory and
+ * the cluster from a {@link TemplateApi}, so it can change nothing.
+ */
+record RenderChart(Path helm, KubernetesVersion kubernetes, boolean trustsCharts) {
   /**
-   * Renders {@code wanted} for a cluster that serves {@code apiVersions} in addition to the
-   * standard ones.
+   * Renders {@code wanted} for a plan. An untrusted chart cannot read Secrets before its approval.
    *
    * @throws Failure.InvalidFile if Helm rejects the chart or the values
    */
-  RenderedChart render(WantedRelease wanted, Collection<String> apiVersions)
+  RenderedChart forPlan(WantedRelease wanted, ClusterView cluster) throws InterruptedException {
+    return render(wanted, cluster, trustsCharts ? SecretAccess.READABLE : SecretAccess.MASKED);
+  }
+
+  /** {@code planned}, unless its templates could now see something else. */
+  RenderedChart forStep(WantedRelease wanted, ClusterView cluster, RenderedChart planned)
       throws InterruptedException {
-    try {
+    boolean isCurrent =
+        !(wanted.chart() instanceof Chart.OnDisk)
+            || (!planned.context().usesLookup()
+                && planned.context().kinds().equals(Set.copyOf(cluster.kinds().all())));
+    return isCurrent ? planned : render(wanted, cluster, SecretAccess.READABLE);
+  }
+
+  private RenderedChart render(WantedRelease wanted, ClusterView cluster, SecretAccess access)
+      throws InterruptedException {
+    Optional<Release> installed = cluster.release(wanted.name());
+    int revision = installed.map(release -> release.latest().number()).orElse(0);
+    boolean isUpgrade =
+        installed.isPresent() && cluster.queries().orElseThrow().wasDeployed(installed.get());
+    if (wanted.chart() instanceof Chart.Plain(List<KubeObject> objects)) {
+      ObjectNode release = JsonMapper.shared().createObjectNode();
+      release
+          .withObject("/chart/metadata")
+          .put("apiVersion", "v2")
+          .put("name", "manifests")
+          .put("version", "0.0.0");
+      return named(
+          wanted,
+          new RenderedChart(
+              release,
+              objects,
+              Manifests.parse(wanted.prerequisites(), wanted.addon().namespace()),
+              Optional.empty(),
+              new RenderedChart.Context(
+                  kubernetes, revision, isUpgrade, Set.of(), false, List.of(), false)));
+    }
+    try (TemplateApi api = new TemplateApi(cluster, kubernetes, access)) {
       Path scratch = Files.createTempDirectory("mainstay-chart");
       try {
-        return render(wanted, apiVersions, scratch);
+        return named(wanted, run(wanted, api, scratch, revision, isUpgrade));
+      } catch (LocalProgram.Failed | Manifests.Invalid failed) {
+        if (api.failure().isPresent()) {
+          throw api.failure().orElseThrow();
+        }
+        if (api.hasMasked()) {
+          // The template may parse the value, for example as a certificate.
+          return render(wanted, cluster, SecretAccess.ABSENT);
+        }
+        throw cannotRender(
+            wanted,
+            wanted
+                .hidden(installed, api.context(revision, isUpgrade).secrets())
+                .redact(String.valueOf(failed.getMessage()))
+                .replaceAll("values-\\d+\\.yaml", "the values"));
       } finally {
         BundleCache.delete(scratch);
       }
@@ -64,148 +97,154 @@ final class RenderChart {
           wanted.addon().key() + ": cannot run " + helm + ": " + FileErrors.reason(failed),
           "Check that the directory for temporary files has free space, and that programs may run"
               + " from the cache directory.");
-    } catch (Manifests.Invalid invalid) {
-      throw cannotRender(wanted, "in its output, " + invalid.getMessage());
     }
   }
 
-  private RenderedChart render(WantedRelease wanted, Collection<String> apiVersions, Path scratch)
-      throws IOException, InterruptedException {
-    Path archive = archive(wanted, scratch);
+  private RenderedChart run(
+      WantedRelease wanted, TemplateApi api, Path scratch, int revision, boolean isUpgrade)
+      throws IOException, InterruptedException, LocalProgram.Failed {
+    ReleaseName name = wanted.name();
+    Files.writeString(scratch.resolve("KUBECONFIG"), api.kubeconfig());
+    Files.writeString(
+        scratch.resolve("history"),
+        !isUpgrade
+            ? "[]"
+            : "[{name: '%s', namespace: '%s', version: %s, info: {status: deployed}}]"
+                .formatted(name.name(), name.namespace(), revision));
+    Path chart =
+        (wanted.chart() instanceof Chart.OnDisk onDisk
+                ? onDisk.path()
+                : ((Chart.Generated) wanted.chart()).writeTo(scratch))
+            .toAbsolutePath();
+    boolean isUnchecked = !trustsCharts && wanted.addon().builtIn().isEmpty();
     List<String> arguments =
         new ArrayList<>(
             List.of(
-                "template",
-                wanted.addon().name(),
-                archive.toString(),
-                "--namespace",
-                wanted.addon().namespace(),
-                "--kube-version",
-                kubernetes.toString(),
-                "--include-crds"));
-    if (!trustsCharts && wanted.addon().builtIn().isEmpty()) {
-      arguments.add("--skip-schema-validation");
-    }
-    if (!apiVersions.isEmpty()) {
-      arguments.add("--api-versions=" + String.join(",", new TreeSet<>(apiVersions)));
-    }
+                name.name(),
+                chart.toString(),
+                "--namespace=" + name.namespace(),
+                "--dry-run=server",
+                "--skip-schema-validation=" + isUnchecked));
     for (int i = 0; i < wanted.values().size(); i++) {
       Files.writeString(scratch.resolve("values-" + i + ".yaml"), wanted.values().get(i));
       arguments.add("--values=values-" + i + ".yaml");
     }
     arguments.add("--values=-");
-    String output = run(wanted, scratch, arguments, wanted.secretValues());
 
-    List<KubeObject> objects = new ArrayList<>();
-    List<KubeObject> hooks = new ArrayList<>();
-    List<KubeObject> prerequisites =
-        new ArrayList<>(Manifests.parse(wanted.prerequisites(), wanted.addon().namespace()));
-    // Helm prints the files of the crds/ directories first
-    boolean isInCrdDirectory = true;
-    for (KubeObject object : Manifests.parse(output, wanted.addon().namespace())) {
-      // the source is named only before the first document of such a file
-      Matcher source = SOURCE.matcher(object.text());
-      isInCrdDirectory =
-          source.find() ? CRD_DIRECTORY.matcher(source.group(1)).matches() : isInCrdDirectory;
-      if (!object.annotation("helm.sh/hook").isEmpty()) {
-        hooks.add(object);
-      } else if (object.id().name().isEmpty()) {
-        throw cannotRender(wanted, "a " + object.id().kind() + " has no metadata.name");
-      } else {
-        (isInCrdDirectory ? prerequisites : objects).add(object);
-      }
+    List<KubeObject> crds =
+        wanted.chart() instanceof Chart.OnDisk
+            ? Manifests.parse(
+                helm(scratch, "", List.of("show", "crds"), List.of(chart.toString())),
+                name.namespace())
+            : List.of();
+    if (!crds.isEmpty()) {
+      // Only this command omits the CRDs of disabled subcharts. It prints the others first.
+      api.offer(crds);
+      Set<ObjectId> ids = crds.stream().map(KubeObject::id).collect(Collectors.toSet());
+      crds =
+          Manifests.parse(
+                  helm(
+                      scratch,
+                      wanted.secretValues(),
+                      List.of(
+                          "template", "--include-crds", "--no-hooks", "--is-upgrade=" + isUpgrade),
+                      arguments),
+                  name.namespace())
+              .stream()
+              .takeWhile(object -> ids.contains(object.id()))
+              .toList();
+      api.offer(crds);
     }
-    String version =
-        run(wanted, scratch, List.of("show", "chart", archive.toString()), "")
-            .lines()
-            .filter(line -> line.startsWith("version: "))
-            .map(line -> line.substring("version: ".length()).replace("\"", ""))
-            .findFirst()
-            .orElse("");
+    JsonNode release =
+        JsonMapper.shared()
+            .readTree(
+                helm(
+                    scratch,
+                    wanted.secretValues(),
+                    List.of(isUpgrade ? "upgrade" : "install", "--output=json"),
+                    arguments));
+    if (wanted.chart() instanceof Chart.OnDisk onDisk
+        && !onDisk.equals(Chart.OnDisk.read(onDisk.path()))) {
+      throw ChartSteps.outdated(name, "the files of its chart have changed");
+    }
+    List<KubeObject> all =
+        Stream.concat(Stream.of(release), release.path("hooks").valueStream())
+            .flatMap(part ->
+                Manifests.parse(part.path("manifest").asString(""), name.namespace()).stream())
+            .toList();
+    Set<ObjectId> templated = all.stream().map(KubeObject::id).collect(Collectors.toSet());
     return new RenderedChart(
-        Base64.getEncoder().encodeToString(Files.readAllBytes(archive)),
-        version,
-        objects,
-        hooks,
-        prerequisites);
+        release,
+        all,
+        Stream.concat(
+                Manifests.parse(wanted.prerequisites(), name.namespace()).stream(),
+                crds.stream().filter(crd -> !templated.contains(crd.id())))
+            .toList(),
+        isUnchecked
+            ? Optional.of(
+                Base64.getEncoder().encodeToString(Files.readAllBytes(archive(chart, scratch))))
+            : Optional.empty(),
+        api.context(revision, isUpgrade));
   }
 
-  private Path archive(WantedRelease wanted, Path scratch)
-      throws IOException, InterruptedException {
-    Path chart = wanted.chart().location(scratch).toAbsolutePath();
+  private static RenderedChart named(WantedRelease wanted, RenderedChart rendered) {
+    for (KubeObject object :
+        Stream.concat(rendered.prerequisites().stream(), rendered.objects().stream()).toList()) {
+      if (object.id().name().isEmpty()) {
+        throw cannotRender(wanted, "a " + object.id().kind() + " has no metadata.name");
+      }
+    }
+    return rendered;
+  }
+
+  private Path archive(Path chart, Path scratch)
+      throws IOException, InterruptedException, LocalProgram.Failed {
     if (!Files.isDirectory(chart)) {
       return chart;
     }
-    Path destination = scratch.resolve("package");
-    run(
-        wanted,
-        scratch,
-        List.of("package", chart.toString(), "--destination", destination.toString()),
-        "");
-    return SourceFiles.in(destination).getFirst();
+    helm(scratch, "", List.of("package", "--destination=package"), List.of(chart.toString()));
+    return SourceFiles.in(scratch.resolve("package")).getFirst();
   }
 
-  /**
-   * The standard output of Helm, which runs without the user's Helm settings, plugins and
-   * kubeconfig.
-   */
-  private String run(WantedRelease wanted, Path scratch, List<String> arguments, String input)
-      throws IOException, InterruptedException {
+  /** Helm runs without the user's settings, plugins and kubeconfig. */
+  private String helm(Path scratch, String input, List<String> command, List<String> arguments)
+      throws IOException, InterruptedException, LocalProgram.Failed {
     ProcessBuilder builder =
-        new ProcessBuilder(Stream.concat(Stream.of(helm.toString()), arguments.stream()).toList())
+        new ProcessBuilder(
+                Stream.of(List.of(helm.toString()), command, arguments)
+                    .flatMap(List::stream)
+                    .toList())
             .directory(scratch.toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("HELM_"));
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.startsWith("HELM_") || name.startsWith("KUBERNETES_"));
     for (String name :
-        List.of("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECONFIG")) {
+        List.of(
+            "HELM_CACHE_HOME",
+            "HELM_CONFIG_HOME",
+            "HELM_DATA_HOME",
+            "KUBECONFIG",
+            "KUBECACHEDIR")) {
       builder.environment().put(name, scratch.resolve(name).toString());
     }
-    Process process = builder.start();
-    try (ExecutorService streams = Executors.newVirtualThreadPerTaskExecutor()) {
-      try {
-        Future<byte[]> output = streams.submit(() -> read(process.getInputStream()));
-        Future<byte[]> errors = streams.submit(() -> read(process.getErrorStream()));
-        // Helm may fail before it reads its input. Its own message then says why.
-        var _ =
-            streams.submit(() -> {
-              try (OutputStream in = process.getOutputStream()) {
-                in.write(input.getBytes(StandardCharsets.UTF_8));
-              }
-              return true;
-            });
-        if (!process.waitFor(DEADLINE)) {
-          throw cannotRender(
-              wanted, "Helm did not finish within " + DEADLINE.toMinutes() + " minutes");
-        }
-        if (process.exitValue() != 0) {
-          throw cannotRender(
-              wanted,
-              HelmOutput.error(new String(errors.get(), StandardCharsets.UTF_8))
-                  .replaceAll("values-\\d\\.yaml", "the values"));
-        }
-        return new String(output.get(), StandardCharsets.UTF_8);
-      } finally {
-        process.destroyForcibly();
-      }
-    } catch (ExecutionException unreadable) {
-      throw new IOException(unreadable.getCause());
-    }
-  }
-
-  /** Closing the stream makes Helm fail if it prints more than the limit. */
-  private static byte[] read(InputStream stream) throws IOException {
-    try (stream) {
-      byte[] bytes = stream.readNBytes(MAX_OUTPUT + 1);
-      if (bytes.length > MAX_OUTPUT) {
-        throw new IOException("its output is larger than " + (MAX_OUTPUT >> 20) + " MiB");
-      }
-      return bytes;
-    }
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "HELM_DRIVER",
+                "memory",
+                "HELM_MEMORY_DRIVER_DATA",
+                "history",
+                "HELM_BURST_LIMIT",
+                "10000"));
+    return LocalProgram.run(builder, input);
   }
 
   private static Failure cannotRender(WantedRelease wanted, String why) {
     return LoadAddons.invalid(
         wanted.addon(),
-        "the chart cannot be rendered: " + wanted.hidden(List.of()).redact(why),
+        "the chart cannot be rendered: " + why,
         wanted.addon().builtIn().isPresent()
             ? "Correct its `values`. docs/tasks/built-in-addons.md lists the values of each"
                 + " built-in add-on."

@@ -1,37 +1,68 @@
 package dev.mainstay.cluster.charts;
 
+import dev.mainstay.cluster.objects.ApiKind;
 import dev.mainstay.cluster.objects.KubeObject;
-import java.util.ArrayList;
+import dev.mainstay.model.KubernetesVersion;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A chart that Helm has rendered on the control machine.
+ * A chart that has been rendered on the control machine. Helm installs exactly these objects.
  *
- * @param archive the chart as it is sent to a master, in base64
- * @param objects what the release will contain
+ * @param release the chart's {@code metadata} and default {@code values} under {@code chart}, and
+ *     the user's values under {@code config}
+ * @param all the objects of the release, and its hooks
  * @param prerequisites the CRDs and namespaces that are applied before the release
+ * @param unchecked the chart's archive in base64, if a master still has to check its schema
  */
 record RenderedChart(
-    String archive,
-    String version,
-    List<KubeObject> objects,
-    List<KubeObject> hooks,
-    List<KubeObject> prerequisites) {
-  /** The API versions that its CRDs add, in the form of Helm's {@code --api-versions}. */
-  List<String> apiVersions() {
-    List<String> versions = new ArrayList<>();
-    Stream.concat(prerequisites.stream(), objects.stream())
-        .filter(object -> object.id().isCrd())
-        .map(crd -> crd.tree().path("spec"))
-        .forEach(spec -> {
-          for (JsonNode version : spec.path("versions")) {
-            String name = spec.path("group").asString("") + "/" + version.path("name").asString("");
-            versions.add(name);
-            versions.add(name + "/" + spec.path("names").path("kind").asString(""));
-          }
-        });
-    return versions;
+    JsonNode release,
+    List<KubeObject> all,
+    List<KubeObject> prerequisites,
+    Optional<String> unchecked,
+    Context context) {
+  /**
+   * What the templates have learned about the cluster.
+   *
+   * @param revision the number of the latest existing revision, or 0
+   * @param secrets the values of the Secrets that they have looked up
+   * @param isMasked whether they got placeholders instead of those values
+   */
+  record Context(
+      KubernetesVersion kubernetes,
+      int revision,
+      boolean isUpgrade,
+      Set<ApiKind> kinds,
+      boolean usesLookup,
+      List<String> secrets,
+      boolean isMasked) {
+    @Override
+    public String toString() {
+      return "revision " + revision;
+    }
+  }
+
+  List<KubeObject> objects() {
+    return all.stream().filter(object -> object.annotation(Hooks.ANNOTATION).isEmpty()).toList();
+  }
+
+  List<KubeObject> hooks() {
+    return all.stream().filter(object -> !object.annotation(Hooks.ANNOTATION).isEmpty()).toList();
+  }
+
+  /** A release that has never been deployed is installed again, so that its install hooks run. */
+  String operation() {
+    return context.isUpgrade ? "upgrade" : "install";
+  }
+
+  String version() {
+    return release.at("/chart/metadata/version").asString("");
+  }
+
+  @Override
+  public String toString() {
+    return all.toString();
   }
 }

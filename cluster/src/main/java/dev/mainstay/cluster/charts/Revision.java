@@ -1,7 +1,12 @@
 package dev.mainstay.cluster.charts;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.cluster.objects.ApiKind;
+import dev.mainstay.cluster.objects.ApiRequest;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.Manifests;
+import dev.mainstay.cluster.objects.ObjectId;
 import dev.mainstay.model.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,9 +18,11 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -30,11 +37,19 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class Revision {
   static final String DEPLOYED = "deployed";
+  static final ApiKind SECRETS = new ApiKind("v1", "Secret", "secrets", true);
+
+  /**
+   * Starts the comment with an object's own manifest, if Helm got one with preserved live values.
+   */
+  private static final String DECLARED = "# Declared: ";
+
   private static final String INPUTS = "mainstay.dev/inputs";
   private static final String PREREQUISITES = "mainstay.dev/prerequisites";
 
   private final KubeObject secret;
   private final JsonNode record;
+  private @Nullable List<KubeObject> objects;
 
   Revision(KubeObject secret) {
     this.secret = secret;
@@ -76,18 +91,18 @@ final class Revision {
         .toList();
   }
 
+  static String prerequisite(ObjectId id) {
+    return id.kind() + "/" + id.name();
+  }
+
   /** Identifies the paths of its secret values; empty if it had none. */
   String secretPaths() {
     return secret.label("mainstay.dev/secret-values");
   }
 
-  /** The value that it was given at {@code path}; empty if there is none. */
-  String value(List<String> path) {
-    JsonNode value = record.path("config");
-    for (String key : path) {
-      value = value.path(key);
-    }
-    return value.asString("");
+  /** The values that it was given. */
+  JsonNode values() {
+    return record.path("config");
   }
 
   String chartVersion() {
@@ -96,28 +111,67 @@ final class Revision {
 
   /** Its objects, without hooks. */
   List<KubeObject> objects() {
-    return objectsOf(record);
+    if (objects == null) {
+      objects = objectsOf(record).stream().map(Revision::asDeclared).toList();
+    }
+    return objects;
+  }
+
+  /** The text of one object in the manifest of a revision. */
+  static String document(KubeObject declared, KubeObject applied) {
+    return "---\n"
+        + (declared.tree().equals(applied.tree())
+            ? ""
+            : DECLARED + Manifests.json(declared.tree()) + "\n")
+        + Manifests.json(applied.tree())
+        + "\n";
+  }
+
+  private static KubeObject asDeclared(KubeObject stored) {
+    return stored
+        .text()
+        .lines()
+        .limit(2)
+        .filter(line -> line.startsWith(DECLARED + "{\""))
+        .findFirst()
+        .map(line ->
+            new KubeObject(
+                stored.id(),
+                JsonMapper.shared().readTree(line.substring(DECLARED.length())),
+                stored.text()))
+        .orElse(stored);
+  }
+
+  boolean isServerSide() {
+    return record.path("apply_method").asString("").equals("ssa");
+  }
+
+  /** The CRDs called {@code name} in its chart's crds directory. Only Helm itself stores those. */
+  Stream<KubeObject> bundledCrds(String name) {
+    return record
+        .at("/chart/files")
+        .valueStream()
+        .filter(file -> file.path("name").asString("").matches("crds/.*\\.(ya?ml|json)"))
+        .map(file -> new String(Base64.getDecoder().decode(file.path("data").asString("")), UTF_8))
+        .filter(text -> text.contains(name))
+        .flatMap(text -> parse(text).stream())
+        .filter(crd -> crd.id().name().equals(name));
   }
 
   private List<KubeObject> objectsOf(JsonNode part) {
+    return parse(part.path("manifest").asString(""));
+  }
+
+  private List<KubeObject> parse(String text) {
     try {
-      return Manifests.parse(part.path("manifest").asString(""), secret.id().namespace());
+      return Manifests.parse(text, secret.id().namespace());
     } catch (Manifests.Invalid invalid) {
       throw unreadable(secret, String.valueOf(invalid.getMessage()));
     }
   }
 
-  /** The objects that Helm creates when it uninstalls the release. */
-  List<KubeObject> deleteHooks() {
-    return record
-        .path("hooks")
-        .valueStream()
-        .filter(hook ->
-            hook.path("events")
-                .valueStream()
-                .anyMatch(event -> event.asString("").endsWith("-delete")))
-        .flatMap(hook -> objectsOf(hook).stream())
-        .toList();
+  List<KubeObject> hooks() {
+    return record.path("hooks").valueStream().flatMap(hook -> objectsOf(hook).stream()).toList();
   }
 
   /** The patch that marks the Secret of a revision as finished. */
@@ -131,21 +185,24 @@ final class Revision {
     return patch.toString();
   }
 
-  /** Its Secret with the status {@code failed}, which lets Helm change the release again. */
-  String markedFailed() {
+  /** Sets the status {@code failed}, which lets Helm change the release again. */
+  ApiRequest markFailed() {
     ObjectNode changed = (ObjectNode) record.deepCopy();
     changed.withObjectProperty("info").put("status", "failed").put("description", "Interrupted");
     return encode(changed, "failed");
   }
 
-  /** Its Secret with other objects, which are those that an uninstallation then deletes. */
-  String withObjects(List<KubeObject> objects) {
-    return encode(
-        ((ObjectNode) record.deepCopy()).put("manifest", Manifests.join(objects)), status());
+  /** Sets the objects that Helm then upgrades or deletes, and removes hooks that must not run. */
+  ApiRequest replaceObjects(List<KubeObject> visible, Predicate<KubeObject> isSkippedHook) {
+    ObjectNode changed = ((ObjectNode) record.deepCopy()).put("manifest", Manifests.join(visible));
+    changed
+        .withArrayProperty("hooks")
+        .removeIf(hook -> objectsOf(hook).stream().anyMatch(isSkippedHook));
+    return encode(changed, status());
   }
 
   /** The result has the Secret's resourceVersion, so it cannot overwrite a later change. */
-  private String encode(JsonNode changed, String status) {
+  private ApiRequest encode(JsonNode changed, String status) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (OutputStream out = new GZIPOutputStream(bytes)) {
       out.write(JsonMapper.shared().writeValueAsBytes(changed));
@@ -160,7 +217,7 @@ final class Revision {
     Base64.Encoder base64 = Base64.getEncoder();
     copy.putObject("data")
         .put("release", base64.encodeToString(base64.encode(bytes.toByteArray())));
-    return copy.toString();
+    return ApiRequest.send("PUT", SECRETS.path(secret.id()), copy);
   }
 
   private static JsonNode decode(KubeObject secret) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Lists the files of a chart or of a directory of manifests. */
 final class SourceFiles {
@@ -26,6 +27,11 @@ final class SourceFiles {
    * @throws IOException also if the files are too large to be an add-on
    */
   static List<Path> in(Path root) throws IOException {
+    return in(root, _ -> false);
+  }
+
+  /** The same without the files and directories that are ignored. */
+  static List<Path> in(Path root, Predicate<Path> isIgnored) throws IOException {
     List<Path> files = new ArrayList<>();
     Files.walkFileTree(
         root,
@@ -36,7 +42,7 @@ final class SourceFiles {
 
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-            return !directory.equals(root) && isHidden(directory)
+            return !directory.equals(root) && (isHidden(directory) || isIgnored.test(directory))
                 ? FileVisitResult.SKIP_SUBTREE
                 : FileVisitResult.CONTINUE;
           }
@@ -44,6 +50,9 @@ final class SourceFiles {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
+            if (isIgnored.test(file)) {
+              return FileVisitResult.CONTINUE;
+            }
             bytes += attributes.size();
             if (bytes > MAX_BYTES) {
               throw new IOException("it is larger than the limit of 100 MiB");

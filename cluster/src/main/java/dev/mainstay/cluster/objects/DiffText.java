@@ -30,14 +30,25 @@ public final class DiffText {
     this.hidesOldValues = hidesOldValues;
   }
 
+  /** The lines for {@code changes}. */
+  public List<String> lines(List<ObjectChange> changes) {
+    return changes.stream()
+        .distinct()
+        .flatMap(change ->
+            change.fields().isEmpty()
+                ? Stream.of(line(change.effect().sign, change.id(), change.note()))
+                : changed(change.id(), change.note(), change.fields()).stream())
+        .toList();
+  }
+
   /** One line for a whole object. {@code sign} is {@code +}, {@code -}, {@code ~} or {@code =}. */
-  public String line(char sign, ObjectId id, String note) {
+  String line(char sign, ObjectId id, String note) {
     return hidden.redact(
         sign + " " + id.shown(namespace) + (note.isEmpty() ? "" : " (" + note + ")"));
   }
 
   /** The object and, indented, its fields. Empty if {@code changes} is. */
-  public List<String> changed(ObjectId id, String note, List<FieldChange> changes) {
+  List<String> changed(ObjectId id, String note, List<FieldChange> changes) {
     List<String> fields = changes.stream().flatMap(change -> field(id, change)).toList();
     List<String> lines = new ArrayList<>();
     if (!fields.isEmpty()) {

@@ -1,10 +1,14 @@
 package dev.mainstay.cluster.objects;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -28,26 +32,79 @@ public final class Drift {
   public static List<FieldChange> confirmed(
       KubeObject manifest, KubeObject live, KubeObject dryRun) {
     JsonNode declared = declared(manifest);
-    return FieldChange.between(project(live.tree(), declared), project(dryRun.tree(), declared))
-        .stream()
-        .filter(change -> !isInjectedCa(change))
-        .toList();
+    return FieldChange.between(project(live.tree(), declared), project(dryRun.tree(), declared));
   }
 
   /**
-   * Manifests of webhooks often have an empty CA, or only a line break, which a controller
-   * replaces.
+   * All changes from {@code live} to {@code dryRun}, without the records of Kubernetes and Helm.
    */
-  private static boolean isInjectedCa(FieldChange change) {
-    return change.path().endsWith(".caBundle")
-        && Set.of("", "Cg==").contains(change.after().asString(""));
+  public static List<FieldChange> between(KubeObject live, KubeObject dryRun) {
+    return FieldChange.between(content(live), content(dryRun));
   }
 
-  /** The fields of {@code manifest} that differ in {@code live}, without asking the API server. */
-  public static List<FieldChange> estimated(KubeObject manifest, KubeObject live) {
+  private static JsonNode content(KubeObject object) {
+    ObjectNode copy = ((ObjectNode) object.tree().deepCopy()).without("status");
+    ObjectNode metadata =
+        copy.withObjectProperty("metadata")
+            .retain("labels", "annotations", "finalizers", "ownerReferences");
+    metadata.withObjectProperty("labels").remove("app.kubernetes.io/managed-by");
+    metadata
+        .withObjectProperty("annotations")
+        .remove(
+            List.of(
+                "meta.helm.sh/release-name",
+                "meta.helm.sh/release-namespace",
+                "deprecated.daemonset.template.generation"));
+    return copy;
+  }
+
+  /** What replacing the manifest {@code before} changes in {@code live}, without a dry run. */
+  public static List<FieldChange> estimated(
+      KubeObject before, KubeObject manifest, KubeObject live) {
+    Set<String> edited =
+        FieldChange.between(before.tree(), manifest.tree()).stream()
+            .map(FieldChange::path)
+            .collect(Collectors.toSet());
     return FieldChange.between(live.tree(), declared(manifest)).stream()
-        .filter(change -> !FieldChange.isUnset(change.after()))
+        .filter(change -> !FieldChange.isUnset(change.after()) || edited.contains(change.path()))
         .toList();
+  }
+
+  /** A merge patch with those parts of {@code wanted} that {@code live} does not have. */
+  public static JsonNode patch(JsonNode wanted, JsonNode live, boolean isStrategic) {
+    if (!wanted.isObject() || !live.isObject()) {
+      return wanted;
+    }
+    ObjectNode patch = JsonMapper.shared().createObjectNode();
+    wanted
+        .propertyStream()
+        .filter(field -> !contains(live.path(field.getKey()), field.getValue()))
+        .forEach(field ->
+            patch.set(
+                field.getKey(),
+                isStrategic && field.getKey().matches("containers|initContainers")
+                    ? containerPatches(field.getValue(), live.path(field.getKey()))
+                    : patch(field.getValue(), live.path(field.getKey()), isStrategic)));
+    return patch;
+  }
+
+  /** An unchanged list must stay out of the patch, which would merge its duplicate entries. */
+  private static JsonNode containerPatches(JsonNode wanted, JsonNode live) {
+    if (!wanted.isArray() || !FieldChange.hasNamedItems(wanted)) {
+      return wanted;
+    }
+    Map<String, JsonNode> existing = FieldChange.children("", live, true);
+    ArrayNode patches = JsonMapper.shared().createArrayNode();
+    FieldChange.children("", wanted, true)
+        .forEach((name, container) ->
+            patches.add(
+                ((ObjectNode)
+                        patch(
+                            container,
+                            existing.getOrDefault(name, MissingNode.getInstance()),
+                            true))
+                    .set("name", container.path("name"))));
+    return patches;
   }
 
   private static JsonNode declared(KubeObject manifest) {
@@ -69,7 +126,7 @@ public final class Drift {
     return copy;
   }
 
-  private static boolean contains(JsonNode live, JsonNode wanted) {
+  static boolean contains(JsonNode live, JsonNode wanted) {
     if (wanted.isNull()) {
       return true;
     }

@@ -6,8 +6,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A field whose value differs between two versions of an object.
@@ -42,6 +44,9 @@ public record FieldChange(String path, JsonNode before, JsonNode after) {
       // an empty selector, for example, selects everything, and a missing one nothing
       changes.add(new FieldChange(path, before, after));
     }
+    if (byName && after.isArray() && !order(old, current).equals(order(current, old))) {
+      changes.add(new FieldChange(path + " (order)", order(old, current), order(current, old)));
+    }
     for (String child : paths) {
       compare(
           child,
@@ -51,11 +56,20 @@ public record FieldChange(String path, JsonNode before, JsonNode after) {
     }
   }
 
+  /** The names of those {@code items} that are also among {@code others}. */
+  private static JsonNode order(Map<String, JsonNode> items, Map<String, JsonNode> others) {
+    return StringNode.valueOf(
+        items.entrySet().stream()
+            .filter(item -> others.containsKey(item.getKey()))
+            .map(item -> item.getValue().path("name").asString(""))
+            .collect(Collectors.joining(", ")));
+  }
+
   static boolean isUnset(JsonNode node) {
     return node.isMissingNode() || node.isNull();
   }
 
-  private static boolean hasNamedItems(JsonNode node) {
+  static boolean hasNamedItems(JsonNode node) {
     return node.valueStream()
             .map(item -> item.path("name"))
             .filter(JsonNode::isString)
@@ -64,14 +78,14 @@ public record FieldChange(String path, JsonNode before, JsonNode after) {
         == node.size();
   }
 
-  private static Map<String, JsonNode> children(String path, JsonNode node, boolean byName) {
+  static Map<String, JsonNode> children(String path, JsonNode node, boolean byName) {
     Map<String, JsonNode> children = new LinkedHashMap<>();
     node.properties()
         .forEach(field ->
             children.put((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue()));
     for (int i = 0; node.isArray() && i < node.size(); i++) {
       children.put(
-          path + "[" + (byName ? node.path(i).path("name").asString() : i) + "]", node.path(i));
+          path + "[" + (byName ? node.path(i).path("name").asString("") : i) + "]", node.path(i));
     }
     return children;
   }

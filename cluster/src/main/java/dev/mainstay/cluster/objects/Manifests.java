@@ -2,15 +2,14 @@ package dev.mainstay.cluster.objects;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,6 +19,12 @@ public final class Manifests {
   /** Kubernetes splits a file at these lines before it parses the documents. */
   private static final Pattern SEPARATOR =
       Pattern.compile("^---[ \\t]*(#.*)?$", Pattern.MULTILINE | Pattern.UNIX_LINES);
+
+  /** Characters that YAML forbids or folds, and text that Helm interprets or deletes. */
+  private static final Pattern NOT_LITERAL =
+      Pattern.compile("[\\x7f-\\x9f\\u2028\\u2029\\ufeff\\ufffe\\uffff]|\\{(?=\\{)|<(?=no value>)");
+
+  private static final Pattern JSON_START = Pattern.compile("(?:\\s|#[^\\n]*+)*+(?=\\{[\"\\n])");
 
   /** A document is not a Kubernetes object. The message quotes nothing, as it may be a Secret. */
   public static final class Invalid extends RuntimeException {
@@ -55,11 +60,23 @@ public final class Manifests {
         .collect(Collectors.joining());
   }
 
-  /** One YAML file that identifies {@code objects} for kubectl, and has none of their content. */
-  public static String references(Collection<KubeObject> objects) {
-    return objects.stream()
-        .map(object -> "---\n" + object.reference() + "\n")
-        .collect(Collectors.joining());
+  /** JSON on one line that also has the same meaning as YAML and as a Helm template. */
+  public static String json(JsonNode tree) {
+    return NOT_LITERAL
+        .matcher(tree.toString())
+        .replaceAll(match -> "\\\\u" + HexFormat.of().toHexDigits(match.group().charAt(0)));
+  }
+
+  /**
+   * The documents in {@code text}, which need not be Kubernetes objects.
+   *
+   * @throws Invalid if one is not valid YAML
+   */
+  public static List<JsonNode> documents(String text) {
+    return SEPARATOR
+        .splitAsStream(text.replace("\r\n", "\n"))
+        .map(document -> tree(document, 1))
+        .toList();
   }
 
   private static void collect(
@@ -84,10 +101,11 @@ public final class Manifests {
   }
 
   private static JsonNode tree(String document, int line) {
-    if (document.stripLeading().startsWith("{\"") || document.stripLeading().startsWith("{\n")) {
+    Matcher json = JSON_START.matcher(document);
+    if (json.lookingAt()) {
       try {
         // JSON may be indented with tabs, which YAML forbids
-        return JsonMapper.shared().readTree(document);
+        return JsonMapper.shared().readTree(document.substring(json.end()));
       } catch (JacksonException notJson) {
         return yaml(document, line);
       }
@@ -96,20 +114,16 @@ public final class Manifests {
   }
 
   private static JsonNode yaml(String document, int line) {
-    LoadSettings settings =
-        LoadSettings.builder()
-            .setSchema(new CoreSchema())
-            .setAllowDuplicateKeys(true)
-            .setCodePointLimit(Integer.MAX_VALUE)
-            .setBufferSize(Math.max(1024, document.length() + 1))
-            .build();
     try {
-      return JsonMapper.shared().valueToTree(new Load(settings).loadFromString(document));
+      return YamlTree.parse(document);
     } catch (MarkedYamlEngineException broken) {
       throw new Invalid(
           line + broken.getProblemMark().map(Mark::getLine).orElse(0),
           "invalid YAML: " + broken.getProblem());
-    } catch (YamlEngineException | JacksonException | StackOverflowError broken) {
+    } catch (YamlEngineException
+        | JacksonException
+        | IllegalArgumentException
+        | StackOverflowError broken) {
       throw new Invalid(line, "the document cannot be converted to JSON");
     }
   }

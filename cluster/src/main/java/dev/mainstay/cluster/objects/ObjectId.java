@@ -5,12 +5,12 @@ package dev.mainstay.cluster.objects;
  *
  * @param group empty for the core group
  * @param namespace a manifest does not say whether its kind is namespaced, so an object without a
- *     namespace has the default namespace of its manifests here
+ *     namespace has the default namespace of its manifests, until {@link ApiKinds#scoped} removes
+ *     it
  */
 public record ObjectId(String group, String kind, String namespace, String name) {
-  /** Whether both may be the same object, if their kind is not namespaced. */
-  public boolean mayBe(ObjectId other) {
-    return equals(other.in(namespace));
+  public boolean isNamespace() {
+    return is("", "Namespace");
   }
 
   public boolean isCrd() {

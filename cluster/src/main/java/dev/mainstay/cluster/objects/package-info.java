@@ -1,5 +1,5 @@
 /**
- * Kubernetes objects as data: parses manifests, reads the live objects and compares the two. It
+ * Kubernetes objects as data: parses manifests, describes API requests and compares objects. It
  * knows nothing about Helm or add-ons.
  */
 @NullMarked

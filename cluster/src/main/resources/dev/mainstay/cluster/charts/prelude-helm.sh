@@ -10,15 +10,9 @@ unpack_input() {
   trap 'rm -rf "$input" "$work"' EXIT
   while read -r name; do sed -n "s/^$name //p" "$input" | base64 -d > "$work/$name"; done < <(cut -d' ' -f1 "$input")
 }
-# Runs Helm on the release. Helm writes to a file, so that it finishes even if the connection is lost.
-helm_here() {
-  env -i PATH="$PATH" HOME="$work" KUBECACHEDIR="$KUBECACHEDIR" /usr/local/lib/mainstay/helm --kubeconfig /etc/kubernetes/admin.conf \
-    --kube-apiserver https://127.0.0.1:6443 --namespace "$namespace" "$@" "--wait=$wait" --timeout "$timeout" < /dev/null > /dev/null 2> "$work/errors" ||
-    die "$(cat "$work/errors")"
+# Helm writes to a file, so that it finishes even if the connection is lost. It gets a new discovery cache, as CRDs may have changed.
+run_helm() {
+  env -i PATH="$PATH" HOME="$work" /usr/local/lib/mainstay/helm --kubeconfig /etc/kubernetes/admin.conf \
+    --kube-apiserver https://127.0.0.1:6443 --namespace "$namespace" "$@" < /dev/null > /dev/null 2> "$work/errors"
 }
-# Marks the deployed revision as finished, with the patch in the input.
-mark_finished() {
-  local secret
-  secret=$(kubectl_here --request-timeout 30s -n "$namespace" get secrets -l "owner=helm,name=$release,status=deployed" -o name | tail -n 1)
-  kubectl_here --request-timeout 30s -n "$namespace" patch "$secret" --type merge --patch-file "$work/finished" > /dev/null
-}
+helm_here() { run_helm "$@" "--wait=$wait" --timeout "$timeout" || die "$(cat "$work/errors")"; }

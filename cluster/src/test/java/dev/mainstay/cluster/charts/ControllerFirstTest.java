@@ -10,10 +10,14 @@ import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.KubernetesVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.MissingNode;
 
 final class ControllerFirstTest {
   private static final String BY_NAME = "{key: " + CloudNodes.TAINT + ", effect: NoSchedule}";
@@ -25,8 +29,7 @@ final class ControllerFirstTest {
             new Chart.Generated(Map.of()),
             List.of(),
             Map.of(),
-            "",
-            "digest");
+            "");
     List<KubeObject> objects =
         Manifests.parse(
             "{apiVersion: apps/v1, kind: %s, metadata: {name: a}, spec: {template: {spec: {tolerations: [%s]}}}}"
@@ -38,10 +41,16 @@ final class ControllerFirstTest {
         name,
         new ChartAction.Install(
             wanted,
-            new RenderedChart("", "1", objects, List.of(), List.of()),
+            new RenderChart(Path.of("helm"), KubernetesVersion.DEFAULT, true),
+            new RenderedChart(
+                MissingNode.getInstance(),
+                objects,
+                List.of(),
+                Optional.empty(),
+                new RenderedChart.Context(
+                    KubernetesVersion.DEFAULT, 0, false, Set.of(), false, List.of(), false)),
             List.of(),
-            false,
-            List.of()));
+            wanted.diffText(Optional.empty(), List.of())));
   }
 
   private static List<String> order(List<Step<Action>> installs) {

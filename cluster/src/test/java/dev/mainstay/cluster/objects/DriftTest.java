@@ -3,6 +3,8 @@ package dev.mainstay.cluster.objects;
 import static dev.mainstay.cluster.objects.DiffTextTest.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class DriftTest {
@@ -35,7 +37,10 @@ final class DriftTest {
                 """,
                 "default")
             .getFirst();
-    assertThat(Drift.confirmed(manifest, live, manifest)).isEmpty();
+    assertThat(
+            Drift.mayDiffer(
+                PreservedFields.merge(manifest, Optional.empty(), live, Set.of()), live))
+        .isFalse();
   }
 
   @Test

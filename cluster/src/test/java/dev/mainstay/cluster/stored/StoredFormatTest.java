@@ -29,10 +29,10 @@ final class StoredFormatTest {
 
   @Test
   void aConfigurationFromAReleaseWithoutVersionsIsReadAndStoredAgain() {
-    String released = STORED.replace(",\"format\":2", "");
+    String released = STORED.replace(",\"format\":3", "");
 
     assertThat(released).isNotEqualTo(STORED);
-    for (String stored : List.of(STORED, released)) {
+    for (String stored : List.of(STORED, released, STORED.replace("\"format\":3", "\"format\":2"))) {
       assertThat(StoredFormat.problem(stored)).isEmpty();
       assertThat(DESCRIPTION.isStoredIn(stored, "id")).isEqualTo(stored.equals(STORED));
       assertThat(ClusterApi.recordedIn(stored)).isPresent();
@@ -48,7 +48,7 @@ final class StoredFormatTest {
   @Test
   void aNewerFormatIsRefused() {
     assertThatThrownBy(
-            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":2", "\"format\":3")))
+            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":3", "\"format\":4")))
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->

@@ -66,7 +66,10 @@ final class AddonKeys {
                       + " chart archive.")
               .example(example("chart: charts/web"))
               .storedAs(StoredAddons::chart),
-          key("repo", Type.HTTP_URL, "The URL of a chart repository, without credentials.")
+          key(
+                  "repo",
+                  Type.matching("HTTP, HTTPS or OCI URL", "^(https?|oci)://"),
+                  "The URL of a chart repository or an OCI registry, without credentials.")
               .elsewhereCalled("repository", "repourl")
               .example(example(REMOTE))
               .storedAs(addon ->
@@ -105,10 +108,11 @@ final class AddonKeys {
               .notStored(),
           key(
                   "manifests",
-                  Type.either(Type.PATH, Type.mapping(DOWNLOAD)),
+                  Type.either(Type.PATH, Type.mapping(DOWNLOAD)).orList(),
                   "Kubernetes manifests: a file, a directory, or a file to download. Of a"
                       + " directory, Mainstay reads all `.yaml`, `.yml` and `.json` files,"
-                      + " including those in subdirectories.")
+                      + " including those in subdirectories. A directory with a"
+                      + " `kustomization.yaml` is built with Kustomize instead.")
               .example(example("manifests: manifests/"))
               .storedAs(StoredAddons::manifests),
           key(
@@ -126,17 +130,20 @@ final class AddonKeys {
                   addon.builtIn().isPresent() ? AddonSpec.DEFAULT_NAMESPACE : addon.namespace()),
           key(
                   "values",
-                  Type.either(Type.PATH, Type.json("mapping", "object")),
-                  "The values for the chart, or the path of a values file. Mainstay uses only these"
-                      + " values, and does not keep values from earlier revisions.")
+                  Type.either(Type.PATH, Type.json("mapping", "object")).orList(),
+                  "The values for the chart as a mapping or as YAML text, or the path of a values"
+                      + " file. In a list, later entries take precedence, and all but the last must"
+                      + " be paths. Mainstay uses only these values, and does not keep values from"
+                      + " earlier revisions.")
               .example(example("chart: charts/web, values: {replicas: 3}"))
               .storedAs(StoredAddons::values),
           key(
                   "secretValues",
                   Type.mapOf("mapping of paths to secrets", DeliveryKeys.SECRET),
                   "Chart values that must not appear in a plan or a message. Each key is the path"
-                      + " of a value, with dots between its parts. Write a dot inside a part as"
-                      + " `\\.`. Each value is `{env: NAME}`, `{file: PATH}` or the secret itself.")
+                      + " of a value, as in `helm --set`: `auth.password` or `env[0].value`. Write"
+                      + " a dot inside a part as `\\.`. Each value is `{env: NAME}`, `{file: PATH}`"
+                      + " or the secret itself.")
               .example(
                   example("chart: charts/web, secretValues: {auth.password: {env: WEB_PASSWORD}}"))
               .storedAs(StoredAddons::secretValues),
@@ -189,7 +196,29 @@ final class AddonKeys {
               .byDefault(false)
               .example(example("chart: charts/web, ignoreDrift: true"))
               .onChange("The change takes effect immediately.")
-              .storedAs(AddonSpec::ignoreDrift));
+              .storedAs(AddonSpec::ignoreDrift),
+          key(
+                  "ignoreFields",
+                  Type.mapOf(
+                      "mapping of objects to lists of paths",
+                      Type.listOf("list of paths", Type.STRING)),
+                  "Fields that Mainstay sets only when it creates an object. Repairs and upgrades"
+                      + " keep their live values. Each key is `KIND` or `KIND/NAME`. Write each"
+                      + " path as a plan shows it.")
+              .example(
+                  example(REMOTE + ", ignoreFields: {Deployment/web: [spec.replicas]}"))
+              .onChange("The change takes effect immediately.")
+              .storedAs(AddonSpec::ignoreFields),
+          key(
+                  "serverSideApply",
+                  Type.BOOLEAN,
+                  "If `false`, Helm patches the objects as Helm 3 did. Use this for a chart with"
+                      + " unknown fields or duplicate list entries, which server-side apply"
+                      + " rejects.")
+              .byDefault(true)
+              .example(example(REMOTE + ", serverSideApply: false"))
+              .onChange("The next upgrade of the add-on uses the new setting.")
+              .storedAs(AddonSpec::serverSideApply));
 
   static final Key<ClusterSpec> ADDONS =
       key(

@@ -80,7 +80,7 @@ final class AddonSourceReader {
     }
     reject(entries, List.of("values", "secretValues"), "a chart or a built-in add-on");
     return isOwn
-        ? entries.get("manifests").flatMap(this::manifests)
+        ? entries.get("manifests").flatMap(this::manifestList)
         : Optional.of(new AddonSource.None());
   }
 
@@ -128,13 +128,18 @@ final class AddonSourceReader {
     Optional<URI> repository =
         entries
             .get("repo")
-            .flatMap(value -> fields.url(value, "https?", "https://charts.example.com"));
+            .flatMap(value -> fields.url(value, "https?|oci", "https://charts.example.com"));
+    Optional<URI> registry = repository.filter(url -> url.getScheme().equals("oci"));
+    String name =
+        registry.map(url -> url.toString().replaceFirst("/*$", "/")).orElse("") + text.get();
     Optional<UpstreamSpec.Login> login = fields.login(addon, entries);
     Optional<Path> ca = entries.get("ca").flatMap(fields::file);
     return fields
         .required(addon, entries, "version", "1.2.0")
         .flatMap(this::version)
-        .map(version -> new AddonSource.RemoteChart(text.get(), repository, version, login, ca));
+        .map(version ->
+            new AddonSource.RemoteChart(
+                name, repository.filter(_ -> registry.isEmpty()), version, login, ca));
   }
 
   private Optional<String> version(Value value) {
@@ -148,6 +153,21 @@ final class AddonSourceReader {
       return Optional.empty();
     }
     return text;
+  }
+
+  private Optional<AddonSource> manifestList(Value value) {
+    List<Value> items = fields.oneOrMore(value);
+    if (items.isEmpty()) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          value,
+          "must not be empty",
+          "Add a path, or delete the add-on.");
+    }
+    List<AddonSource> parts = items.stream().flatMap(item -> manifests(item).stream()).toList();
+    return parts.size() > 1
+        ? Optional.of(new AddonSource.ManifestList(parts))
+        : parts.stream().findFirst();
   }
 
   private Optional<AddonSource> manifests(Value value) {

@@ -14,6 +14,7 @@ import dev.mainstay.model.UpstreamSpec;
 import dev.mainstay.model.yaml.KubernetesYaml;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Reads {@code addons}. */
@@ -88,6 +90,8 @@ final class AddonsReader {
     boolean isAwaited = entries.bool("wait").orElse(true);
     Duration timeout = timeout(entries);
     boolean ignoreDrift = entries.bool("ignoreDrift").orElse(false);
+    Map<String, List<String>> ignoreFields = ignoreFields(entries);
+    boolean serverSideApply = entries.bool("serverSideApply").orElse(true);
     return source.map(from ->
         new AddonSpec(
             name,
@@ -97,7 +101,9 @@ final class AddonsReader {
             images,
             isAwaited,
             timeout,
-            ignoreDrift));
+            ignoreDrift,
+            ignoreFields,
+            serverSideApply));
   }
 
   private void checkName(String name, Value value, Section entries) {
@@ -127,25 +133,65 @@ final class AddonsReader {
   }
 
   private ChartValues values(Section entries) {
-    Optional<Value> value = entries.get("values").filter(it -> !isNull(it));
-    Optional<Value> inline = value.filter(it -> it.node() instanceof MappingNode);
+    List<Value> layers =
+        entries.get("values").filter(it -> !isNull(it)).map(fields::oneOrMore).orElse(List.of());
+    Optional<String> inline = layers.isEmpty() ? Optional.empty() : inlineValues(layers.getLast());
+    List<Path> files =
+        layers.stream()
+            .limit(layers.size() - inline.stream().count())
+            .flatMap(layer -> fields.file(layer).stream())
+            .toList();
     Map<String, SecretSource> secrets = new HashMap<>();
     Map<String, Value> paths = entries.get("secretValues").map(yaml::entries).orElse(Map.of());
     paths.forEach((path, secret) -> {
-      if (ChartValues.parts(path).contains("")
-          || paths.keySet().stream().anyMatch(other -> other.startsWith(path + "."))) {
+      if (path.startsWith("[")
+          || ChartValues.parts(path).stream()
+              .anyMatch(part ->
+                  part.isEmpty() || (part.startsWith("[") && ChartValues.index(part).isEmpty()))
+          || paths.keySet().stream()
+              .anyMatch(other -> other.startsWith(path + ".") || other.startsWith(path + "["))) {
         yaml.error(
             ClusterFileError.INVALID_VALUE,
             secret,
             "is not the path of a single value",
-            "Use a path such as auth.password. One path must not contain another.");
+            "Use a path such as auth.password or env[0].value. One path must not contain another.");
       }
       fields.secret(secret).ifPresent(source -> secrets.put(path, source));
     });
-    return new ChartValues(
-        inline.isPresent() ? Optional.empty() : value.flatMap(fields::file),
-        inline.map(it -> KubernetesYaml.verbatim(it.node())).orElse(""),
-        secrets);
+    return new ChartValues(files, inline.orElse(""), secrets);
+  }
+
+  /** The YAML of a mapping or of a block of text. Empty for a path. */
+  private static Optional<String> inlineValues(Value value) {
+    return switch (value.node()) {
+      case MappingNode mapping -> Optional.of(KubernetesYaml.verbatim(mapping));
+      case ScalarNode text when text.getValue().matches("(?s)\\{.*}|.*(\\n|: ).*") ->
+          Optional.of(text.getValue());
+      default -> Optional.empty();
+    };
+  }
+
+  private Map<String, List<String>> ignoreFields(Section entries) {
+    Map<String, List<String>> ignored = new HashMap<>();
+    entries
+        .get("ignoreFields")
+        .map(yaml::entries)
+        .orElse(Map.of())
+        .forEach((object, list) -> {
+          List<String> paths =
+              yaml.items(list).stream().flatMap(item -> yaml.text(item).stream()).toList();
+          if (!object.matches("[A-Z]\\w*(/[^/\\s]+)?")
+              || !paths.stream().allMatch(path -> path.matches("(?!metadata$)\\w[^*\\s]*"))) {
+            yaml.error(
+                ClusterFileError.INVALID_VALUE,
+                list,
+                "does not name an object and its fields",
+                "Write the kind and the paths as a plan shows them, for example `Deployment/web:"
+                    + " [spec.replicas]`.");
+          }
+          ignored.put(object, paths);
+        });
+    return ignored;
   }
 
   private Optional<ImageSource> image(Value value) {

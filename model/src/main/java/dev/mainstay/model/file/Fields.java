@@ -10,7 +10,9 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Reads the kinds of values that several keys share: paths, URLs and logins. */
 final class Fields {
@@ -52,6 +54,14 @@ final class Fields {
       yaml.error(ClusterFileError.INVALID_VALUE, value, "must not be empty", "Specify a path.");
       return Optional.empty();
     }
+    if (text.filter(it -> it.contains("\n")).isPresent()) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          value,
+          "must be a path, not a block of text",
+          "Save the text in a file, and specify its path.");
+      return Optional.empty();
+    }
     Optional<Path> path = text.map(references::file);
     if (isOnDisk && path.isPresent() && !Files.exists(path.get())) {
       yaml.error(
@@ -86,6 +96,11 @@ final class Fields {
           "Use a URL such as " + example + ".");
     }
     return url;
+  }
+
+  /** The items of a list, or else the value itself. */
+  List<Value> oneOrMore(Value value) {
+    return value.node() instanceof SequenceNode ? yaml.items(value) : List.of(value);
   }
 
   Optional<SecretSource> secret(Value value) {

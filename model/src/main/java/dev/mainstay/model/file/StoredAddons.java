@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,7 @@ final class StoredAddons {
     return Stream.concat(
             Stream.of(chart(addon), manifests(addon), values(addon)).flatMap(Optional::stream),
             images(addon).stream())
+        .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))
         .map(String::valueOf)
         .filter(text -> text.startsWith(file(addon, "")))
         .toList();
@@ -44,8 +46,17 @@ final class StoredAddons {
   }
 
   static Optional<Object> manifests(AddonSpec addon) {
-    return switch (addon.source()) {
-      case AddonSource.LocalManifests _ -> Optional.of(file(addon, "manifests"));
+    return manifests(addon, addon.source(), "manifests");
+  }
+
+  private static Optional<Object> manifests(AddonSpec addon, AddonSource source, String name) {
+    return switch (source) {
+      case AddonSource.ManifestList(List<AddonSource> parts) ->
+          Optional.of(
+              IntStream.range(0, parts.size())
+                  .mapToObj(i -> manifests(addon, parts.get(i), name + "-" + (i + 1)).orElseThrow())
+                  .toList());
+      case AddonSource.LocalManifests _ -> Optional.of(file(addon, name));
       case AddonSource.RemoteManifests remote -> Optional.of(Key.write(AddonKeys.DOWNLOAD, remote));
       default -> Optional.empty();
     };

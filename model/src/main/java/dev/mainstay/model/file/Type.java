@@ -137,4 +137,10 @@ record Type(String words, Map<String, Object> schema, List<Key<?>> keys, String 
   int maximum() {
     return schema.get("maximum") instanceof Integer maximum ? maximum : Integer.MAX_VALUE;
   }
+
+  /** This type, or a list of it. */
+  Type orList() {
+    return new Type(
+        words + ", or a list of them", either(this, listOf(words, this)).schema, keys, pathToKeys);
+  }
 }

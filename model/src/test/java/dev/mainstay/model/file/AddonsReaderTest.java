@@ -87,6 +87,35 @@ final class AddonsReaderTest {
   }
 
   @Test
+  void acceptsTheFormsThatOtherToolsUse() {
+    ClusterSpec spec =
+        read(
+            """
+            addons:
+              one:
+                chart: web
+                repo: oci://registry.example.com/charts/
+                version: 1.0.0
+                values: |
+                  password: hunter2
+              two: {chart: c, values: [a.yaml, b.yaml, {c: 1}]}
+              three: {manifests: [a.yaml, b]}
+            """);
+    assertThat(StoredAddons.chart(spec.addons().get(0)))
+        .contains("oci://registry.example.com/charts/web");
+    assertThat(spec.addons().get(0).values().inline()).isEqualTo("password: hunter2\n");
+    assertThat(spec.addons().get(1).values().files())
+        .containsExactly(Path.of("/files/a.yaml"), Path.of("/files/b.yaml"));
+    assertThat(ClusterFileText.filesOf(spec))
+        .contains("addons/three/manifests-1", "addons/three/manifests-2");
+    assertThat(decode("addons: {web: {manifests: \"password: hunter2\\n\"}}").problems())
+        .singleElement()
+        .asString()
+        .contains("not a block of text")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
   void storesNeitherValuesNorSecretsNorLocalPaths() {
     ClusterSpec spec =
         read(
@@ -134,6 +163,9 @@ final class AddonsReaderTest {
           web: {manifests: {url: "https://example.com/m.yaml"}}        | sha256 is missing
           web: {images: [nginx]}                                       | with a tag or a digest
           web: {images: ["localhost:5000/nginx"]}                      | with a tag or a digest
+          web: {manifests: []}                                         | must not be empty
+          web: {chart: c, secretValues: {"a[x]": x}}                   | not the path of a single value
+          web: {chart: c, ignoreFields: {Deployment: [/spec/replicas]}} | does not name an object and its fields
           web: {chart: c, timeout: 0s}                                 | between 1s and 24h
           web: {chart: c, secretValues: {a: x, a.b: y}}                | not the path of a single value
           """)

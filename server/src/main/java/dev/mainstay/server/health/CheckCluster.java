@@ -116,7 +116,10 @@ public final class CheckCluster implements Jobs.Worker {
           case AddonSource.BuiltIn _ -> "built in";
           case AddonSource.LocalChart _ -> "chart";
           case AddonSource.RemoteChart chart -> chart.chart() + " " + chart.version();
-          case AddonSource.LocalManifests _, AddonSource.RemoteManifests _ -> "manifests";
+          case AddonSource.LocalManifests _,
+              AddonSource.RemoteManifests _,
+              AddonSource.ManifestList _ ->
+              "manifests";
           case AddonSource.None _ -> "images";
         };
     return new Check.Addon(

@@ -1,0 +1,76 @@
+package dev.mainstay.cluster.objects;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a plan does to one object. {@code note} and {@code fields} may be empty. */
+public record ObjectChange(Effect effect, ObjectId id, String note, List<FieldChange> fields) {
+  /** What happens to the object. */
+  public enum Effect {
+    CREATE('+'),
+    CHANGE('~'),
+    TAKE_OVER('~'),
+    RECREATE('~'),
+    DELETE('-'),
+    KEEP('=');
+
+    final char sign;
+
+    Effect(char sign) {
+      this.sign = sign;
+    }
+  }
+
+  public ObjectChange(Effect effect, ObjectId id, String note) {
+    this(effect, id, note, List.of());
+  }
+
+  /**
+   * Identifies this change in a plan's digest. Charts may generate values and new names at random.
+   */
+  public String signature() {
+    return effect + " " + (effect == Effect.CREATE ? id.kind() : id + " " + paths());
+  }
+
+  public List<String> paths() {
+    return fields.stream().map(FieldChange::path).toList();
+  }
+
+  /**
+   * Those of {@code actual} that go beyond {@code planned}. A new object may take the place of a
+   * planned one of the same kind, because its name may be random.
+   */
+  public static List<ObjectChange> unplanned(
+      List<ObjectChange> actual, List<ObjectChange> planned) {
+    Set<ObjectId> ids = actual.stream().map(ObjectChange::id).collect(Collectors.toSet());
+    List<String> unused =
+        planned.stream()
+            .filter(change -> change.effect == Effect.CREATE && !ids.contains(change.id))
+            .map(ObjectChange::signature)
+            .collect(Collectors.toCollection(ArrayList::new));
+    return actual.stream()
+        .filter(change ->
+            change.effect != Effect.KEEP
+                && planned.stream().noneMatch(change::isCoveredBy)
+                && !unused.remove(change.signature()))
+        .toList();
+  }
+
+  private boolean isCoveredBy(ObjectChange planned) {
+    if (!id.equals(planned.id)) {
+      return false;
+    }
+    return effect == planned.effect
+        || switch (planned.effect) {
+          case CHANGE, RECREATE -> effect == Effect.CREATE;
+          case TAKE_OVER -> effect == Effect.CREATE || effect == Effect.CHANGE;
+          // A namespace is created before the release that contains it, or together with the
+          // cluster.
+          case CREATE ->
+              id.isNamespace() && (effect == Effect.CHANGE || effect == Effect.TAKE_OVER);
+          case DELETE, KEEP -> false;
+        };
+  }
+}

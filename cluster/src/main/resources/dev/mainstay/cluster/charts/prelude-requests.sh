@@ -1,0 +1,20 @@
+# Sends many requests to this master's API server over one connection. Unlike kubectl, it reports the result of each one.
+# Needs: input
+# The input has one line for each request: its method, path, header and body, separated by tabs. Other lines are ignored.
+# Prints the body of each response, and then a line "--STATUS". Fails if a request gets no complete response.
+send_requests() {
+  local curl=/usr/local/lib/mainstay/tools/libexec/curl data
+  [ -x $curl ] || curl=$(command -v curl) || die "curl is missing; apply the cluster file without add-ons first, or install curl"
+  work=$(mktemp -d /run/mainstay/requests.XXXXXX)
+  trap 'rm -rf "$input" "$work"' EXIT
+  cd "$work" || exit
+  sed -n 's/^ *client-\(certificate\|key\)-data: //p' /etc/kubernetes/admin.conf | while read -r data; do base64 -d <<< "$data"; done > client
+  awk -F '\t' 'NF == 4 {
+    if (count++) print "next"
+    printf "request = %s\nurl = \"https://127.0.0.1:6443%s\"\nheader = \"%s\"\n", $1, $2, $3
+    print "cacert = /etc/kubernetes/pki/ca.crt\ncert = ./client\nhttp1.1\npath-as-is\nmax-time = 60\nuser-agent = mainstay"
+    print "write-out = \"\\n--%{http_code}\\n\""
+    if ($4 != "") { file = "body-" NR; printf "%s", $4 > file; close(file); print "data-binary = @" file }
+  }' "$input" > config
+  OPENSSL_CONF=/dev/null "$curl" -q -sS --fail-early --config config
+}
