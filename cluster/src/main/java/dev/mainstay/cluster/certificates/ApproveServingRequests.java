@@ -51,7 +51,9 @@ final class ApproveServingRequests {
     boolean approvedAny = false;
     while (true) {
       ServingRequests requests =
-          CloudNodes.areUsed(spec) ? action.requests().with(cloudNames()) : action.requests();
+          CloudNodes.areUsed(spec) || !objections.isEmpty()
+              ? action.requests().with(cloudNames())
+              : action.requests();
       Optional<Integer> approved = approveOnce(requests, objections);
       approvedAny |= approved.orElse(0) > 0;
       waiting =

@@ -47,24 +47,12 @@ public final class FindServingRequests {
     if (!ServingRequests.areEnabled(spec)) {
       return Optional.empty();
     }
-    ServingRequests requests =
-        new ServingRequests(spec, facts)
-            .with(
-                Observe.ready(spec, facts.hosts()).stream()
-                    .findFirst()
-                    .filter(_ -> CloudNodes.areUsed(spec))
-                    .map(master ->
-                        CloudNames.parse(
-                            queries.run(master, CloudNames.SCRIPT, List.of(), DEADLINE)))
-                    .orElse(CloudNames.NONE));
-    List<ServingRequests.Pending> pending =
-        Observe.ready(spec, facts.hosts()).stream()
-            .limit(1)
-            .map(
-                master -> queries.run(master, "certificates/serving-requests", List.of(), DEADLINE))
-            .flatMap(json -> requests.pending(json).stream())
-            .toList();
-    for (ServingRequests.Pending request : pending) {
+    String json = read(spec, facts, "certificates/serving-requests");
+ServingRequests basic = new ServingRequests(spec, facts);
+ServingRequests requests = CloudNodes.areUsed(spec) || !basic.pending(json).stream().allMatch(ServingRequests.Pending::isGenuine)
+ ? basic.with(CloudNames.parse(read(spec, facts, CloudNames.SCRIPT))) : basic;
+List<ServingRequests.Pending> pending = requests.pending(json);
+for (ServingRequests.Pending request : pending) {
       if (!request.isGenuine()) {
         warnings.add(
             Problem.warning(
@@ -120,4 +108,9 @@ public final class FindServingRequests {
                 new CertificateAction.ApproveRequests(new ServingRequests(spec, facts), nodes)))
         : Optional.empty();
   }
+
+/** Empty if the query fails. Nothing that depends on it is approved then. */
+private String read(ClusterSpec spec, ClusterFacts facts, String script) {
+return Observe.ready(spec, facts.hosts()).stream().findFirst().map(master -> queries.run(master, script, List.of(), DEADLINE)).orElse("");
+}
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.certificates;
 
+import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
@@ -52,7 +53,7 @@ public final class ServingRequests {
     }
   }
 
-  /** The same rules, which also accept the names that a cloud controller manager has added. */
+  /** The same rules, which can also accept the additional names that Nodes report. */
   ServingRequests with(CloudNames names) {
     return new ServingRequests(spec, facts, names);
   }
@@ -117,16 +118,23 @@ public final class ServingRequests {
   }
 
   private boolean belongsTo(NodeSpec node, String name) {
-    boolean isFromCloud = cloud.belongsTo(spec.kubernetesName(node), node.isMaster(), name);
+    boolean isReported = cloud.belongsTo(spec.kubernetesName(node), node.isMaster(), name);
     return address(name)
-        .map(address -> owns(node, address, isFromCloud))
-        .orElse(isFromCloud || name.equals("DNS:" + spec.dnsName(node)));
+        .map(address -> owns(node, address, isReported))
+        .orElse(
+            (isReported && CloudNodes.areUsed(spec)) || name.equals("DNS:" + spec.dnsName(node)));
   }
 
   /** Besides its address in the file a node may have one of another IP family, or behind NAT. */
-  private boolean owns(NodeSpec node, Address address, boolean isFromCloud) {
+  private boolean owns(NodeSpec node, Address address, boolean isReported) {
     return address.equals(node.address())
-        || ((isFromCloud || isLocal(node, address))
+        || (isReported
+            && (CloudNodes.areUsed(spec) || isLocal(node, address))
+            // the API server's certificate may not contain these addresses yet
+            && (node.isMaster()
+                || spec.certSANs().stream()
+                    .map(Address::parse)
+                    .noneMatch(Optional.of(address)::equals))
             && !nodeAddresses.contains(address)
             && !address.value().matches("127[.].*|::1")
             // kube-proxy in IPVS mode puts the addresses of Services on every host
@@ -159,7 +167,8 @@ public final class ServingRequests {
    */
   private boolean hasCloudNames(NodeSpec node, Certificate certificate) {
     List<String> listed = cloud.of(spec.kubernetesName(node));
-    return !listed.stream().allMatch(name -> belongsTo(node, name))
+    return !CloudNodes.areUsed(spec)
+        || !listed.stream().allMatch(name -> belongsTo(node, name))
         || certificate.names().stream().map(CloudNames::normalized).toList().containsAll(listed);
   }
 

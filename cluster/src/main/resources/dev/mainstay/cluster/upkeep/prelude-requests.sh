@@ -1,5 +1,5 @@
 # Inspects CertificateSigningRequests (CSRs) of kubelets. Nodes write them, so nothing in them is trusted. The class ServingRequests applies
-# the same rules during an apply.
+# the same rules during an apply. ServingRulesIT checks both against one table.
 # Needs: node-names
 # Prints IP address $1 as 8 or 32 upper-case hexadecimal digits.
 address_hex() {
@@ -56,8 +56,9 @@ reserved_names() {
 # Whether the address with the hexadecimal digits $1 may belong to node $2, although /etc/hosts has another address for it. That is the case
 # with dual-stack networking and behind NAT. $3: "NODE ADDRESS" for each address in the status of any Node. $4...: the pod and Service networks.
 is_second_address() {
-  local hex=$1 node=$2 reported=$3 network name address own=''
+  local hex=$1 node=$2 reported=$3 network name address reserved own=''
   shift 3
+  reserved=$(reserved_names "$node") || return 1
   for network in "$@" 127.0.0.0/8 ::1/128 ::ffff:0:0/96; do ! is_in_network "$hex" "$network" || return 1; done
   while read -r name address; do
     [ "$(address_hex "$address")" = "$hex" ] || continue
@@ -66,23 +67,24 @@ is_second_address() {
   done < <(
     grep -E '^[^ ]+ ([0-9.]+|[0-9a-f]*:[0-9a-f:]*)$' <<< "$reported"
     cluster_nodes | awk '{print $2, $1}'
-    reserved_names "$node" | grep -o 'IP Address:[^,]*' | sed 's/^IP Address:/- /'
+    grep -o 'IP Address:[^,]*' <<< "$reserved" | sed 's/^IP Address:/- /'
   )
   [ -n "$own" ]
 }
 # Whether the DNS name with the hexadecimal digits $1 may be one that a cloud controller manager gave to node $2. $3: as above. The class
 # CloudNames applies the same rules.
 is_cloud_name() {
-  local name pattern
+  local name pattern reserved
   # Only clusters with a cloud provider have this file.
   [ -e /etc/mainstay/node-ip.sh ] && [[ $1 =~ ^(2[DE]|3[0-9]|6[1-9A-F]|7[0-9A])+$ ]] || return 1
   name=$(printf %b "$(sed 's/../\\x&/g' <<< "$1")")
   [[ ! $name =~ [.]$|(^|[.])(svc|pod)([.]|$) ]] || return 1
   [ "$(awk -v name="$name" 'NF == 2 && $2 == name {print $1}' <<< "$3" | sort -u)" = "$2" ] || return 1
+  reserved=$(reserved_names "$2") || return 1
   while read -r pattern; do
     # shellcheck disable=SC2053  # the name may be a wildcard
     [[ $name != $pattern ]] || return 1
-  done < <(reserved_names "$2" | grep -o 'DNS:[^,]*' | cut -c5-)
+  done < <(grep -o 'DNS:[^,]*' <<< "$reserved" | cut -c5-)
 }
 
 # serving_objection FILE NODE REPORTED NETWORK...
