@@ -1,22 +1,23 @@
 package dev.mainstay.model;
 
 /**
- * The DNS domain of a cluster's node names. It has at least two labels, and is short enough for a
- * full node name to fit into a label value ({@link NodeName#MAX_FULL_LENGTH}).
+ * The DNS domain of a cluster's node names. It is short enough for a full node name to fit into a
+ * label value ({@link NodeName#MAX_FULL_LENGTH}).
  */
 public record Domain(String value) {
   private static final int MAX_LENGTH = NodeName.MAX_FULL_LENGTH - 2;
 
   public Domain {
     if (!isValid(value)) {
-      throw new IllegalArgumentException("not a domain of two or more DNS labels: " + value);
+      throw new IllegalArgumentException("not a DNS domain: " + value);
     }
   }
 
   /** Whether {@code value} can be a cluster's domain. */
   public static boolean isValid(String value) {
     String[] labels = value.split("\\.", -1);
-    if (labels.length < 2 || value.length() > MAX_LENGTH) {
+    // Resolvers answer for *.localhost themselves, and read a number as part of an IP address.
+    if (value.matches("localhost|[0-9]+") || value.length() > MAX_LENGTH) {
       return false;
     }
     for (String label : labels) {

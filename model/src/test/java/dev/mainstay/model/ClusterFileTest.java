@@ -122,7 +122,9 @@ final class ClusterFileTest {
         Arguments.of(
             "kind: Cluster",
             "domain: " + "a".repeat(50) + ".example.com",
-            "cluster.yaml:2:9  domain: \"" + "a".repeat(50) + ".example.com\" is not a domain"),
+            "cluster.yaml:2:9  domain: \""
+                + "a".repeat(50)
+                + ".example.com\" cannot be the DNS domain"),
         Arguments.of(
             "kind: Cluster\nname: demo",
             "domain: " + "a".repeat(49) + ".example.com\nname: demo",

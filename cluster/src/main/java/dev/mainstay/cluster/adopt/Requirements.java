@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.adopt;
 
+import dev.mainstay.model.components.ConfigurationFields;
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
@@ -299,7 +300,7 @@ final class Requirements {
                         Documents.first(host.file("/var/lib/kubelet/instance-config.yaml")))
                     .map(config -> config.path("containerRuntimeEndpoint").asString("")))
             .filter(
-                endpoint -> !endpoint.matches("|(unix://)?(/var)?/run/containerd/containerd.sock"))
+                endpoint -> !ConfigurationFields.isContainerd(endpoint))
             .findFirst()
             .orElse("");
     if (!socket.isEmpty()) {

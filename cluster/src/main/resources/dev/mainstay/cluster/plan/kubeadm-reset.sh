@@ -1,6 +1,6 @@
 # Undoes what kubeadm did on this host. Its etcd member must have been removed before. $1: the stage that it was seen at, -
 # for none; or "aside" where its data was put aside. Another run may have made it a master again meanwhile.
-# Needs: policies/rules restore restore-paths step-lock wipe
+# Needs: policies/rules preparation/state restore restore-paths step-lock wipe
 one_at_a_time
 if [ "$1" = aside ]; then
   [ ! -e /var/lib/etcd/member ] || fail host-changed-during-run "another run has put etcd data on this host; nothing was reset" 75
@@ -14,6 +14,11 @@ keep_aside ''
 for aside in /var/lib/etcd/mainstay-aside-*; do
   [ ! -e "$aside/member" ] || fail host-out-of-space "/var/lib/mainstay has too little free space for the old etcd data that a restore left in $aside"
 done
+# The host is already prepared for its next join, so its `host.files` must survive the reset of the kubelet's directory.
+saved=$preparation/kubelet-files
+for path in $(prepared_files); do
+  [[ $path != /var/lib/kubelet/* ]] || [ ! -f "$path" ] || { mkdir -p "$saved${path%/*}"; cp -p "$path" "$saved$path"; }
+done
 if [ -x /usr/local/bin/kubeadm ]; then
   timeout 120 kubeadm reset -f --skip-phases remove-etcd-member --cri-socket unix:///run/containerd/containerd.sock > /run/mainstay/reset.log 2>&1 || { tail -n 10 /run/mainstay/reset.log >&2; die "kubeadm reset failed"; }
 fi
@@ -23,6 +28,7 @@ remove_hold
 rm -f $restores/state
 rm -f /etc/mainstay/kubeadm/*.yaml /etc/mainstay/kubeadm/discovery.conf /etc/mainstay/ca.crt
 empty_state
+[ ! -d $saved ] || { cp -r --preserve=mode $saved/var/lib/kubelet /var/lib; rm -r $saved; }
 # ours, which comes before another network's, counts at the next join
 ours=/etc/cni/net.d/00-mainstay-flannel.conflist
 [ ! -f $ours ] || mv $ours /etc/mainstay/

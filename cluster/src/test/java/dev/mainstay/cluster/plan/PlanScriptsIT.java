@@ -172,4 +172,14 @@ final class PlanScriptsIT extends ScriptSandbox {
         .as("the node's name had another machine")
         .isEqualTo("same\ncrictl rmp -f 4711\n");
   }
+
+@Test void aResetBeforeAJoinKeepsPreparedFilesOfTheKubelet() throws Exception {
+Result result = sandbox("""
+            mkdir -p /etc/mainstay/preparation /var/lib/kubelet/seccomp
+            touch /var/lib/kubelet/{config.yaml,seccomp/audit.json}
+            echo /var/lib/kubelet/seccomp/audit.json > /etc/mainstay/preparation/files
+            %s - && find /var/lib/kubelet -type f
+            """.formatted(script("plan/kubeadm-reset")));
+assertThat(result.out()).as(result.err()).isEqualTo("/var/lib/kubelet/seccomp/audit.json\n");
+}
 }

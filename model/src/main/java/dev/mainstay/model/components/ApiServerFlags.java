@@ -176,6 +176,7 @@ public final class ApiServerFlags {
                 }
               });
         });
+    yaml.entry(value, NodePortRange.FLAG).ifPresent(range -> NodePortRange.check(yaml, range));
     return new Flags(flags, files);
   }
 

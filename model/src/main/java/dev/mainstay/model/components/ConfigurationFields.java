@@ -116,7 +116,21 @@ public final class ConfigurationFields {
    * would not take, which is not among them.
    */
   public Map<String, Object> read(Value settings) {
+    yaml.entry(settings, "containerRuntimeEndpoint")
+        .filter(entry -> !isUnset(entry) && !isContainerd(YamlFile.firstScalar(entry).orElse("")))
+        .ifPresent(entry ->
+            yaml.error(
+                ClusterFileError.MANAGED_SETTING,
+                entry,
+                "Mainstay supports only the containerd that it installs",
+                "Remove the field. To run pods with another OCI runtime, use"
+                    + " `containerd.runtimes`."));
     return object(settings, "");
+  }
+
+  /** Whether a kubelet with this runtime endpoint, which may be empty, uses containerd's socket. */
+  public static boolean isContainerd(String endpoint) {
+    return endpoint.matches("|(unix://)?(/var)?/run/containerd/containerd\\.sock");
   }
 
   private Map<String, Object> object(Value value, String path) {

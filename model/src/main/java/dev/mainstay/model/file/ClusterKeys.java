@@ -121,7 +121,7 @@ final class ClusterKeys {
           key(
                   "domain",
                   Type.STRING,
-                  "The DNS domain of the node names. The domain must contain at least one dot. Node"
+                  "The DNS domain of the node names. Node"
                       + " `m1` in the domain `demo.internal` has the Kubernetes name"
                       + " `m1.demo.internal`.")
               .defaultRule("`NAME.internal`, where NAME is the name of the cluster.")

@@ -290,7 +290,7 @@ public final class ClusterReader {
       yaml.error(
           ClusterFileError.INVALID_NAME,
           value,
-          "\"" + text.get() + "\" is not a domain of two or more DNS labels",
+          "\"" + text.get() + "\" cannot be the DNS domain of nodes",
           "Use a domain such as demo.internal.");
       return Optional.empty();
     }

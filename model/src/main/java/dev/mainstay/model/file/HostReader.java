@@ -28,7 +28,9 @@ final class HostReader {
           String.join(
               "|",
               "/(proc|sys|dev|run|var/run|etc/mainstay|usr/local/lib/mainstay)(/.*)?",
-              "/var/lib/(mainstay|etcd|containerd|kubelet)(/.*)?",
+              "/var/lib/(mainstay|etcd|containerd)(/.*)?",
+              "/var/lib/kubelet(/((instance-)?config\\.yaml|kubeadm-flags\\.env|\\w+_state))?",
+              "/var/lib/kubelet/(pki|pods|pod-resources|(device-)?plugins\\w*|checkpoints)(/.*)?",
               "/etc/kubernetes(/(pki|manifests)(/.*)?|/[\\w-]+\\.conf)?",
               "/etc/(hosts|crictl\\.yaml|containerd/certs\\.d/.*/hosts\\.toml)",
               "/etc/systemd/system/(containerd|kubelet)\\.service(\\.d/10-kubeadm\\.conf)?",
@@ -115,8 +117,13 @@ final class HostReader {
           ClusterFileError.MANAGED_SETTING,
           value,
           "Mainstay, Kubernetes or the kernel manages this path",
-          "Use the key for that setting instead, such as `kubelet`, `containerd` or"
-              + " `host.sysctls`.");
+          path.startsWith("/proc/sys/")
+              ? "Set the parameter under `host.sysctls` instead."
+              : path.matches("/var/lib/kubelet/.*config\\.yaml")
+                  ? "Set the fields under the top-level key `kubelet` instead."
+                  : path.endsWith("/hosts.toml")
+                      ? "Use `containerd.registries` or `containerd.registryMirrors` instead."
+                      : "Choose another path.");
     }
     Section entries =
         value.node() instanceof MappingNode

@@ -64,15 +64,30 @@ final class NodeFiles {
       }
       Optional<Value> reference = top.get(group).filter(this::namesFile);
       if (reference.isPresent()) {
-        Value nodes =
-            read(reference.get(), group).orElseGet(() -> mapping(reference.get(), List.of()));
-        expanded = expanded.with(group, new Value(nodes.node(), group));
+        expanded = expanded.with(group, new Value(withFile(reference.get(), group).node(), group));
       }
     }
     Optional<Value> excess = NodesReader.members(expanded).skip(FileLimits.MAX_NODES).findFirst();
     excess.ifPresent(node ->
         yaml.error(ClusterFileError.FILE_LIMIT_EXCEEDED, node, FileLimits.TOO_MANY_NODES, ""));
     return expanded;
+  }
+
+  /** The nodes of the file, followed by those that are listed next to {@code from}. */
+  private Value withFile(Value written, String group) {
+    List<NodeTuple> reference = new ArrayList<>();
+    List<NodeTuple> nodes = new ArrayList<>();
+    for (NodeTuple entry : YamlFile.tuples((MappingNode) written.node())) {
+      boolean isOfFile = NodeKeys.FILE.stream().anyMatch(key -> isKey(entry, key.name()));
+      (isOfFile ? reference : nodes).add(entry);
+    }
+    Value read =
+        read(mapping(written, reference), group).orElseGet(() -> mapping(written, List.of()));
+    if (!(read.node() instanceof MappingNode inFile)) {
+      return read;
+    }
+    nodes.addAll(0, YamlFile.tuples(inFile));
+    return mapping(read, nodes);
   }
 
   private boolean namesFile(Value group) {

@@ -218,7 +218,7 @@ final class NodeKeys {
       "\n\n"
           + "To [read the nodes from a file](../tasks/terraform.md), such as the output of"
           + " `terraform output -json`, write `{from: FILE}` or `{from: FILE, output: NAME}`"
-          + " instead.";
+          + " instead. You can list more nodes next to `from`.";
 
   private static final Type NODES =
       Type.mapOf(
@@ -273,7 +273,7 @@ final class NodeKeys {
   private NodeKeys() {}
 
   private static Type orFile(Type nodes) {
-    Type either = Type.either(Type.mapping(FILE), nodes);
+    Type either = Type.either(Type.mapping(FILE).with("additionalProperties", true), nodes);
     return new Type(
         nodes.words() + "; or `{from: FILE}`", either.schema(), either.keys(), either.pathToKeys());
   }

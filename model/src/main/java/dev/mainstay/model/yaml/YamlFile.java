@@ -225,7 +225,7 @@ public final class YamlFile {
   }
 
   /** Its own entries, then those it does not have itself of the mappings merged by {@code <<}. */
-  private static List<NodeTuple> tuples(MappingNode mapping) {
+  public static List<NodeTuple> tuples(MappingNode mapping) {
     List<NodeTuple> tuples = new ArrayList<>();
     collect(mapping, new HashSet<>(), new HashSet<>(), tuples);
     return tuples;
@@ -294,6 +294,7 @@ public final class YamlFile {
     if (value.node() instanceof MappingNode mapping) {
       for (NodeTuple tuple : tuples(mapping)) {
         if (tuple.getKeyNode() instanceof ScalarNode key && !known.contains(key.getValue())) {
+          Optional<String> instead = UnsupportedKeys.advice(value.path(), key.getValue(), known);
           Optional<String> meant =
               equivalent.apply(key.getValue()).or(() -> Spelling.nearest(key.getValue(), known));
           problems.add(
@@ -302,11 +303,13 @@ public final class YamlFile {
                   where(key),
                   said(
                       value.child(key.getValue()),
-                      "unknown key"
-                          + meant
-                              .map(word -> "; did you mean \"" + word + "\"?")
-                              .orElse("; " + all)),
-                  ""));
+                      instead.isPresent()
+                          ? "this key is not supported"
+                          : "unknown key"
+                              + meant
+                                  .map(word -> "; did you mean \"" + word + "\"?")
+                                  .orElse("; " + all)),
+                  instead.orElse("")));
         }
       }
     }

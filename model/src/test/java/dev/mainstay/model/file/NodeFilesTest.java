@@ -202,4 +202,16 @@ final class NodeFilesTest {
     assertThat(problem(read(INLINE.replace("}}", ", kubelet: {providerID: 'example://3'}}}"))))
         .contains("differs from kubelet.providerID");
   }
+
+  @Test
+  void nodesMayBeListedNextToTheFile() throws IOException {
+    String mixed =
+        "masters: {m1: 192.0.2.1}\nworkers: {from: nodes.json, output: workers, metal: 192.0.2.9}";
+    assertThat(read(mixed, TERRAFORM).spec().orElseThrow().workers())
+        .extracting(node -> node.name().value())
+        .containsExactly("w1", "metal");
+    assertThat(problem(read(mixed.replace("metal", "w1"), TERRAFORM)))
+        .contains("cluster.yaml:4:", "w1");
+    assertThat(problem(read(mixed, "{\"workers\": {}}"))).contains("lists no nodes");
+  }
 }
