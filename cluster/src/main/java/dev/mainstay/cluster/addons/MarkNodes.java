@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons;
 
+import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -69,7 +70,7 @@ final class MarkNodes {
     Optional<NodeMarks> former = former(spec, facts, node);
     NodeMarks has =
         former.isPresent() || isReplaced(facts, node)
-            ? ofNewMachine(node)
+            ? ofNewNode(node, facts.stage(node) == Stage.PROVISIONED)
             : known.map(KubeNode::marks).orElse(NodeMarks.NONE);
     NodeMarks wanted = former.map(marks -> withCarried(spec, node, marks)).orElse(node.marks());
     NodeMarks old =
@@ -106,8 +107,14 @@ final class MarkNodes {
     }
   }
 
-  /** It joins with the taints of the file, or with those of its role. */
-  private static NodeMarks ofNewMachine(NodeSpec node) {
+  /**
+   * A machine joins with the taints of the file, or with those of its role. A kubelet that only
+   * registers again may not know the taints of the file.
+   */
+  private static NodeMarks ofNewNode(NodeSpec node, boolean registersAgain) {
+    if (registersAgain && node.marks().taints().isPresent()) {
+      return NodeMarks.NONE;
+    }
     return new NodeMarks(
         Map.of(),
         Map.of(),

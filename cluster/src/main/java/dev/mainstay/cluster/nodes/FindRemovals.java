@@ -216,6 +216,9 @@ public final class FindRemovals {
     }
     NodeSpec node = reachedAsBefore(expected.node());
     Optional<NodeSpec> tenant = ExpectedRemovals.tenant(spec, node);
+    if (tenant.filter(other -> other.name().equals(node.name())).isPresent()) {
+      return expected; // its replacement has the same address
+    }
     if (tenant.isPresent()) {
       return silent(
           expected,

@@ -128,7 +128,7 @@ public final class ClusterHealth {
               || (noController && CloudNodes.blockPods(api) && workload.kind().equals("Deployment"))
               || (workload.name().equals("coredns")
                   && MissingNetwork.awaitsServiceProxy(spec, api));
-      if (!isExcused && !workload.isReadyWithout(silent.size())) {
+      if (isOwn(spec, workload) && !isExcused && !workload.isReadyWithout(silent.size())) {
         lacks.add(
             new Lack(
                 workload.name(),
@@ -139,6 +139,17 @@ public final class ClusterHealth {
     missingAddons(spec, api).forEach(addon -> lacks.add(new Lack(addon, "is missing")));
     return lacks;
   }
+
+/** Whether the workload is part of the cluster itself. Users run their own in kube-system too. */
+private static boolean isOwn(ClusterSpec spec, ClusterApi.Workload workload) {
+NetworkSpec network = spec.network();
+return switch (workload.kind() + "/" + workload.name()) {
+case "Deployment/coredns", "DaemonSet/kube-proxy" -> kubeadmAddons(spec).contains(workload.name());
+case "DaemonSet/kube-flannel-ds" -> network.plugin() == NetworkSpec.Plugin.FLANNEL || !network.manifests().isEmpty();
+case "DaemonSet/cilium", "DaemonSet/cilium-envoy", "Deployment/cilium-operator" -> network.plugin() == NetworkSpec.Plugin.CILIUM;
+default -> !workload.digest().isEmpty();
+};
+}
 
   /** The nodes that take no pods for want of something, as a part of a phrase. */
   private static String pressures(ClusterSpec spec, ClusterApi api) {

@@ -39,7 +39,8 @@ public final class CommonSteps {
             List.of(
                 spec.kubernetesName(node).value(),
                 node.role().word(),
-                node.marks().taints().isPresent() ? "taints-of-file" : "usual-taints"),
+                node.marks().taints().isPresent() ? "taints-of-file" : "usual-taints",
+                String.join(",", node.marks().taints().orElse(List.of()))),
             Stdin.EMPTY,
             REGISTERING)
         .contains("registered");

@@ -2,7 +2,7 @@
 # or a kubectl delete node: kubelet registers itself once only, when it begins. The new Node has another range of
 # addresses for pods, as it has after a restore to a time at which it had another: then its pods are made anew. Ends when the
 # API has what kubelet says of the pods here, not what the backup said.
-# $1: the node's full name. $2: its role. $3: taints-of-file where the cluster file says which taints it has.
+# $1: the node's full name. $2: its role. $3: taints-of-file where the cluster file says which taints it has. $4: those taints, with commas.
 # Needs: clients files pods step-lock
 one_at_a_time
 [ -s /etc/kubernetes/kubelet.conf ] || { echo "no node"; exit 0; }
@@ -50,9 +50,10 @@ restart_flannel() {
 }
 # What kubeadm marks masters with. Where the label is, the taints are as somebody wanted them.
 mark_master() {
+  local marked
   [ "$1" = master ] || return 0
-  [ -z "$(kubectl_here --request-timeout 10s get node "$2" -l node-role.kubernetes.io/control-plane -o name 2> /dev/null)" ] || return 0
-  kubectl_here --request-timeout 10s get node "$2" -o name > /dev/null
+  marked=$(kubectl_here --request-timeout 10s get nodes --field-selector "metadata.name=$2" -l node-role.kubernetes.io/control-plane -o name)
+  [ -z "$marked" ] || return 0
   [ "$3" = taints-of-file ] || kubectl_here taint node "$2" --overwrite node-role.kubernetes.io/control-plane:NoSchedule > /dev/null
   kubectl_here label node "$2" --overwrite node.kubernetes.io/exclude-from-external-load-balancers= node-role.kubernetes.io/control-plane= > /dev/null
 }
@@ -71,6 +72,12 @@ if [ "$range" != absent ] && [ ! -e $begun ] && ! pods_are_elsewhere; then
   exit 0
 fi
 touch $begun
+# kubeadm wrote the taints that the worker joined with. The cluster file may have others by now.
+flags=/var/lib/kubelet/kubeadm-flags.env
+if [ "$2" = worker ] && [ -f $flags ]; then
+  sed "s/ *--register-with-taints=[^ \"]*//; /^KUBELET_KUBEADM_ARGS=/s|\"\$|${4:+ --register-with-taints=$4}\"|" $flags > $flags.mainstay-new
+  replace_file $flags
+fi
 systemctl stop kubelet.service
 for pod in $(crictl pods -q); do
   # those in the host's own network have no other address afterwards, and among them is the control plane

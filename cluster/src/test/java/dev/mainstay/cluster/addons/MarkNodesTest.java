@@ -2,12 +2,15 @@ package dev.mainstay.cluster.addons;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.NodeMarks;
@@ -15,11 +18,13 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SshSpec;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class MarkNodesTest {
   private static final String TAINT = "node-role.kubernetes.io/control-plane:NoSchedule";
@@ -180,5 +185,29 @@ final class MarkNodesTest {
     assertThat(changesWhereReplaced(NodeMarks.NONE, marks(Map.of())))
         .as("one that registered itself and was not marked yet")
         .isEmpty();
+  }
+
+  @Test
+  void aDeletedNodeGetsATaintThatWasAddedAfterItJoined(@TempDir Path directory) {
+    ClusterSpec file =
+        ClusterFile.decode(
+                "{name: demo, kubernetes: 1.36.3, masters: {m1: {address: 10.77.0.11, taints:"
+                    + " ['a=b:NoSchedule']}}}",
+                directory.resolve("cluster.yaml"),
+                directory)
+            .spec()
+            .orElseThrow();
+    Bundle artifacts = Fixture.bundle(directory);
+    FakeHost host = FakeHost.of(file, "m1").at(Stage.PROVISIONED, file, artifacts);
+    ClusterApi api =
+        Fixture.withNodes(Fixture.api(file, artifacts), List.of())
+            .with(Map.of("m1.demo.internal", host.node.marks()));
+    assertThat(
+            MarkNodes.changes(
+                file,
+                Fixture.facts(List.of(host.facts()), Optional.of(api)),
+                host.node,
+                Optional.of(file)))
+        .containsExactly("taint", "m1.demo.internal", "a=b:NoSchedule", "--");
   }
 }

@@ -173,13 +173,37 @@ final class PlanScriptsIT extends ScriptSandbox {
         .isEqualTo("same\ncrictl rmp -f 4711\n");
   }
 
-@Test void aResetBeforeAJoinKeepsPreparedFilesOfTheKubelet() throws Exception {
-Result result = sandbox("""
+  @Test
+  void aResetBeforeAJoinKeepsPreparedFilesOfTheKubelet() throws Exception {
+    Result result =
+        sandbox(
+            """
             mkdir -p /etc/mainstay/preparation /var/lib/kubelet/seccomp
             touch /var/lib/kubelet/{config.yaml,seccomp/audit.json}
             echo /var/lib/kubelet/seccomp/audit.json > /etc/mainstay/preparation/files
             %s - && find /var/lib/kubelet -type f
-            """.formatted(script("plan/kubeadm-reset")));
-assertThat(result.out()).as(result.err()).isEqualTo("/var/lib/kubelet/seccomp/audit.json\n");
-}
+            """
+                .formatted(script("plan/kubeadm-reset")));
+    assertThat(result.out()).as(result.err()).isEqualTo("/var/lib/kubelet/seccomp/audit.json\n");
+  }
+
+  @Test
+  void aWorkerRegistersAgainWithTheCurrentTaintsOfTheFile() throws Exception {
+    Result result =
+        sandbox(
+            """
+            mkdir -p /var/lib/kubelet /run/mainstay
+            cp /usr/local/bin/{fake,crictl}
+            echo x > /etc/kubernetes/kubelet.conf
+            echo 'KUBELET_KUBEADM_ARGS="--v=1 --register-with-taints=old:NoSchedule --a=b"' > /var/lib/kubelet/kubeadm-flags.env
+            for taints in a.test/b=c:NoExecute ''; do
+              touch /run/mainstay/registering
+              %s w1 worker taints-of-file "$taints" > /dev/null && cut -d'"' -f2 /var/lib/kubelet/kubeadm-flags.env
+            done
+            """
+                .formatted(script("plan/register")));
+    assertThat(result.out().lines())
+        .as(result.err())
+        .containsExactly("--v=1 --a=b --register-with-taints=a.test/b=c:NoExecute", "--v=1 --a=b");
+  }
 }

@@ -392,4 +392,13 @@ final class AssessStatusTest {
                 "the cluster does not exist yet",
                 "Run `mainstay apply` to create it."));
   }
+
+@Test void onlyTheClustersOwnWorkloadsCount() {
+ClusterApi well = Fixture.api(SPEC, Fixture.bundle(folder));
+List<ClusterApi.Workload> workloads = new ArrayList<>(well.workloads());
+workloads.add(new ClusterApi.Workload("Deployment", "extra", 1, 0));
+workloads.add(new ClusterApi.Workload("DaemonSet", "exporter", 2, 0));
+workloads.add(new ClusterApi.Workload("DaemonSet", "ours", 2, 0, "digest"));
+assertThat(status(new ClusterApi(well.nodes(), workloads, well.members(), well.endpoints(), well.description(), well.dns())).problems()).extracting(Problem::where).containsExactly("ours");
+}
 }
