@@ -38,12 +38,13 @@ final class AdoptE2E {
     PLAIN.create(
         Map.of(
             "CLUSTER",
-            "apiServer: {certSANs: [k8s.example.com], extraArgs: [{name: event-ttl, value: 2h}]}",
+            "apiServer: {certSANs: [k8s.example.com], extraArgs: [{name: event-ttl, value: 2h}]}\n" + "scheduler: {extraEnvs: [{name: GOGC, value: '77'}], extraVolumes: [{name: release, hostPath: /etc/debian_version, mountPath: /release}]}",
             "KUBELET",
             "maxPods: 77"),
         "m1",
         "w1");
     CLUSTER.kubectl("label node w1 team=blue");
+CLUSTER.on("m1", "mkdir -p /root/.kube; cp /etc/kubernetes/admin.conf /root/.kube/config");
   }
 
   @AfterAll
@@ -116,6 +117,7 @@ final class AdoptE2E {
         .contains("masters/amend/m1")
         .doesNotContain("masters/join");
     PLAIN.isUndisturbed();
+CLUSTER.on("m1", "cmp /etc/kubernetes/admin.conf /root/.kube/config");
     assertThat(
             CLUSTER.on(
                 "m1", "crictl inspecti $(ctr -n k8s.io images ls -q | grep kube-apiserver:)"))
@@ -131,9 +133,21 @@ final class AdoptE2E {
         .contains("before.db", PLAIN.address("m1") + ":6443");
   }
 
+@Test @Order(3) void restoresTheSnapshotFromBeforeTheAdoption() {
+String name = CLUSTER.on("m1", "cd /var/lib/mainstay/backup; ls etcd-before-adoption-*/before.db | head -n 1").strip();
+CLUSTER.kubectl("create configmap later");
+CLUSTER.succeeds("etcd", "restore", name, "--yes");
+CLUSTER.applyTwice();
+assertThat(CLUSTER.kubectl("get configmaps")).doesNotContain("later");
+for (String map : List.of("kube-proxy", "kubeadm-config")) {
+assertThat(CLUSTER.kubectl("-n kube-system get configmap -o yaml " + map)).contains("api.adopted.internal:7443");
+}
+}
+
   private static void hasTheOwnersSettings() {
     for (String master : SharedCluster.MASTERS) {
       assertThat(CLUSTER.on(master, "pgrep -ax kube-apiserver")).contains("--event-ttl=2h");
+CLUSTER.on(master, "cd /proc/$(pgrep -x kube-scheduler) && grep -qz ^GOGC=77 environ && test -f root/release");
       assertThat(
               CLUSTER.on(
                   master,
@@ -147,7 +161,7 @@ final class AdoptE2E {
 
   @Test
   @Tag("long")
-  @Order(3)
+  @Order(4)
   void movesToNewAddresses() {
     PLAIN.moveAllHosts();
     CLUSTER.applyTwice();
@@ -158,7 +172,7 @@ final class AdoptE2E {
 
   @Test
   @Tag("long")
-  @Order(4)
+  @Order(5)
   void renewsCertificatesAndRestoresABackup(@TempDir Path directory) {
     String served =
         "openssl s_client -connect 127.0.0.1:6443 < /dev/null | openssl x509 -noout -serial";
@@ -171,7 +185,7 @@ final class AdoptE2E {
 
   @Test
   @Tag("long")
-  @Order(5)
+  @Order(6)
   void upgrades() throws IOException {
     PLAIN.upgradesAllFourNodes();
     hasTheOwnersSettings();
@@ -179,7 +193,7 @@ final class AdoptE2E {
 
   @Test
   @Tag("long")
-  @Order(6)
+  @Order(7)
   void replacesItsLostFirstMaster() throws IOException {
     String before = PLAIN.address("m1");
     CLUSTER.anotherMachine("m1");
@@ -190,7 +204,7 @@ final class AdoptE2E {
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   void keepsRunningAfterItIsReleased() throws IOException {
     String processes = "pgrep -x 'kubelet|containerd|etcd|kube-apiserver'";
     String before = CLUSTER.on("m1", processes);
@@ -230,7 +244,7 @@ final class AdoptE2E {
 
   @Test
   @Tag("long")
-  @Order(8)
+  @Order(9)
   void isAdoptedAgainWithItsEarlierFile() throws IOException {
     // The certificates still contain the addresses from before the move.
     String refusal = CLUSTER.mainstay("apply", "--yes").err();

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param etcd flags of etcd, without the leading dashes
  * @param controllers flags without the leading dashes, for each controller that has any
  * @param apiServerVolumes the additional volumes of kube-apiserver, in file order
+ * @param staticPods the additions to the static pods, by component
  */
 public record ComponentSettings(
     Map<String, Object> kubelet,
@@ -31,7 +32,8 @@ public record ComponentSettings(
     ContainerdSettings containerd,
     Map<String, String> etcd,
     Map<Controller, Map<String, String>> controllers,
-    List<HostVolume> apiServerVolumes) {
+    List<HostVolume> apiServerVolumes,
+    Map<String, PodSettings> staticPods) {
   public static final ComponentSettings NONE =
       new ComponentSettings(Map.of(), Map.of(), ContainerdSettings.NONE);
 
@@ -41,12 +43,35 @@ public record ComponentSettings(
     apiServerFiles = Map.copyOf(apiServerFiles);
     kubeProxy = Map.copyOf(kubeProxy);
     etcd = Map.copyOf(etcd);
+    staticPods = Overrides.sorted(staticPods);
     apiServerVolumes = List.copyOf(apiServerVolumes);
     controllers =
         controllers.entrySet().stream()
             .filter(its -> !its.getValue().isEmpty())
             .collect(
                 Collectors.toUnmodifiableMap(Map.Entry::getKey, its -> Map.copyOf(its.getValue())));
+  }
+
+  /** Settings without additions to the static pods. */
+  public ComponentSettings(
+      Map<String, Object> kubelet,
+      Map<String, String> apiServer,
+      Map<String, String> apiServerFiles,
+      Map<String, Object> kubeProxy,
+      ContainerdSettings containerd,
+      Map<String, String> etcd,
+      Map<Controller, Map<String, String>> controllers,
+      List<HostVolume> apiServerVolumes) {
+    this(
+        kubelet,
+        apiServer,
+        apiServerFiles,
+        kubeProxy,
+        containerd,
+        etcd,
+        controllers,
+        apiServerVolumes,
+        Map.of());
   }
 
   /** Settings without additional volumes. */
@@ -93,7 +118,8 @@ public record ComponentSettings(
         containerd,
         Overrides.merge(defaults.etcd, etcd),
         flags,
-        apiServerVolumes);
+        apiServerVolumes,
+        staticPods);
   }
 
   /** The flags of {@code controller}; empty where it has none. */

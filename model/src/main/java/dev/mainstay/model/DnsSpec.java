@@ -14,11 +14,13 @@ import java.util.TreeMap;
  *     for {@link #ROOT}.
  * @param replicas empty if Mainstay does not manage the number of pods
  * @param resources the values that replace kubeadm's
+ * @param managed false if the owner runs the cluster's DNS server
  */
 public record DnsSpec(
     Map<String, List<Nameserver>> forward,
     OptionalInt replicas,
-    Map<Resource, Quantity> resources) {
+    Map<Resource, Quantity> resources,
+    boolean managed) {
   /** The zone of all names that no other zone contains. */
   public static final String ROOT = ".";
 
@@ -29,6 +31,14 @@ public record DnsSpec(
     forward.forEach((zone, servers) -> zones.put(zone, List.copyOf(servers)));
     forward = Collections.unmodifiableMap(zones);
     resources = Collections.unmodifiableMap(new TreeMap<>(resources));
+  }
+
+  /** Settings for kubeadm's CoreDNS. */
+  public DnsSpec(
+      Map<String, List<Nameserver>> forward,
+      OptionalInt replicas,
+      Map<Resource, Quantity> resources) {
+    this(forward, replicas, resources, true);
   }
 
   /** The value that the CoreDNS container gets: that of the cluster file, or else kubeadm's. */

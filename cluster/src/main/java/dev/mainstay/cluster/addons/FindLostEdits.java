@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.addons;
 
+import java.util.Base64;
+import dev.mainstay.cluster.remote.KeyedLines;
+import tools.jackson.databind.json.JsonMapper;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
@@ -71,6 +74,7 @@ public final class FindLostEdits {
                   + failed.getMessage(),
               Message.of("Run %s to check again.", mainstay("plan"))));
     }
+    refuseForeignDns(output);
     List<Problem> problems = new ArrayList<>();
     AddonEdits.find(output, spec.settings().kubeProxy())
         .forEach((object, edits) ->
@@ -85,4 +89,15 @@ public final class FindLostEdits {
                         : "kubeadm regenerates this object, so repeat your edits after the run.")));
     return problems;
   }
+
+/** kubeadm's CoreDNS always has the Service kube-dns, which is the only Service in the output. */
+private static void refuseForeignDns(String output) {
+List<String> kinds = KeyedLines.parse(output).getOrDefault("live", List.of()).stream()
+.flatMap(live -> JsonMapper.shared().readTree(Base64.getDecoder().decode(live)).path("items").valueStream())
+.map(object -> object.path("kind").asString("")).toList();
+if (kinds.contains("Deployment") && !kinds.contains("Service")) {
+throw new Failure.Refused(AddonError.COREDNS_NOT_MANAGED, "this plan would overwrite the Deployment coredns, which is not kubeadm's: the Service kube-dns does not exist",
+"Nothing was changed. To keep your DNS server, set `dns: {managed: false}` in the cluster file.");
+}
+}
 }

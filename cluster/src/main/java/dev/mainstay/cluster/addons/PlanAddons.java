@@ -127,7 +127,7 @@ public final class PlanAddons {
   public Optional<String> uploadSettings(
       Set<String> after, boolean upgrades, boolean apiComesBack) {
     Optional<ClusterSpec> recorded = facts.api().flatMap(ClusterApi::recorded);
-    if (recorded.isEmpty() && !apiComesBack) {
+    if (recorded.isEmpty() && !apiComesBack && hasSettingsStored()) {
       return Optional.empty();
     }
     boolean isOlder =
@@ -145,9 +145,9 @@ public final class PlanAddons {
                 "",
                 isOlder ? StepReason.VERSION_DIFFERS : StepReason.SETTINGS_DIFFER,
                 isOlder
-                    ? "update %sCoreDNS and the node join settings to %s (currently %s)"
+                    ? "update %s%sthe node join settings to %s (currently %s)"
                         .formatted(
-                            spec.network().hasKubeProxy() ? "kube-proxy, " : "",
+                            spec.network().hasKubeProxy() ? "kube-proxy, " : "", spec.network().dns().managed() ? "CoreDNS and " : "",
                             spec.kubernetes(),
                             recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
                     : missing.isEmpty()
@@ -201,7 +201,8 @@ public final class PlanAddons {
         && before.settings().etcd().equals(spec.settings().etcd())
         // a flag can outlast the setting that implied it, and only an upload records that
         && before.security().equals(spec.security())
-        && before.certSANs().equals(spec.certSANs());
+        && before.network().dns().managed() == spec.network().dns().managed()
+&& before.certSANs().equals(spec.certSANs());
   }
 
   /** Adds the steps that are needed. */

@@ -51,7 +51,7 @@ public final class PlanDns {
    * Enables or disables forwarding to the hosts' nameservers, depending on whether they have any.
    */
   Optional<String> forwardToHosts(Surroundings around) {
-    if (around.apiComesBack()) {
+    if (!spec.network().dns().managed() || around.apiComesBack()) {
       return Optional.empty();
     }
     Optional<String> corefile = facts.api().map(api -> api.dns().corefile());
@@ -92,7 +92,7 @@ public final class PlanDns {
   Optional<String> configure(
       Surroundings around, Optional<String> forwarding, Optional<String> network) {
     DnsChange change = DnsChange.of(spec.network().dns(), facts.api());
-    if (around.apiComesBack() || change.isEmpty()) {
+    if (!spec.network().dns().managed() || around.apiComesBack() || change.isEmpty()) {
       return Optional.empty();
     }
     Set<String> after = new HashSet<>(around.founded());
@@ -120,7 +120,7 @@ public final class PlanDns {
    */
   Optional<String> spread(
       Surroundings around, Optional<String> network, Optional<String> settings) {
-    if (awaitsAddons() || hasOnePod()) {
+    if (awaitsAddons() || staysInPlace()) {
       return Optional.empty();
     }
     return spreadsDnsAfter(around, network, settings.isPresent())
@@ -139,7 +139,7 @@ public final class PlanDns {
         && MissingNetwork.mayComeWithAddons(spec)
         && CloudNodes.problem(spec, facts).isEmpty()
         && spec.nodes().size() > 1
-        && !hasOnePod()
+        && !staysInPlace()
         && !draft.ids().isEmpty()) {
       draft.add(
           AFTER_NETWORK,
@@ -159,8 +159,8 @@ public final class PlanDns {
     return MissingNetwork.isAbsent(spec, facts) || CloudNodes.blockPods(spec, facts);
   }
 
-  private boolean hasOnePod() {
-    return spec.network().dns().replicas().equals(OptionalInt.of(1));
+  private boolean staysInPlace() {
+    return !spec.network().dns().managed() || spec.network().dns().replicas().equals(OptionalInt.of(1));
   }
 
   private String add(

@@ -197,6 +197,9 @@ public final class AdoptionGuard {
             fixedValues(file, file.settings().apiServerFiles()),
             fixedValues(actual, apiServerFiles))
         .forEach(keys::add);
+    if (file.network().dns().managed() && !actual.network().dns().managed()) {
+      keys.add("dns.managed");
+    }
     List<String> missing = new ArrayList<>(actual.certSANs());
     missing.removeAll(file.certSANs());
     if (!missing.isEmpty()) {
@@ -235,6 +238,7 @@ public final class AdoptionGuard {
     values.put("cloudProvider", spec.cloudProvider());
     values.put("profile or secrets", spec.security());
     values.put("apiServerVolumes", Set.copyOf(settings.apiServerVolumes()));
+    settings.staticPods().forEach((pod, additions) -> values.put("staticPods." + pod, additions));
     settings.kubeProxy().forEach((field, value) -> values.put("kubeProxy." + field, value));
     // kubeadm leaves this default out, but a released cluster may specify it.
     values.remove("kubeProxy.mode", KubeadmConfig.KUBE_PROXY_MODE);

@@ -54,7 +54,9 @@ public record AdoptionReport(List<String> changes, List<String> restarts, List<P
       restarts.add("kube-proxy; Services keep working");
     }
     restarts.add("the control plane, on one master at a time");
-    restarts.add("one CoreDNS pod, if all of them run on the same node");
+    if (spec.network().dns().managed()) {
+      restarts.add("one CoreDNS pod, if all of them run on the same node");
+    }
     addNotes(spec, cluster, findings);
     return new AdoptionReport(changes, restarts, findings.require());
   }
@@ -98,17 +100,7 @@ public record AdoptionReport(List<String> changes, List<String> restarts, List<P
               + " its other clients elsewhere.");
     }
     String name = spec.domain().endpointName();
-    if (cluster.hosts().stream()
-        .map(host -> host.text("endpoint"))
-        .anyMatch(
-            url -> (url + ":").contains("//" + name + ":") && !url.endsWith(spec.endpoint()))) {
-      findings.refuse(
-          "cluster",
-          "the current endpoint has the name %s, which Mainstay must resolve to each node's local proxy"
-              .formatted(name),
-          "First point the kubeconfigs in /etc/kubernetes, kube-proxy and the pod network to"
-              + " another name or address that the API server certificates contain.");
-    } else if (spec.nodeNames() == NodeNaming.FULL) {
+    if (spec.nodeNames() == NodeNaming.FULL) {
       findings.note(
           "cluster",
           name + " will resolve to 127.0.0.1 on the nodes",

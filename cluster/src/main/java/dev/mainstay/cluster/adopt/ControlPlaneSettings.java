@@ -27,9 +27,13 @@ import tools.jackson.databind.node.ObjectNode;
  * @param flags by component, as the cluster file has them
  * @param files the content of the API server's configuration files, by flag
  * @param volumes the other volumes of the API server
+ * @param pods the value of {@code staticPods}
  */
 record ControlPlaneSettings(
-    Map<String, Map<String, String>> flags, Map<String, String> files, List<HostVolume> volumes) {
+    Map<String, Map<String, String>> flags,
+    Map<String, String> files,
+    List<HostVolume> volumes,
+    Map<String, Object> pods) {
   private static final String AUDIT_LOG = "audit-log-path";
   static final String IPV6_PROBES = "http://[::1]:2381";
 
@@ -46,13 +50,22 @@ record ControlPlaneSettings(
           "listen-peer-urls");
 
   private static final Set<String> DESCRIBED =
-      Set.of("containers", "volumes", "command", "args", "image", "volumeMounts");
+      Set.of(
+          "containers", "volumes", "command", "args", "image", "volumeMounts", "env", "resources");
 
   static ControlPlaneSettings of(KubeadmHost master, Findings findings) {
     Map<String, Map<String, String>> flags = new TreeMap<>();
+    Map<String, Object> pods = new TreeMap<>();
     for (String component : PodManifest.COMPONENTS) {
-      flags.put(component, customFlags(master, component, findings));
-      checkFields(master, component, findings);
+      if (master.isComparable(component)) {
+        flags.put(component, customFlags(master, component, findings));
+        checkFields(master, component, findings);
+        pods.put(component, additions(master, component, findings));
+      }
+    }
+    pods.values().removeIf(Map.of()::equals);
+    if (!master.isComparable(PodManifest.API_SERVER)) {
+      return new ControlPlaneSettings(flags, Map.of(), List.of(), pods);
     }
     PodManifest apiServer = master.manifest(PodManifest.API_SERVER);
     Map<String, String> custom = Objects.requireNonNull(flags.get(PodManifest.API_SERVER));
@@ -82,10 +95,9 @@ record ControlPlaneSettings(
         String.join("\n", custom.values()) + "\n" + String.join("\n", files.values());
     // Mainstay mounts its copies and the audit log itself
     List<HostVolume> volumes = customVolumes(master, PodManifest.API_SERVER);
+    volumes.removeIf(volume -> !fitsApiServerVolumes(volume));
     volumes.removeIf(volume ->
-        !volume.hostPath().isEmpty()
-            && replaced.stream().anyMatch(volume::contains)
-            && !references.contains(volume.mountPath()));
+        replaced.stream().anyMatch(volume::contains) && !references.contains(volume.mountPath()));
     if (!log.isEmpty()) {
       custom.put(
           AUDIT_LOG,
@@ -94,7 +106,34 @@ record ControlPlaneSettings(
               : apiServer.onHost(log).orElse(log));
     }
     noteFilesOnMasters(references + " " + flags.values(), findings);
-    return new ControlPlaneSettings(flags, files, volumes);
+    return new ControlPlaneSettings(flags, files, volumes, pods);
+  }
+
+  private static Map<String, Object> additions(
+      KubeadmHost master, String component, Findings findings) {
+    List<HostVolume> volumes = customVolumes(master, component);
+    volumes.removeIf(
+        volume -> component.equals(PodManifest.API_SERVER) && fitsApiServerVolumes(volume));
+    volumes.stream()
+        .filter(volume -> !volume.hostPath().isEmpty())
+        .forEach(volume ->
+            findings.note(
+                "masters",
+                "%s mounts %s, which Mainstay does not copy"
+                    .formatted(component, volume.hostPath()),
+                "Create it on each new master before it joins, for example with `host.files`."));
+    Map<String, Object> additions = PodAdditions.of(master, component, volumes);
+    if (additions.containsKey("env")) {
+      findings.note(
+          "masters",
+          "the cluster file contains environment variables of the control plane",
+          "Check `staticPods` for passwords before you share the file.");
+    }
+    return additions;
+  }
+
+  private static boolean fitsApiServerVolumes(HostVolume volume) {
+    return !volume.hostPath().isEmpty() && !ApiServerFlags.isMountPoint(volume.mountPath());
   }
 
   private static Map<String, String> customFlags(
@@ -108,6 +147,11 @@ record ControlPlaneSettings(
           "Specify each flag once, as --NAME=VALUE.");
     }
     Map<String, String> defaults = master.defaultManifest(component).flags();
+    if (!master.hasEtcd()) {
+      // These flags are part of the obstacle that Requirements reports.
+      Stream.of(flags, defaults)
+          .forEach(all -> all.keySet().removeIf(flag -> flag.matches("etcd-(servers|.*file)")));
+    }
     if (flags.containsKey("authorization-config")) {
       defaults.remove("authorization-mode");
     }
@@ -153,9 +197,6 @@ record ControlPlaneSettings(
     if (actual.pod().at("/spec/containers").size() > 1) {
       fields.add("containers");
     }
-    customVolumes(master, component).stream()
-        .filter(volume -> !component.equals(PodManifest.API_SERVER) || volume.hostPath().isEmpty())
-        .forEach(volume -> fields.add("the volume at " + volume.mountPath()));
     if (!fields.isEmpty()) {
       findings.refuse(
           master.name(),
@@ -166,7 +207,7 @@ record ControlPlaneSettings(
     }
   }
 
-  /** The container without what follows from its flags, or from an earlier time with Mainstay. */
+  /** The container without what follows from its flags. */
   private static JsonNode comparable(JsonNode container) {
     JsonNode copy = container.deepCopy();
     copy.findValues("httpGet")
@@ -175,13 +216,6 @@ record ControlPlaneSettings(
             request.remove("host");
           }
         });
-    if (copy instanceof ObjectNode fields
-        && fields
-            .path("env")
-            .valueStream()
-            .allMatch(variable -> variable.path("name").asString("").equals("NODE_NAME"))) {
-      fields.remove("env");
-    }
     return copy;
   }
 
@@ -210,6 +244,8 @@ record ControlPlaneSettings(
           .forEach(flag -> names.add(component + " --" + flag));
     }
     differingKeys(files, other.files).forEach(flag -> names.add("the file of --" + flag));
+    differingKeys(pods, other.pods)
+        .forEach(pod -> names.add("the environment, resources or volumes of " + pod));
     if (!Set.copyOf(volumes).equals(Set.copyOf(other.volumes))) {
       names.add("the volumes of kube-apiserver");
     }

@@ -12,6 +12,7 @@ import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeNaming;
@@ -51,10 +52,9 @@ final class DescribeCluster {
   private final List<Map<String, List<String>>> mirrors = new ArrayList<>();
   private final Map<NodeName, List<HostFile>> dropIns = new HashMap<>();
 
-  /** Throws {@link Failure.Refused} if the cluster does not meet the {@link Requirements}. */
+  /** Adds every obstacle to {@code findings}, so that the owner gets them in one report. */
   DescribeCluster(KubeadmCluster cluster, Findings findings) {
     new Requirements(cluster, findings).check();
-    findings.require();
     this.cluster = cluster;
     this.master = cluster.master();
     this.findings = findings;
@@ -62,7 +62,9 @@ final class DescribeCluster {
     for (KubeadmHost other : cluster.masters()) {
       Set<String> differences =
           ControlPlaneSettings.of(other, findings).differencesFrom(controlPlane);
-      if (!differences.isEmpty()) {
+      if (!differences.isEmpty()
+          && master.isComparable(PodManifest.API_SERVER)
+          && other.isComparable(PodManifest.API_SERVER)) {
         findings.refuse(
             other.name(),
             "has other settings than %s: %s"
@@ -115,6 +117,7 @@ final class DescribeCluster {
 
   /** The cluster file. {@code ssh} is the value of that key. */
   String text(ClusterName name, String domain, Map<String, Object> ssh) {
+    new Requirements(cluster, findings).checkEndpoint("api." + domain);
     Map<String, Object> file = new LinkedHashMap<>();
     file.put("apiVersion", ClusterFile.API_VERSION);
     file.put("kind", "Cluster");
@@ -123,7 +126,13 @@ final class DescribeCluster {
     file.put(
         "nodeNames", (master.name().contains(".") ? NodeNaming.FULL : NodeNaming.SHORT).word());
     file.put("adopt", "sha256:" + master.text("ca"));
-    file.put("kubernetes", cluster.version().replaceFirst("^v", ""));
+    // An unsupported version is already an obstacle.
+    file.put(
+        "kubernetes",
+        KubernetesVersion.parse(cluster.version())
+            .filter(KubernetesVersion::isSupported)
+            .orElse(KubernetesVersion.DEFAULT)
+            .toString());
     file.put("ssh", ssh);
     addNodes(file);
     file.put("network", network());
@@ -145,6 +154,14 @@ final class DescribeCluster {
       file.put(controller.key(), controlPlane.flagsOf(controller.component()));
     }
     file.put("etcd", withoutEmpty(Map.of("flags", controlPlane.flagsOf(PodManifest.ETCD))));
+    file.put("staticPods", controlPlane.pods());
+    if (master.hasOwnDns()) {
+      file.put("dns", Map.of("managed", false));
+      findings.note(
+          "cluster",
+          "does not use kubeadm's CoreDNS, so Mainstay leaves its DNS server alone",
+          "Keep configuring and upgrading the DNS server yourself.");
+    }
     file.put("kubeProxy", kubeProxy());
     file.put("certificates", certificates(domain));
     long inCloud = cluster.hosts().stream().filter(UnitFiles::usesCloudProvider).count();
@@ -254,7 +271,9 @@ final class DescribeCluster {
     // Mainstay derives these from each host
     fields
         .keySet()
-        .removeAll(Set.of("containerRuntimeEndpoint", "failCgroupV1", NodeSpec.PROVIDER_ID));
+        .removeAll(
+            Set.of(
+                "cgroupDriver", "containerRuntimeEndpoint", "failCgroupV1", NodeSpec.PROVIDER_ID));
     fields.remove("resolvConf", "/etc/resolv.conf");
     fields.remove("resolvConf", "/run/systemd/resolve/resolv.conf");
     return fields;
@@ -269,6 +288,7 @@ final class DescribeCluster {
         "services",
         ranges(master.manifest(PodManifest.API_SERVER).flag("service-cluster-ip-range")));
     network.put("dnsDomain", dnsDomain());
+    network.remove("pods", "");
     return network;
   }
 

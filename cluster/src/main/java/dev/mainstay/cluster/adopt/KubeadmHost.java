@@ -116,6 +116,26 @@ record KubeadmHost(
     return files.containsKey(StaticPod.path(PodManifest.API_SERVER));
   }
 
+  boolean hasEtcd() {
+    return files.containsKey(StaticPod.path(PodManifest.ETCD));
+  }
+
+  /** Whether both the manifest of {@code component} and kubeadm's default for it are known. */
+  boolean isComparable(String component) {
+    return !manifest(component).pod().isMissingNode()
+        && !defaultManifest(component).pod().isMissingNode();
+  }
+
+  /** Whether the cluster is known to have another DNS server than kubeadm's CoreDNS. */
+  boolean hasOwnDns() {
+    JsonNode deployment = object("Deployment", "coredns");
+    return servesApi()
+        && (deployment.isMissingNode()
+            || deployment.at("/metadata/labels").has("app.kubernetes.io/managed-by")
+            || object("Service", "kube-dns").isMissingNode()
+            || clusterConfiguration().at("/dns/disabled").asBoolean(false));
+  }
+
   PodManifest manifest(String component) {
     return new PodManifest(Documents.first(file(StaticPod.path(component))));
   }

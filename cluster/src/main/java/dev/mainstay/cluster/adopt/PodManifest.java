@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.adopt;
 
-import dev.mainstay.model.Controller;
 import dev.mainstay.model.HostVolume;
+import dev.mainstay.model.PodSettings;
 import dev.mainstay.model.components.ApiServerFlags;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,8 +18,7 @@ import tools.jackson.databind.JsonNode;
 record PodManifest(JsonNode pod) {
   static final String API_SERVER = "kube-apiserver";
   static final String ETCD = "etcd";
-  static final List<String> COMPONENTS =
-      List.of(ETCD, API_SERVER, Controller.MANAGER.component(), Controller.SCHEDULER.component());
+  static final List<String> COMPONENTS = PodSettings.COMPONENTS;
 
   JsonNode container() {
     return pod.at("/spec/containers/0");

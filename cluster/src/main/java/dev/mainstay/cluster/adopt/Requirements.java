@@ -1,14 +1,15 @@
 package dev.mainstay.cluster.adopt;
 
-import dev.mainstay.model.components.ConfigurationFields;
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.components.ConfigurationFields;
 import dev.mainstay.model.components.EtcdMetricsUrls;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +49,26 @@ final class Requirements {
           "Upgrade an older cluster with kubeadm first: "
               + DOCS
               + "kubeadm/kubeadm-upgrade/. For a newer cluster, upgrade Mainstay.");
-      return;
     }
     checkCluster(cluster.master());
     cluster.masters().forEach(this::checkMaster);
     cluster.hosts().forEach(this::checkNode);
+  }
+
+  /** Checks that the future name of the endpoint is not in use. */
+  void checkEndpoint(String name) {
+    if (cluster.hosts().stream()
+        .map(host -> host.text("endpoint"))
+        .anyMatch(url ->
+            (url + ":").contains("//" + name + ":")
+                && !url.endsWith(name + ":" + ClusterSpec.ENDPOINT_PORT))) {
+      findings.refuse(
+          "cluster",
+          "the current endpoint has the name %s, which Mainstay must resolve to each node's local proxy"
+              .formatted(name),
+          "First point the kubeconfigs in /etc/kubernetes, kube-proxy and the pod network to"
+              + " another name or address that the API server certificates contain.");
+    }
   }
 
   private void checkCluster(KubeadmHost master) {
@@ -80,27 +96,23 @@ final class Requirements {
           "uses kubeadm feature gates, which a cluster file cannot express: " + gates,
           "Remove featureGates from the ConfigMap kube-system/kubeadm-config.");
     }
-    if (master.servesApi() && master.object("Deployment", "coredns").isMissingNode()) {
-      findings.refuse(
-          "cluster",
-          "does not use kubeadm's CoreDNS",
-          "Replace the cluster's DNS server by running `kubeadm init phase addon coredns`.");
-    }
   }
 
   private void checkMaster(KubeadmHost master) {
     String name = master.name();
     PodManifest apiServer = master.manifest(PodManifest.API_SERVER);
-    if (!master.files().containsKey(StaticPod.path(PodManifest.ETCD))) {
+    if (!master.hasEtcd()) {
       findings.refuse(
           name,
           "uses an external etcd (%s), but Mainstay runs etcd on the masters"
               .formatted(apiServer.flag("etcd-servers")),
           "Move the etcd members to the masters first (kubeadm's stacked topology), or create a new"
               + " cluster and move the workloads there.");
-      return;
     }
     for (KubeadmCertificate.Authority ca : KubeadmCertificate.Authority.values()) {
+      if (!master.hasEtcd() && ca.key().contains("/etcd/")) {
+        continue;
+      }
       if (!master.certificates().authorityKeys().contains(ca.key())) {
         findings.refuse(
             name,
@@ -137,6 +149,17 @@ final class Requirements {
           "kubeadm cannot generate its default configuration: " + master.text("kubeadm-error"),
           "");
     } else {
+      PodManifest.COMPONENTS.stream()
+          .filter(component ->
+              !master.isComparable(component)
+                  && (master.hasEtcd() || !component.equals(PodManifest.ETCD)))
+          .forEach(component ->
+              findings.refuse(
+                  name,
+                  StaticPod.path(component) + " cannot be compared with kubeadm's default",
+                  "Check that the file exists and is a valid manifest."));
+    }
+    if (master.hasEtcd()) {
       checkEtcd(master);
     }
     ClusterApi.KubeNode node = nodes.get(name);
@@ -182,7 +205,7 @@ final class Requirements {
             : "set the flag to http://0.0.0.0:2381, and make sure that the probes use HTTP on that"
                 + " port");
     String usual = minor(master.defaultManifest(PodManifest.ETCD).imageTag());
-    if (!minor(etcd.imageTag()).equals(usual)) {
+    if (!usual.isEmpty() && !minor(etcd.imageTag()).equals(usual)) {
       findings.refuse(
           master.name(),
           "runs etcd %s, but new masters would get etcd %s".formatted(etcd.imageTag(), usual),
@@ -282,10 +305,23 @@ final class Requirements {
         findings.note(
             host.name(),
             path + " stays in effect, but new nodes do not get it",
-            "If this static pod uses admin.conf, give it a copy first, because the server in that"
-                + " file changes.");
+            adviseOnStaticPod(new PodManifest(Documents.first(host.file(path)))));
       }
     }
+  }
+
+  private static String adviseOnStaticPod(PodManifest pod) {
+    if (pod.volumes().stream()
+        .noneMatch(
+            volume -> volume.hostPath().matches("/etc/kubernetes(/(super-)?admin\\.conf)?"))) {
+      return "Mainstay does not renew this pod's credentials. If it uses a copy of admin.conf,"
+          + " mount /etc/kubernetes/admin.conf itself instead.";
+    }
+    return (pod.image().contains("kube-vip")
+            ? "kube-vip needs no change, because it reaches the API server over loopback."
+            : "The server in admin.conf changes to the local proxy, which the pod reaches only with"
+                + " `hostNetwork: true`.")
+        + " Mainstay restarts the pod whenever it renews admin.conf.";
   }
 
   private void checkRuntime(KubeadmHost host) {
@@ -299,8 +335,7 @@ final class Requirements {
                         kubelet,
                         Documents.first(host.file("/var/lib/kubelet/instance-config.yaml")))
                     .map(config -> config.path("containerRuntimeEndpoint").asString("")))
-            .filter(
-                endpoint -> !ConfigurationFields.isContainerd(endpoint))
+            .filter(endpoint -> !ConfigurationFields.isContainerd(endpoint))
             .findFirst()
             .orElse("");
     if (!socket.isEmpty()) {

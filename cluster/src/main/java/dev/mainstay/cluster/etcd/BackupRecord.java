@@ -102,6 +102,11 @@ public record BackupRecord(
     }
   }
 
+  /** Whether the snapshot is from before the adoption of its cluster, which had no ID then. */
+  boolean precedesAdoption() {
+    return clusterId.isEmpty();
+  }
+
   BackupRecord with(Encrypted sealed) {
     return new BackupRecord(
         cluster,

@@ -36,9 +36,9 @@ final class ChooseBackup {
 
   /**
    * The backup that {@code latest} stands for. That is the newest one, with four exceptions: an
-   * unfinished restore keeps its backup; a snapshot of the data that a restore discarded is never
-   * chosen; neither is the outdated snapshot of a member without a leader; and a backup that is
-   * dated in the future counts as the oldest.
+   * unfinished restore keeps its backup; a snapshot of the data that a restore discarded, or from
+   * before an adoption, is never chosen; neither is the outdated snapshot of a member without a
+   * leader; and a backup that is dated in the future counts as the oldest.
    *
    * @param unfinished the SHA-256 of each snapshot whose restore is unfinished
    * @throws Failure.Refused if the backups belong to several clusters with the same name
@@ -52,6 +52,7 @@ final class ChooseBackup {
     Map<String, Backup> byCluster = new TreeMap<>();
     backups.stream()
         .filter(backup -> !backup.name().matches("etcd-restore-.*/before\\.db"))
+        .filter(backup -> !backup.record().precedesAdoption())
         .filter(backup -> !isOutdated(backup.record(), backups))
         .sorted(preferred)
         .forEach(backup -> byCluster.put(backup.record().clusterId(), backup));

@@ -32,6 +32,9 @@ sealed interface EtcdAction extends Action.OfEtcd {
     }
   }
 
+  /** Restores the endpoint in ConfigMaps that are from before the adoption. */
+  record KeepEndpoint(NodeSpec node) implements EtcdAction {}
+
   /** Moves the old data of a master to the backup directory. */
   record Finish(NodeSpec node, String id) implements EtcdAction {}
 

@@ -43,7 +43,8 @@ final class EtcdSteps implements StepRunner<Action> {
   /**
    * The snapshot to restore.
    *
-   * @param cluster Mainstay's ID of the cluster that the snapshot must belong to
+   * @param cluster Mainstay's ID of the cluster that the snapshot must belong to, or {@code -} if
+   *     the masters must recognize it by their CA
    * @param encryptionConfig the keys for its Secrets, which replace those of the masters
    */
   record Snapshot(
@@ -137,6 +138,13 @@ final class EtcdSteps implements StepRunner<Action> {
               STARTING);
       case EtcdAction.Finish(NodeSpec node, String id) ->
           did(node, "archiving the old etcd data", "etcd/finish", List.of(id), SENDING);
+      case EtcdAction.KeepEndpoint(NodeSpec node) ->
+          did(
+              node,
+              "setting the cluster's endpoint",
+              "etcd/keep-endpoint",
+              List.of("https://" + spec.endpoint(), spec.kubernetes().tag()),
+              STARTING);
       case EtcdAction.Rebuild rebuild -> rebuild(rebuild);
       case EtcdAction.ForgetNodes(NodeSpec on, List<String> names) ->
           did(on, "deleting Node objects", "plan/delete-nodes", names, STOPPING);

@@ -132,10 +132,8 @@ public final class ListBackups {
     backups.addAll(others);
     // a restore takes no other cluster's, also of one that had the same name before
     backups.removeIf(backup ->
-        ids.isEmpty()
-            ? !backup.record().cluster().equals(spec.name().value())
-            : !ids.contains(backup.record().clusterId()));
-    backups.sort(
+        !(backup.location() == Location.MASTER && backup.record().precedesAdoption()) && (ids.isEmpty() ? !backup.record().cluster().equals(spec.name().value()) : !ids.contains(backup.record().clusterId())));
+backups.sort(
         Comparator.comparing((Backup backup) -> backup.record().at())
             .thenComparing(Backup::file)
             .reversed());

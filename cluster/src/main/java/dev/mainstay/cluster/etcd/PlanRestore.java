@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.EtcdFacts.Restoring;
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -58,6 +59,7 @@ public final class PlanRestore {
   static final String STOP = "etcd/stop";
   static final String SWAP = "etcd/swap";
   static final String START = "etcd/start";
+  static final String ENDPOINT = "etcd/endpoint";
   static final String FINISH = "etcd/finish";
   static final String REGISTER = "nodes/register";
 
@@ -173,6 +175,16 @@ public final class PlanRestore {
                         .map(DnsName::value)
                         .toList()));
     phases.add(new Phase<>(START, "start every master", start));
+    List<Step<Action>> endpoint =
+        each(
+            ClusterIds.isAdopted(view.clusterId()) ? masters.subList(0, 1) : List.of(),
+            ENDPOINT,
+            "if the snapshot is from before the adoption, point kube-proxy and the ConfigMap"
+                + " cluster-info to the current endpoint",
+            Disruption.NONE,
+            ids(start),
+            EtcdAction.KeepEndpoint::new);
+    phases.add(new Phase<>(ENDPOINT, "keep the cluster's endpoint", endpoint));
     List<Step<Action>> register =
         each(
             Stream.concat(masters.stream(), workers.stream()).toList(),
@@ -180,7 +192,7 @@ public final class PlanRestore {
             "restart the kubelet and the pods if the node is missing from the snapshot or had a"
                 + " different pod CIDR",
             Disruption.NODE,
-            ids(start),
+            ids(endpoint.isEmpty() ? start : endpoint),
             Action.RegisterNode::new);
     phases.add(new Phase<>(REGISTER, "register nodes that joined after the snapshot", register));
     List<Step<Action>> finish =

@@ -100,7 +100,9 @@ public final class RestoreEtcd {
     long revision;
     if (file.record().isPresent()) {
       BackupRecord record = file.record().get();
-      refuseOther(path, List.of(record.clusterId()), clusterId);
+      if (!record.precedesAdoption()) {
+        refuseOther(path, List.of(record.clusterId()), clusterId);
+      }
       revision = record.revision();
     } else if (PlanRestore.hasBegun(view, checked.sha256())) {
       // it was verified then; by now no etcd may run that could do it again
@@ -127,7 +129,7 @@ public final class RestoreEtcd {
             new EtcdSteps.Snapshot(
                 VerifyBackup.stream(file),
                 checked,
-                clusterId,
+                file.record().filter(BackupRecord::precedesAdoption).isPresent() ? "-" : clusterId,
                 BackupKeys.encryptionConfigOf(file, clusterId))));
   }
 

@@ -30,6 +30,11 @@ public final class ClusterIds {
     return UUID.nameUUIDFromBytes(caDigest.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
+  /** Whether the ID is a result of {@link #ofAdopted}. */
+  public static boolean isAdopted(String id) {
+    return id.matches(".{14}3.{4}[89ab].*");
+  }
+
   /** The profile that the cluster with this ID has unless its file selects one. */
   public static Optional<Profile> defaultProfile(String id) {
     return id.length() > VERSION_INDEX && id.charAt(VERSION_INDEX) == VERSION

@@ -293,6 +293,9 @@ public final class KubeadmConfig {
             "dnsDomain",
             spec.network().dnsDomain()));
 
+    if (!spec.network().dns().managed()) {
+      cluster.put("dns", Map.of("disabled", true));
+    }
     if (!spec.network().hasKubeProxy()) {
       // kubeadm stores this in the cluster, so upgrades skip kube-proxy too
       cluster.put("proxy", Map.of("disabled", true));

@@ -238,7 +238,7 @@ public final class StaticPod {
   }
 
   /** Empty where {@code pod} lacks it; the pod stays as it is. */
-  private static String annotation(Map<String, Object> pod, String name) {
+  static String annotation(Map<String, Object> pod, String name) {
     return map(pod, "metadata")
         .flatMap(metadata -> map(metadata, "annotations"))
         .map(annotations -> annotations.get(name))
@@ -275,7 +275,7 @@ public final class StaticPod {
     containers(pod).forEach(container -> put(container, "volumeMounts", "mountPath", mount));
   }
 
-  private static Optional<String> amended(String text, Consumer<Map<String, Object>> amendment) {
+  static Optional<String> amended(String text, Consumer<Map<String, Object>> amendment) {
     return amended(text, amendment, Optional.empty());
   }
 
@@ -308,7 +308,7 @@ public final class StaticPod {
     }
   }
 
-  private static Map<String, Object> annotations(Map<String, Object> pod) {
+  static Map<String, Object> annotations(Map<String, Object> pod) {
     Map<String, Object> metadata = map(pod, "metadata").orElseGet(LinkedHashMap::new);
     Map<String, Object> annotations = map(metadata, "annotations").orElseGet(LinkedHashMap::new);
     metadata.put("annotations", annotations);
@@ -316,7 +316,7 @@ public final class StaticPod {
     return annotations;
   }
 
-  private static List<Map<String, Object>> containers(Map<String, Object> pod) {
+  static List<Map<String, Object>> containers(Map<String, Object> pod) {
     List<Map<String, Object>> containers = new ArrayList<>();
     map(pod, "spec")
         .map(spec -> spec.get("containers"))
@@ -333,8 +333,7 @@ public final class StaticPod {
   }
 
   /** Puts {@code item} into the list called {@code list}, for the one that has the same key. */
-  private static void put(
-      Map<String, Object> owner, String list, String key, Map<String, Object> item) {
+  static void put(Map<String, Object> owner, String list, String key, Map<String, Object> item) {
     List<Object> items = new ArrayList<>();
     boolean placed = false;
     if (owner.get(list) instanceof List<?> before) {
@@ -353,7 +352,7 @@ public final class StaticPod {
     owner.put(list, items);
   }
 
-  private static Optional<Map<String, Object>> map(Map<String, Object> owner, String key) {
+  static Optional<Map<String, Object>> map(Map<String, Object> owner, String key) {
     return owner.get(key) instanceof Map<?, ?> map
         ? Optional.of(stringKeyed(map))
         : Optional.empty();

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.ComponentFlags;
+import dev.mainstay.cluster.kubeadm.PodPatch;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -171,6 +172,12 @@ public record NodeDrift(
             manifests.add(new HostFile(StaticPod.path("etcd"), "600", text));
             containers.add("etcd");
           });
+      for (PodPatch patch : PodPatch.all(spec)) {
+        if (apply(patch, bindings, manifests)) {
+          containers.add(patch.component());
+          differs.add(otherSettings(patch.component(), List.of("staticPods")));
+        }
+      }
       if (bindings.etcdSeesOtherHosts()) {
         containers.add("etcd");
         differs.add(
@@ -205,6 +212,25 @@ public record NodeDrift(
         differs,
         move.isEmpty() && (differs.equals(List.of(FOUNDS)) || differs.equals(List.of(ADOPTED))),
         move.isEmpty() && bindings.amending().isEmpty() && !bindings.etcdSeesOtherHosts());
+  }
+
+  /**
+   * Applies {@code patch} on top of the changes in {@code manifests}; false if it has no effect.
+   */
+  private static boolean apply(PodPatch patch, Bindings bindings, List<HostFile> manifests) {
+    String path = StaticPod.path(patch.component());
+    Optional<HostFile> changed =
+        manifests.stream().filter(file -> file.path().equals(path)).findFirst();
+    Optional<String> patched =
+        patch.applyTo(
+            changed
+                .map(HostFile::content)
+                .orElse(bindings.manifests().getOrDefault(patch.component(), "")));
+    patched.ifPresent(text -> {
+      changed.ifPresent(manifests::remove);
+      manifests.add(new HostFile(path, "600", text));
+    });
+    return patched.isPresent();
   }
 
   private static String otherSettings(String component, List<String> flags) {

@@ -27,7 +27,14 @@ public final class ClusterHealth {
 
   /** The add-ons that kubeadm installs and upgrades in the cluster of {@code spec}. */
   public static List<String> kubeadmAddons(ClusterSpec spec) {
-    return spec.network().hasKubeProxy() ? List.of("coredns", "kube-proxy") : List.of("coredns");
+    List<String> addons = new ArrayList<>();
+    if (spec.network().dns().managed()) {
+      addons.add("coredns");
+    }
+    if (spec.network().hasKubeProxy()) {
+      addons.add("kube-proxy");
+    }
+    return addons;
   }
 
   /**
@@ -140,16 +147,19 @@ public final class ClusterHealth {
     return lacks;
   }
 
-/** Whether the workload is part of the cluster itself. Users run their own in kube-system too. */
-private static boolean isOwn(ClusterSpec spec, ClusterApi.Workload workload) {
-NetworkSpec network = spec.network();
-return switch (workload.kind() + "/" + workload.name()) {
-case "Deployment/coredns", "DaemonSet/kube-proxy" -> kubeadmAddons(spec).contains(workload.name());
-case "DaemonSet/kube-flannel-ds" -> network.plugin() == NetworkSpec.Plugin.FLANNEL || !network.manifests().isEmpty();
-case "DaemonSet/cilium", "DaemonSet/cilium-envoy", "Deployment/cilium-operator" -> network.plugin() == NetworkSpec.Plugin.CILIUM;
-default -> !workload.digest().isEmpty();
-};
-}
+  /** Whether the workload is part of the cluster itself. Users run their own in kube-system too. */
+  private static boolean isOwn(ClusterSpec spec, ClusterApi.Workload workload) {
+    NetworkSpec network = spec.network();
+    return switch (workload.kind() + "/" + workload.name()) {
+      case "Deployment/coredns", "DaemonSet/kube-proxy" ->
+          kubeadmAddons(spec).contains(workload.name());
+      case "DaemonSet/kube-flannel-ds" ->
+          network.plugin() == NetworkSpec.Plugin.FLANNEL || !network.manifests().isEmpty();
+      case "DaemonSet/cilium", "DaemonSet/cilium-envoy", "Deployment/cilium-operator" ->
+          network.plugin() == NetworkSpec.Plugin.CILIUM;
+      default -> !workload.digest().isEmpty();
+    };
+  }
 
   /** The nodes that take no pods for want of something, as a part of a phrase. */
   private static String pressures(ClusterSpec spec, ClusterApi api) {

@@ -49,6 +49,7 @@ public final class MissingNetwork {
   /** Whether CoreDNS, which reaches the API through a Service, may have no service proxy yet. */
   public static boolean awaitsServiceProxy(ClusterSpec spec, ClusterApi api) {
     return leavesServicesToUser(spec)
+        && spec.network().dns().managed()
         && api.workload("coredns").filter(dns -> dns.wanted() > 0 && dns.ready() == 0).isPresent();
   }
 

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.CoreDnsPatch;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.kubeadm.PodPatch;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.proxy.MasterWatch;
@@ -85,6 +86,7 @@ public final class HostFiles {
     if (node.isMaster()) {
       files.addAll(KubeadmConfig.patches(spec, node));
       files.add(CoreDnsPatch.file(spec.network().dns()));
+      PodPatch.all(spec).forEach(patch -> files.add(patch.file()));
       // a master in use gets other ones with the apiserver that reads them, when it is its turn
       if (!facts.isProvisioned()
           || StaticPod.filesOf(facts.bindings().manifests().getOrDefault("kube-apiserver", ""))

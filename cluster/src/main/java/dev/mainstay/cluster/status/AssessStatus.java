@@ -134,7 +134,7 @@ public final class AssessStatus {
         .forEach(problems::add);
     facts
         .api()
-        .map(ClusterApi::dns)
+        .map(ClusterApi::dns).filter(_ -> spec.network().dns().managed())
         .ifPresent(dns -> {
           dns.onlyNode()
               .filter(node -> dns.couldLeave(node, Set.of()))

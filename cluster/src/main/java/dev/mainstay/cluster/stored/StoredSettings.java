@@ -35,6 +35,9 @@ public final class StoredSettings {
               .map(volume -> List.of(volume.hostPath(), volume.mountPath(), volume.readOnly()))
               .toList());
     }
+    if (!spec.network().dns().managed()) {
+      controlPlane.put("dns", "disabled");
+    }
     return new Stored(
         digest(controlPlane), digest(settings.kubelet()), digest(settings.kubeProxy()));
   }

@@ -12,10 +12,11 @@ for addon; do
     kube-proxy) objects+=(daemonset/kube-proxy configmap/kube-proxy serviceaccount/kube-proxy) ;;
   esac
 done
-echo "live $(kubectl_here --request-timeout 20s -n kube-system get "${objects[@]}" --ignore-not-found --show-managed-fields -o json | base64 -w0)" &
 for addon; do
   { generated=$(kubeadm init phase addon "$addon" --config "$input" --print-manifest 2> /dev/null) || generated=; echo "generated $(base64 -w0 <<< "$generated")" > "$input.$addon"; } &
 done
+live=$(set -o pipefail; kubectl_here --request-timeout 20s -n kube-system get "${objects[@]}" --ignore-not-found --show-managed-fields -o json | base64 -w0)
+echo "live $live"
 wait
 for addon; do
   cat "$input.$addon"

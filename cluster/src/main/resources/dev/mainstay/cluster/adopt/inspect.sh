@@ -74,7 +74,7 @@ EOF
 if [ -f $manifests/kube-apiserver.yaml ]; then
   kubeadm_defaults
   if kubectl_plain get --raw /api/v1/nodes > "$work/nodes" 2> "$work/error" &&
-    kubectl_plain -n kube-system get configmap/{kubeadm-config,kube-proxy} daemonset/kube-proxy deployment/coredns --ignore-not-found -o json > "$work/objects" 2> "$work/error"; then
+    kubectl_plain -n kube-system get configmap/{kubeadm-config,kube-proxy} daemonset/kube-proxy deployment/coredns service/kube-dns --ignore-not-found -o json > "$work/objects" 2> "$work/error"; then
     text nodes < "$work/nodes"
     text objects < "$work/objects"
   else

@@ -1,5 +1,5 @@
 # Renews the certificates of a master. The command line and the renewal timer both use it.
-# Needs: certificates certificates/kubeadm-names clients cross-signing expiry failures node node-names
+# Needs: certificates certificates/admin-clients certificates/kubeadm-names clients cross-signing expiry failures node node-names
 # renew_master CONFIG ANSWER [NAME...]
 # Renews the certificates NAME..., and waits until the components use the files on disk. CONFIG is the kubeadm configuration. ANSWER is
 # "serve" if etcd and the API server must respond afterwards, or else "alone". Besides kubeadm's names, NAME may be "all", or
@@ -123,10 +123,8 @@ install_staged() {
   [ ${#replaced[@]} = 0 ] || sync "${replaced[@]/%/.mainstay-new}"
   for file in "${replaced[@]}"; do mv -f "$file.mainstay-new" "$file"; done
   rm -rf $staged
-  if [ -f /root/.kube/config ] && cmp -s /root/.kube/config "$aside/admin.conf"; then
-    cat /etc/kubernetes/admin.conf > /root/.kube/config
-  fi
   new_files=" ${replaced[*]} "
+  [[ $new_files != *admin.conf* ]] || update_admin_clients
 }
 
 # Waits until the command $2... succeeds. $1 is the error message if it does not succeed within a minute.

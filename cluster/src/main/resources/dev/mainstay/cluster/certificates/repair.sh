@@ -1,7 +1,7 @@
 # Replaces damaged certificates, keys and kubeconfigs of this node. Needs no API. Standard input: MODE PATH BASE64 a line: the CA and
 # service account files to restore, and the kubeadm configuration. $2: the server of the kubelet's kubeconfig. $3: the cluster's endpoint.
 # The other arguments are what to reissue, by the names that "kubeadm certs renew" uses, and kubelet.conf.
-# Needs: cross-signing failures files input kubeconfig node proxy step-lock
+# Needs: certificates/admin-clients cross-signing failures files input kubeconfig node proxy step-lock
 take_input "$1"
 one_at_a_time
 kubelet_server=$2 endpoint=$3
@@ -68,6 +68,7 @@ rm -f $config
 attach_cross_certificates $pki
 # These components read their kubeconfig once. etcd and the API server reload their certificates.
 for component in $restart; do static_containers "$component" | xargs -r crictl stop -t 5 > /dev/null; done
+[[ $* != *admin.conf* ]] || update_admin_clients
 # A restarted kubelet starts components that crashed without waiting for their back-off.
 systemctl reset-failed kubelet.service 2> /dev/null || true
 systemctl restart kubelet.service

@@ -1,8 +1,8 @@
 # Takes a snapshot from standard input and restores it beside the data of this host's member, which goes on serving.
 # $1: the restore's id, which is also the new cluster's token. $2: the snapshot's sha256. $3: its bytes. $4: this member's
 # name. $5: all members, as etcd wants them. $6: by how much the revision grows. $7: the id of the cluster that it must be
-# of. Prints the revision that this member will have.
-# Needs: clients digest etcd-state restore restore-paths snapshot step-lock transfer
+# of, or - for a snapshot from before the adoption. Prints the revision that this member will have.
+# Needs: clients digest etcd-state etcd/own-ca restore restore-paths snapshot step-lock transfer
 one_at_a_time
 mkdir -p -m 700 $restores
 read_stage
@@ -25,6 +25,7 @@ id=$1
 trap 'forget; rm -f "$restores/encryption-$id.restored"' EXIT
 (umask 077; take_bytes "$3" $restores/snapshot.db) || fail transfer-incomplete "the snapshot did not arrive completely" 75
 [ "$(digest < $restores/snapshot.db)" = "$2" ] || die "the snapshot was corrupted in transfer (SHA-256 mismatch); nothing was changed" 65
+[ "$7" != - ] || contains_own_ca $restores/snapshot.db || die "the snapshot belongs to a cluster with another CA; nothing was changed" 6
 found=$(clusters_in $restores/snapshot.db)
 [ -z "$found" ] || printf '%s\n' "$found" | grep -qxF "$7" || die "the snapshot belongs to another cluster (ID ${found//$'\n'/ }, not $7); nothing was changed" 6
 before=$(etcdutl snapshot status $restores/snapshot.db -w json 2> /dev/null | number_of revision)

@@ -21,6 +21,8 @@ for kubeconfig in admin super-admin; do
   file=/etc/kubernetes/$kubeconfig.conf
   # only the first master has both
   if [ -f $file ] && [ "$(sed -n 's/^ *server: //p' $file | head -n 1)" != "$2" ]; then
+    # The former endpoint may be switched off, so an unchanged copy follows.
+    if [ ! -L /root/.kube/config ] && cmp -s $file /root/.kube/config; then point_kubeconfig /root/.kube/config "$2"; fi
     point_kubeconfig $file "$2"
     changed="$changed $kubeconfig"
   fi

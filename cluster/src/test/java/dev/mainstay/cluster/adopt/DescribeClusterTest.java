@@ -3,7 +3,9 @@ package dev.mainstay.cluster.adopt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
+import dev.mainstay.cluster.observe.ClusterHealth;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Failure;
@@ -11,6 +13,7 @@ import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.PodSettings;
 import dev.mainstay.model.components.ApiServerFlags;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DescribeClusterTest {
   private static final String API = "kube-apiserver";
@@ -189,9 +193,12 @@ final class DescribeClusterTest {
         refusal("has expired", host -> host.certificate("/etc/kubernetes/pki/ca.crt", -1)),
         refusal("bind-mount", host -> host.edit("etcd", "path: /var/lib/etcd", "path: /data")),
         refusal(
-            "cannot express: env",
-            host -> host.edit(API, "command:", "env: [{name: A}]\n    command:")),
-        refusal("the volume at /b", host -> host.mount("kube-scheduler", "/a", "/b")),
+            "cannot express: envFrom",
+            host -> host.edit(API, "command:", "envFrom: [{prefix: A}]\n    command:")),
+        refusal(
+            "HTTPS_PROXY conflicts",
+            host -> host.edit("etcd", "command:", "env: [{name: HTTPS_PROXY}]\n    command:")),
+        refusal("cannot be compared", host -> host.texts.remove("default-kube-scheduler")),
         refusal(
             "set the flag to http://0.0.0.0:2381",
             host -> host.edit("etcd", "127.0.0.1:2381", "10.77.0.11:2381")),
@@ -305,5 +312,86 @@ final class DescribeClusterTest {
     assertThatThrownBy(
             () -> AdoptionGuard.refuseDowngrade(AdoptionGuard.check(described(), cluster), "1.6.0"))
         .hasMessageContaining("newer containerd");
+  }
+
+  @Test
+  void allObstaclesAreInOneReport() {
+    master.files.remove(StaticPod.path("etcd"));
+    master.keys.removeIf(key -> key.contains("/etcd/"));
+    master.edit(API, "1.36.3", "1.29.4");
+    master.flag(API, "--etcd-servers=https://10.77.0.11:2379");
+    master.flag(API, "--client-ca-file=/etc/kubernetes/ssl/ca.crt");
+    master.flag("kube-scheduler", "--config=/etc/kubernetes/scheduler.yaml");
+    master.texts.put("endpoint", "https://api.demo.internal:6443");
+    worker.unit(
+        "kubelet", "/etc/kubernetes/kubelet.env", "A=--config=/etc/kubernetes/kubelet.yaml");
+    assertThatThrownBy(this::described)
+        .hasMessageContainingAll(
+            "runs Kubernetes v1.29.4",
+            "external etcd",
+            "client-ca-file",
+            "scheduler.config",
+            "the current endpoint",
+            "kubelet.yaml")
+        .hasMessageNotContainingAny("etcd/ca.key", "etcd-servers", "etcd runs without");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd", API, "kube-controller-manager", "kube-scheduler"})
+  void environmentResourcesAndVolumesAreCarriedOver(String component) {
+    ClusterSpec earlier = described();
+    master.edit(
+        component,
+        "command:",
+        "env: [{name: A, value: '010'}, {name: B, valueFrom: {fieldRef: {fieldPath:"
+            + " spec.nodeName}}}]\n"
+            + "    resources: {limits: {cpu: 2}}\n"
+            + "    command:");
+    master.mount(component, "/srv/certs", "/etc/ssl/certs");
+    PodSettings pod = described().settings().staticPods().getOrDefault(component, PodSettings.NONE);
+    assertThat(pod.env()).hasSize(2).contains(Map.of("name", "A", "value", "010"));
+    assertThat(pod.resources()).isEqualTo(Map.of("limits", Map.of("cpu", "2")));
+    assertThat(pod.volumes()).singleElement().asString().contains("path=/srv/certs");
+    assertThat(pod.volumeMounts()).singleElement().asString().contains("mountPath=/etc/ssl/certs");
+    AdoptionGuard.check(described(), PlainHost.cluster(master, worker));
+    assertThatThrownBy(() -> AdoptionGuard.check(earlier, PlainHost.cluster(master, worker)))
+        .hasMessageContaining("staticPods." + component);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          kube-dns | coredns
+          Deployment | DaemonSet
+          [ | [{"kind": "ConfigMap", "metadata": {"name": "kubeadm-config"}, "data": {"ClusterConfiguration": "dns: {disabled: true}"}},
+          """)
+  void aDnsServerThatKubeadmDoesNotManageIsLeftAlone(String text, String replacement) {
+    ClusterSpec earlier = described();
+    master.texts.computeIfPresent("objects", (_, objects) -> objects.replace(text, replacement));
+    ClusterSpec spec = described();
+    assertThat(KubeadmConfig.ofCluster(spec, spec.masters().getFirst()))
+        .contains("dns:\n  disabled: true");
+    assertThat(ClusterHealth.kubeadmAddons(spec)).doesNotContain("coredns");
+    assertThatThrownBy(() -> AdoptionGuard.check(earlier, PlainHost.cluster(master, worker)))
+        .hasMessageContaining("dns.managed");
+  }
+
+  @Test
+  void kubeVipNeedsNoCopyOfTheAdministratorsCredentials() {
+    master.files.put(
+        StaticPod.path("kube-vip"),
+        """
+        spec:
+          containers: [{image: ghcr.io/kube-vip/kube-vip, volumeMounts: [{name: a, mountPath: /etc/kubernetes/admin.conf}]}]
+          volumes: [{name: a, hostPath: {path: /etc/kubernetes/super-admin.conf}}]
+        """);
+    assertThat(
+            AdoptionGuard.check(described(), PlainHost.cluster(master, worker))
+                .warnings()
+                .toString())
+        .contains("kube-vip needs no change")
+        .doesNotContain("a copy");
   }
 }

@@ -69,7 +69,8 @@ final class PlainHost {
       texts.put("kubeadm-version", "v1.36.3");
       texts.put(
           "objects",
-          "{\"items\": [{\"kind\": \"Deployment\", \"metadata\": {\"name\": \"coredns\"}}]}");
+          "{\"items\": [{\"kind\": \"Deployment\", \"metadata\": {\"name\": \"coredns\"}},"
+              + " {\"kind\": \"Service\", \"metadata\": {\"name\": \"kube-dns\"}}]}");
       manifest(
           "kube-apiserver",
           "--advertise-address=" + address,

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.adopt;
 
+import dev.mainstay.cluster.remote.HostFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -196,4 +197,10 @@ final class PlanAdoptionTest {
     assertThat(Plans.step(plan, "masters/amend/m1").action().writtenFiles().toString())
         .contains("--shutdown-delay-duration=5s", "--advertise-client-urls=https://m1:2379");
   }
+
+@Test void theOwnersDnsServerGetsNoStepsAndStaticPodsGetTheirAdditions() {
+Plan<Action> plan = nextPlan(PlainHost.spec(PlainHost.file(master, worker) + "dns: {managed: false}\nstaticPods: {etcd: {env: [{name: GOGC, value: 50}]}}"));
+assertThat(Plans.ids(plan)).contains("cluster/settings/kubeadm-config").noneMatch(id -> id.contains("dns"));
+assertThat(Plans.step(plan, "masters/amend/m1").action().writtenFiles()).filteredOn(file -> file.path().equals(StaticPod.path("etcd"))).singleElement().extracting(HostFile::content).asString().contains("name: GOGC", "https://m1:2379");
+}
 }

@@ -23,9 +23,10 @@ final class CertificateScriptsIT extends ScriptSandbox {
                 + """
                 mkdir -p /var/lib/mainstay/backup/certificates-2000010{1..7}T000000Z /var/lib/mainstay/backup/etcd-1
                 mount -t tmpfs sandbox /root
+                echo client-key-data: old > /etc/kubernetes/admin.conf
                 install -D /etc/kubernetes/admin.conf /root/.kube/config
                 cp /etc/kubernetes/pki/apiserver.crt /run/before
-                echo 'issue apiserver ca "-5 minutes" "365 days"; echo new > /etc/kubernetes/admin.conf' > /run/kubeadm
+                echo 'issue apiserver ca "-5 minutes" "365 days"; echo client-key-data: new > /etc/kubernetes/admin.conf' > /run/kubeadm
                 %s
                 cat /run/calls
                 cd /var/lib/mainstay/backup
@@ -40,7 +41,8 @@ final class CertificateScriptsIT extends ScriptSandbox {
                     .formatted(renew("serve apiserver")));
     assertThat(result.err()).isEmpty();
     assertThat(result.out())
-        .isEqualTo("kubeadm certs renew apiserver\n6\netcd-1\n700\nrenewed\n600\nnew\n");
+        .isEqualTo(
+            "kubeadm certs renew apiserver\n6\netcd-1\n700\nrenewed\n600\nclient-key-data: new\n");
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.NodeRuntime;
 import dev.mainstay.cluster.hosts.StaticPodState;
+import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -134,5 +135,15 @@ final class ReviewPlanTest extends PlannerCase {
     assertThat(blind.isPartial()).isTrue();
     assertThat(blind.warnings().toString()).contains("may be incomplete");
     assertThat(changes(found(hosts)).isPartial()).isFalse();
+  }
+
+  @Test
+  void anUpgradeDoesNotOverwriteACoreDnsWithoutKubeadmsService() {
+    hosts[1].kubelet = "v1.36.1";
+    remote.answer(
+        "addons/edits",
+        new Output(
+            0, ClusterAnswersTest.line("live", "{\"items\": [{\"kind\": \"Deployment\"}]}"), ""));
+    assertThatThrownBy(this::review).hasMessageContaining("is not kubeadm's");
   }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.DnsName;
+import dev.mainstay.model.PodSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -286,5 +287,32 @@ public final class StaticPodTest {
     assertThat(apiserver(text, NEW))
         .hasValueSatisfying(
             amended -> assertThat(amended).contains("hostname: '0755'", "subdomain: 'on'"));
+  }
+
+  @Test
+  void additionsAreAppliedOnceAndCanBeRemoved() {
+    PodPatch patch =
+        new PodPatch(
+            "etcd",
+            new PodSettings(
+                List.of(Map.of("name", "GOGC", "value", "50")),
+                Map.of("requests", Map.of("cpu", "0.5")),
+                List.of(Map.of("name", "scratch", "emptyDir", Map.of())),
+                List.of(Map.of("name", "scratch", "mountPath", "/tmp"))));
+    String patched =
+        patch.applyTo("spec: {containers: [{name: etcd, env: [{name: NODE_NAME}]}]}").orElseThrow();
+    assertThat(List.of(patched, patch.file().content()))
+        .allSatisfy(text ->
+            assertThat(text)
+                .contains(
+                    "value: '50'",
+                    "cpu: '0.5'",
+                    "memory: 100Mi",
+                    "mountPath: /tmp",
+                    "emptyDir: {}"));
+    assertThat(patch.applyTo(patched.replace("cpu: '0.5'", "cpu: 500m"))).isEmpty();
+    assertThat(new PodPatch("etcd", PodSettings.NONE).applyTo(patched).orElseThrow())
+        .contains("NODE_NAME", "cpu: 100m")
+        .doesNotContain("GOGC", "scratch", "additions");
   }
 }

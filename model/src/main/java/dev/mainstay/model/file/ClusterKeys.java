@@ -175,6 +175,7 @@ final class ClusterKeys {
           PoolKeys.POOLS,
           HostKeys.HOST,
           VolumeKeys.API_SERVER,
+          StaticPodKeys.STATIC_PODS,
           key(
                   "nodeNames",
                   Type.choice(List.of("full", "short")),

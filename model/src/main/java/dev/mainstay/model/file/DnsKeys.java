@@ -77,7 +77,19 @@ final class DnsKeys {
                               resources(
                                   "requests",
                                   "The resources that the scheduler reserves for the pod."),
-                              resources("limits", "The most that the pod may use.")))));
+                              resources("limits", "The most that the pod may use."))),
+                  key(
+                          "managed",
+                          Type.BOOLEAN,
+                          "Set this to `false` if you run the cluster's DNS server yourself."
+                              + " Mainstay and kubeadm then do not install, configure, upgrade or"
+                              + " check CoreDNS.")
+                      .byDefault(true)
+                      .example("dns: {managed: false}")
+                      .onChange(
+                          "With `false`, an existing CoreDNS stays as it is. With `true`, Mainstay"
+                              + " installs CoreDNS if it is missing.")
+                      .storedAs(spec -> spec.network().dns().managed())));
 
   private DnsKeys() {}
 

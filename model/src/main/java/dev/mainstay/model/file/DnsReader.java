@@ -41,10 +41,19 @@ final class DnsReader {
   /** The DNS settings of the file whose top level has {@code entries}. */
   DnsSpec read(Section entries) {
     Section dns = entries.section("dns");
+    boolean managed = dns.bool("managed").orElse(true);
+    if (!managed && dns.all().size() > 1) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          dns.get("managed").orElseThrow(),
+          "is false, so the other keys under dns have no effect",
+          "Remove those keys, and configure your DNS server directly.");
+    }
     return new DnsSpec(
         dns.get("forward").map(this::forward).orElse(Map.of()),
         dns.number("replicas").stream().mapToInt(Integer::intValue).findFirst(),
-        resources(dns.section("resources")));
+        resources(dns.section("resources")),
+        managed);
   }
 
   private Map<String, List<Nameserver>> forward(Value mapping) {

@@ -90,7 +90,8 @@ final class SettingsReader {
         new ContainerdReader(yaml, new Fields(yaml, references, isOnDisk)).read(entries),
         etcd,
         controllers,
-        volumes);
+        volumes,
+        new StaticPodReader(yaml, volumes).read(entries));
   }
 
   private Map<String, Object> kubeProxy(Value value, Optional<KubernetesVersion> version) {
