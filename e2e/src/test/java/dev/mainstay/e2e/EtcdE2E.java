@@ -477,6 +477,7 @@ final class EtcdE2E {
                 != 0);
     Result members = CLUSTER.mainstay("etcd", "members");
     assertThat(members.exit()).as(members.toString()).isEqualTo(12);
+    assertThat(CLUSTER.mainstay("apply", "--yes").err()).contains("[lock-needs-majority]");
     Result unconfirmed = CLUSTER.mainstay("etcd", "recover");
     assertThat(unconfirmed.exit()).as(unconfirmed.toString()).isEqualTo(2);
     assertThat(unconfirmed.err()).contains("abandoned permanently: m1, m2", "will be lost");

@@ -48,6 +48,7 @@ public final class DrillOperation {
       throws InterruptedException {
     try (Hosts hosts = cluster.connect();
         ClusterLock lock = cluster.lock(hosts)) {
+      lock.requireMajority();
       StopSignal guarded = new StopSignal(lock::lost);
       stop.forwardTo(guarded);
       return new RunDrill(hosts, cluster.clock()).run(drill, listener, guarded);

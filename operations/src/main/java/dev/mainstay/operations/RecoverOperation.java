@@ -65,4 +65,9 @@ public final class RecoverOperation extends SinglePlanOperation {
         """,
         cluster.home().knownHosts(), mainstay("apply"));
   }
+
+  @Override
+  protected boolean needsMajority() {
+    return false;
+  }
 }

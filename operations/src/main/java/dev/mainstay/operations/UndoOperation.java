@@ -40,4 +40,9 @@ public final class UndoOperation extends SinglePlanOperation {
         new Proposal(cluster.spec(), planned.plan(), planned.unreachable(), wording),
         (listeners, stop) -> undo.run(planned, listeners, stop));
   }
+
+  @Override
+  protected boolean needsMajority() {
+    return false;
+  }
 }

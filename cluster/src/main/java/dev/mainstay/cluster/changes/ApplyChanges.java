@@ -148,6 +148,7 @@ public final class ApplyChanges {
     try {
       KnownLogins logins = new KnownLogins(home.logins());
       Changes changes = plan(spec, bundle, request);
+      lock.requireMajority();
       refuseUnnamed(changes, request);
       refuseEarlyReboot(spec, changes, request);
       if (request.only().isEmpty()) {

@@ -1,11 +1,16 @@
 package dev.mainstay.cluster.lock;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.remote.Logins;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -13,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Mutable: the lock that allows one run at a time to change a cluster. It is taken on every
@@ -20,23 +27,32 @@ import java.util.concurrent.ConcurrentHashMap;
  * lock is tied to the SSH connection. A heartbeat every five seconds keeps it, and it is released
  * when this process exits or the connection closes.
  *
- * <p>Any one master is enough to reject a second run. The lock therefore stays valid as long as one
- * master has held it without interruption, even if others are reset or become unreachable. Once the
- * last such master releases the lock, this run has lost it permanently. A master that this run
- * reboots takes the lock again.
+ * <p>Any one master is enough to reject a second run. To exclude a run on the other side of a
+ * network partition, a run also needs a {@linkplain #requireMajority majority}. The lock then stays
+ * valid until so many masters have released it that another run could get a majority. A master that
+ * this run reboots takes the lock again.
  */
 public final class ClusterLock implements Relock, AutoCloseable {
   private static final int TAKEN = 75;
   private static final Duration PROOF = Duration.ofSeconds(15);
   private static final Duration LOOK = Duration.ofMillis(50);
 
+  private final ClusterSpec spec;
   private final Hosts hosts;
   private final String owner;
   private final InstantSource clock;
   private final Map<NodeName, LockHolder> holders = new ConcurrentHashMap<>();
+  private final List<Failure> unreachable = new ArrayList<>();
   private Optional<Failure> lost = Optional.empty();
 
-  private ClusterLock(Hosts hosts, String owner, InstantSource clock) {
+  /** The masters that count, and how many of them must keep holding the lock. */
+  private List<NodeSpec> voters;
+
+  private int needed = 1;
+
+  private ClusterLock(ClusterSpec spec, Hosts hosts, String owner, InstantSource clock) {
+    this.spec = spec;
+    this.voters = spec.masters();
     this.hosts = hosts;
     this.owner = owner;
     this.clock = clock;
@@ -53,8 +69,8 @@ public final class ClusterLock implements Relock, AutoCloseable {
   public static ClusterLock take(ClusterSpec spec, Hosts hosts, String owner, InstantSource clock)
       throws InterruptedException {
     Map<NodeName, Failure> silent = Logins.refused(hosts, spec.nodes());
-    ClusterLock lock = new ClusterLock(hosts, owner, clock);
-    List<Failure> unreachable = new ArrayList<>();
+    ClusterLock lock = new ClusterLock(spec, hosts, owner, clock);
+    List<Failure> unreachable = lock.unreachable;
     boolean held = false;
     try {
       for (NodeSpec master : spec.masters()) {
@@ -82,6 +98,61 @@ public final class ClusterLock implements Relock, AutoCloseable {
           unreachable.stream().anyMatch(Failure::isRetryable));
     }
     return lock;
+  }
+
+  /**
+   * Requires that a majority of the masters holds the lock. Call this before the first change,
+   * unless the run recovers from a lost majority. If the cluster file lists masters that are not
+   * etcd members, as after a recovery, a majority of the members is enough.
+   *
+   * @throws Failure.Unreachable if too few masters are reachable
+   */
+  public synchronized void requireMajority() throws InterruptedException {
+    int size = voters.size();
+    if (holding().size() <= size / 2) {
+      ensureHeld();
+      List<String> members = members();
+      voters =
+          voters.stream()
+              .filter(master -> members.contains(spec.kubernetesName(master).value()))
+              .toList();
+      if (holding().size() <= members.size() / 2) {
+        throw new Failure.Unreachable(
+            LockError.LOCK_NEEDS_MAJORITY,
+            "the cluster lock needs a majority of the %d masters, but too few of them are reachable%s"
+                .formatted(
+                    size,
+                    unreachable.stream()
+                        .map(why -> "\n" + why.getMessage())
+                        .collect(Collectors.joining())),
+            Message.of(
+                "Nothing was changed. Restore SSH access to the masters. If a majority is"
+                    + " permanently lost, run %s.",
+                mainstay("etcd recover")),
+            true);
+      }
+      size = members.size();
+    }
+    needed = size - size / 2;
+  }
+
+  private List<NodeSpec> holding() {
+    return voters.stream().filter(master -> holder(master).anyMatch(LockHolder::isHeld)).toList();
+  }
+
+  private Stream<LockHolder> holder(NodeSpec master) {
+    return Stream.ofNullable(holders.get(master.name()));
+  }
+
+  /** The names of etcd's voting members; empty if no master that holds the lock has a quorum. */
+  private List<String> members() throws InterruptedException {
+    for (NodeSpec master : holding()) {
+      Output output = new RemoteScripts(hosts).look(master, "lock/members", List.of(), PROOF);
+      if (output.isSuccess()) {
+        return output.stdout().lines().toList();
+      }
+    }
+    return List.of();
   }
 
   private void takeOn(NodeSpec master) throws InterruptedException {
@@ -142,7 +213,7 @@ public final class ClusterLock implements Relock, AutoCloseable {
           Optional.of(
               new Failure.Locked(
                   LockError.CLUSTER_LOCK_LOST,
-                  "this run lost the cluster lock, because it lost its connection to every master"
+                  "this run lost the cluster lock, because it lost its connection to the masters"
                       + " that held the lock",
                   "This usually happens when the network goes down or the control machine goes to"
                       + " sleep. Another run may have changed the cluster in the meantime. Run the"
@@ -158,8 +229,7 @@ public final class ClusterLock implements Relock, AutoCloseable {
     }
     holders.values().forEach(LockHolder::ask);
     long start = System.nanoTime();
-    while (System.nanoTime() - start < patience.toNanos()
-        && !holders.values().stream().allMatch(LockHolder::hasEnded)) {
+    while (System.nanoTime() - start < patience.toNanos() && holding().size() >= needed) {
       if (isSure()) {
         return true;
       }
@@ -169,7 +239,7 @@ public final class ClusterLock implements Relock, AutoCloseable {
   }
 
   private boolean isSure() {
-    return holders.values().stream().anyMatch(LockHolder::isSure);
+    return voters.stream().flatMap(this::holder).filter(LockHolder::isSure).count() >= needed;
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.mainstay.model.ErrorCode;
 public enum LockError implements ErrorCode {
   CLUSTER_LOCKED,
   CLUSTER_LOCK_LOST,
+  LOCK_NEEDS_MAJORITY,
   LOCK_NO_RESPONSE,
   NO_MASTER_REACHABLE
 }

@@ -118,6 +118,11 @@ final class LockHolder {
     return !hasEnded() && proven.map(this::isFresh).orElse(false);
   }
 
+  /** Whether the master granted the lock and is not known to have released it. */
+  synchronized boolean isHeld() {
+    return proven.isPresent() && !released && !hasEnded();
+  }
+
   /** Whether the connection that held it is gone, and with it the lock. */
   boolean hasEnded() {
     return end.isDone();

@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class ClusterLockTest {
@@ -63,6 +65,8 @@ final class ClusterLockTest {
     final Map<NodeName, String> taken = new ConcurrentHashMap<>();
     final Map<NodeName, RuntimeException> broken = new ConcurrentHashMap<>();
 
+    Output members = new Output(1, "", "no quorum");
+
     void all(ClusterSpec spec, After what) {
       spec.masters().forEach(master -> after.put(master.name(), what));
     }
@@ -82,7 +86,7 @@ final class ClusterLockTest {
 
         @Override
         public Output run(RemoteCommand command) {
-          throw new IllegalArgumentException("the lock is followed, not waited for");
+          return members;
         }
 
         @Override
@@ -283,5 +287,39 @@ final class ClusterLockTest {
     masters.broken.put(new NodeName("m2"), new IllegalStateException("impossible"));
     assertThatThrownBy(this::take).hasRootCauseMessage("impossible");
     assertThat(masters.taken).isEmpty();
+  }
+
+  @Test
+  void aMinorityOfTheMastersIsEnoughOnlyIfItIsAMajorityOfEtcd() throws Exception {
+    for (String name : List.of("m2", "m3")) {
+      masters.broken.put(
+          new NodeName(name),
+          new Failure.Unreachable(FakeError.HOST_DOWN, name + ": gone", "", true));
+    }
+    for (Output members :
+        List.of(masters.members, new Output(0, "m1.demo.internal\nm2.demo.internal\n", ""))) {
+      masters.members = members;
+      try (ClusterLock lock = take()) {
+        assertThatThrownBy(lock::requireMajority)
+            .hasMessageContainingAll("needs a majority", "m3: gone");
+      }
+    }
+    masters.members = new Output(0, "m1.demo.internal\n", "");
+    try (ClusterLock lock = take()) {
+      lock.requireMajority();
+      assertThat(lock.lost()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void isLostOnceAnotherRunCouldGetAMajority(int size) throws Exception {
+    try (ClusterLock lock = ClusterLock.take(Fixture.spec(size, 0), masters, "ann", clock)) {
+      lock.requireMajority();
+      goDown(spec.masters().getFirst(), lock);
+      masters.after.put(new NodeName("m2"), After.LETS_GO);
+      clock.move(ASLEEP);
+      assertThat(lock.lost()).isPresent();
+    }
   }
 }

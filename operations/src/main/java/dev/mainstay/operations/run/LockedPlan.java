@@ -24,9 +24,20 @@ public record LockedPlan(PreparedPlan prepared, StopSignal stop, Runnable unlock
   /** Takes the lock, and releases it again if {@code planning} fails. */
   public static LockedPlan take(ManagedCluster cluster, Hosts hosts, Planning planning)
       throws InterruptedException {
+    return take(cluster, hosts, planning, true);
+  }
+
+  static LockedPlan take(
+      ManagedCluster cluster, Hosts hosts, Planning planning, boolean needsMajority)
+      throws InterruptedException {
     ClusterLock lock = cluster.lock(hosts);
     try {
-      return new LockedPlan(planning.prepare(), new StopSignal(lock::lost), lock::close);
+      // Planning changes nothing, and its refusals are more specific.
+      PreparedPlan prepared = planning.prepare();
+      if (needsMajority) {
+        lock.requireMajority();
+      }
+      return new LockedPlan(prepared, new StopSignal(lock::lost), lock::close);
     } catch (RuntimeException | InterruptedException failed) {
       lock.close();
       throw failed;

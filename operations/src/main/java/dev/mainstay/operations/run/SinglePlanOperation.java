@@ -31,7 +31,14 @@ public abstract class SinglePlanOperation implements Operation {
       throws InterruptedException {
     PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
     runner.run(
-        command, Set.of(), hosts -> LockedPlan.take(cluster, hosts, () -> prepare(cluster, hosts)));
+        command,
+        Set.of(),
+        hosts -> LockedPlan.take(cluster, hosts, () -> prepare(cluster, hosts), needsMajority()));
     return runner.result();
+  }
+
+  /** Whether a majority of the masters must hold the lock. A recovery cannot have one. */
+  protected boolean needsMajority() {
+    return true;
   }
 }
