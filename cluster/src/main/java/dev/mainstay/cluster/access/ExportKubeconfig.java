@@ -45,7 +45,7 @@ public final class ExportKubeconfig {
         Output output =
             hosts
                 .login(master)
-                .run(RemoteCommand.of(Scripts.script("access/admin-conf")).within(A_FILE));
+                .query(RemoteCommand.of(Scripts.script("access/admin-conf")).within(A_FILE));
         if (output.isSuccess()) {
           return credentials(master, output.stdout());
         }

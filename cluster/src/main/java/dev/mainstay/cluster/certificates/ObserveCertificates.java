@@ -76,7 +76,7 @@ public final class ObserveCertificates {
     Output output =
         hosts
             .login(node)
-            .run(
+            .query(
                 new RemoteCommand(
                     Scripts.script("certificates/certificates"),
                     List.of(extent.name().toLowerCase(Locale.ROOT)),

@@ -13,7 +13,6 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -150,7 +149,7 @@ public final class ProveCertificates {
 
   private static Map<String, String> look(RemoteScripts remote, NodeSpec node) {
     try {
-      Output output = remote.tryRun(node, "changes/fingerprints", List.of(), Stdin.EMPTY, SHORT);
+      Output output = remote.look(node, "changes/fingerprints", List.of(), SHORT);
       return output.isSuccess() ? HostFacts.fingerprints(output.stdout()) : Map.of();
     } catch (Failure lost) {
       return Map.of();

@@ -132,8 +132,11 @@ public final class ListBackups {
     backups.addAll(others);
     // a restore takes no other cluster's, also of one that had the same name before
     backups.removeIf(backup ->
-        !(backup.location() == Location.MASTER && backup.record().precedesAdoption()) && (ids.isEmpty() ? !backup.record().cluster().equals(spec.name().value()) : !ids.contains(backup.record().clusterId())));
-backups.sort(
+        !(backup.location() == Location.MASTER && backup.record().precedesAdoption())
+            && (ids.isEmpty()
+                ? !backup.record().cluster().equals(spec.name().value())
+                : !ids.contains(backup.record().clusterId())));
+    backups.sort(
         Comparator.comparing((Backup backup) -> backup.record().at())
             .thenComparing(Backup::file)
             .reversed());
@@ -197,7 +200,7 @@ backups.sort(
       Output output =
           hosts
               .login(master)
-              .run(RemoteCommand.of(Scripts.script("etcd/backups")).within(DEADLINE));
+              .query(RemoteCommand.of(Scripts.script("etcd/backups")).within(DEADLINE));
       if (!output.isSuccess()) {
         throw RemoteScripts.failure(master, "listing etcd backups", output);
       }

@@ -57,7 +57,8 @@ final class ObserveEtcd {
     Output output =
         hosts
             .login(master)
-            .run(new RemoteCommand(Scripts.script("etcd/look"), List.of(), Stdin.EMPTY, DEADLINE));
+            .query(
+                new RemoteCommand(Scripts.script("etcd/look"), List.of(), Stdin.EMPTY, DEADLINE));
     if (!output.isSuccess()) {
       throw RemoteScripts.failure(master, "inspecting etcd", output);
     }

@@ -98,7 +98,7 @@ public final class RecoverEtcd {
 
   private static Worker look(NodeSpec worker, Hosts hosts) {
     try {
-      Output output = hosts.login(worker).run(RemoteCommand.of(Scripts.script("plan/answers")));
+      Output output = hosts.login(worker).query(RemoteCommand.of(Scripts.script("plan/answers")));
       return new Worker(worker, true, output.isSuccess());
     } catch (Failure lost) {
       return new Worker(worker, false, false);

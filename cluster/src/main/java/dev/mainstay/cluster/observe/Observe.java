@@ -111,7 +111,7 @@ public final class Observe {
       return ClusterAnswers.deleted(
           hosts
               .login(master)
-              .run(
+              .query(
                   RemoteCommand.of(
                           Scripts.script("observe/deleted-nodes"), deleted.toArray(String[]::new))
                       .within(ANSWER))
@@ -264,7 +264,7 @@ public final class Observe {
         .forEach(master -> arguments.add(master.address().value()));
     long start = clock.millis();
     Output output =
-        host.run(
+        host.query(
             new RemoteCommand(
                 Scripts.script("observe/observe"),
                 arguments,
@@ -303,7 +303,7 @@ public final class Observe {
       Output output =
           hosts
               .login(master)
-              .run(RemoteCommand.of(Scripts.script("observe/cluster")).within(deadline));
+              .query(RemoteCommand.of(Scripts.script("observe/cluster")).within(deadline));
       return ClusterAnswers.parse(output.stdout());
     } catch (Failure lost) {
       return Optional.empty();

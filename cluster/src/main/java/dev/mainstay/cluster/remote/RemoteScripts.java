@@ -101,21 +101,20 @@ public final class RemoteScripts {
     if (forbidden.isPresent()) {
       throw forbidden.get();
     }
-    return start(node, script, arguments, stdin, deadline);
-  }
-
-  /** The same of a script that changes nothing: the guard is not asked. */
-  public Output look(NodeSpec node, String script, List<String> arguments, Duration deadline)
-      throws InterruptedException {
-    return start(node, script, arguments, Stdin.EMPTY, deadline);
-  }
-
-  private Output start(
-      NodeSpec node, String script, List<String> arguments, Stdin stdin, Duration deadline)
-      throws InterruptedException {
     return hosts
         .login(node)
         .run(new RemoteCommand(Scripts.script(script), arguments, stdin, deadline));
+  }
+
+  /**
+   * The same of a script that changes nothing: the guard is not asked, and the script is repeated
+   * if it loses its channel.
+   */
+  public Output look(NodeSpec node, String script, List<String> arguments, Duration deadline)
+      throws InterruptedException {
+    return hosts
+        .login(node)
+        .query(new RemoteCommand(Scripts.script(script), arguments, Stdin.EMPTY, deadline));
   }
 
   /**

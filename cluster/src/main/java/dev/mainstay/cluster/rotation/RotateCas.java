@@ -22,7 +22,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Stdin;
+import dev.mainstay.ssh.Output;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -100,9 +100,11 @@ public final class RotateCas {
   private NodeRotation look(NodeSpec node, RotationRequest request) {
     try {
       List<String> arguments = List.of(request.serviceAccountKey() ? "tokens" : "-");
-      return NodeRotation.parse(
-          new RemoteScripts(hosts)
-              .run(node, "inspecting the CAs", "rotation/look", arguments, Stdin.EMPTY, DEADLINE));
+      Output output = new RemoteScripts(hosts).look(node, "rotation/look", arguments, DEADLINE);
+      if (!output.isSuccess()) {
+        throw RemoteScripts.failure(node, "inspecting the CAs", output);
+      }
+      return NodeRotation.parse(output.stdout());
     } catch (Failure.Unreachable unreachable) {
       throw RotationGuard.refusal(
           String.valueOf(unreachable.getMessage()),

@@ -196,7 +196,7 @@ public final class ShowStatus {
       return HostHealth.parse(
           hosts
               .login(node)
-              .run(RemoteCommand.of(Scripts.script("status/health"), services))
+              .query(RemoteCommand.of(Scripts.script("status/health"), services))
               .stdout());
     } catch (Failure lost) {
       return HostHealth.NONE;

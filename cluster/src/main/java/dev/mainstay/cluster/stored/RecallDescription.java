@@ -10,7 +10,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -62,7 +61,7 @@ public final class RecallDescription {
    *     answer is torn
    */
   public Recalled recall(NodeSpec host) throws InterruptedException {
-    Output output = remote.tryRun(host, "stored/description", List.of(), Stdin.EMPTY, SHORT);
+    Output output = remote.look(host, "stored/description", List.of(), SHORT);
     Map<String, String> parts = parts(host, output);
     Optional<NodeIdentity> identity = NodeIdentity.parse(parts.getOrDefault("node", ""));
     if (identity.isEmpty()) {

@@ -18,6 +18,7 @@ final class Connections {
   private final ReentrantLock lock = new ReentrantLock();
   // read without the lock by who closes them all
   private final List<Connection> open = new CopyOnWriteArrayList<>();
+  private final List<ClientSession> retired = new CopyOnWriteArrayList<>();
   private volatile @Nullable Opened latest;
 
   /** An authenticated connection and the fingerprint of the host's key. */
@@ -88,7 +89,8 @@ final class Connections {
     lock.lockInterruptibly();
     try {
       forgetLost();
-      return open.isEmpty() ? another().session() : open.getFirst().session();
+      Optional<Connection> first = open.stream().findFirst();
+      return (first.isPresent() ? first.get() : another()).session();
     } finally {
       lock.unlock();
     }
@@ -120,7 +122,17 @@ final class Connections {
     }
   }
 
+  /**
+   * Starts no more commands on a connection that has lost a channel. It stays open for those that
+   * are running, such as the one that holds the cluster lock.
+   */
+  void retire(ClientSession session) {
+    retired.add(session);
+    open.removeIf(one -> one.session().equals(session));
+  }
+
   private void forgetLost() {
+    retired.removeIf(session -> !session.isOpen());
     open.removeIf(one -> !one.session().isOpen());
   }
 
@@ -135,5 +147,6 @@ final class Connections {
   /** Not under the lock: whoever logs in holds it, and is ended by this. */
   void close() {
     open.forEach(one -> one.session().close(true));
+    retired.forEach(session -> session.close(true));
   }
 }

@@ -230,6 +230,7 @@ final class MinaHost implements Host {
         return new Output(
             ENDED_BY_SIGNAL, "", stderr.toString(StandardCharsets.UTF_8) + channel.getExitSignal());
       }
+      connections.retire(channel.getClientSession());
       throw lost("the connection was lost while a command was running");
     } catch (IllegalStateException closed) {
       // what MINA says of a session that was closed since it was looked at
@@ -274,7 +275,7 @@ final class MinaHost implements Host {
   }
 
   /** A session on {@code connection}, released when it closes; empty where the server has none. */
-  private static Optional<ChannelExec> tryOpen(
+  private Optional<ChannelExec> tryOpen(
       Connections.Connection connection,
       String line,
       OutputStream stdout,
@@ -296,6 +297,7 @@ final class MinaHost implements Host {
       } catch (IOException failed) {
         channel.close(true);
         if (refusal(failed).isEmpty()) {
+          connections.retire(connection.session());
           throw failed;
         }
         connection.full();

@@ -1381,4 +1381,15 @@ final class MinaHostsIT {
                 .isInstanceOf(Failure.Unreachable.class)
                 .hasMessageContaining("was refused"));
   }
+
+  @Test
+  void aQueryThatLosesItsChannelIsRepeatedOnANewConnection() throws Exception {
+    TestServer server = server();
+    Host host = hosts(HostKeyPolicy.ACCEPT_NEW).login(node(server));
+    server.dropsChannel.set(true);
+    assertThat(host.query(RemoteCommand.of("echo whole")).stdout()).isEqualTo("whole\n");
+    assertThat(server.logins).hasValue(2);
+    server.dropNextCommand();
+    assertThat(host.query(RemoteCommand.of("echo whole")).stdout()).isEqualTo("whole\n");
+  }
 }

@@ -61,6 +61,10 @@ final class TestServer implements AutoCloseable {
   private final Path folder;
   final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger scripts = new AtomicInteger();
+
+  /** Makes the next command lose its channel, while its connection stays open. */
+  final AtomicBoolean dropsChannel = new AtomicBoolean();
+
   private final AtomicBoolean drops = new AtomicBoolean();
   private volatile Predicate<String> users = _ -> true;
   private volatile String pathBefore = "";
@@ -256,6 +260,10 @@ final class TestServer implements AutoCloseable {
       lines.add(line);
       if (in == null || out == null || err == null || exit == null) {
         throw new IOException("started before its streams were set");
+      }
+      if (dropsChannel.getAndSet(false)) {
+        channel.close(false);
+        return;
       }
       if (drops.getAndSet(false)) {
         out.write("half".getBytes(java.nio.charset.StandardCharsets.UTF_8));
