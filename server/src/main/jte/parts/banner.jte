@@ -14,7 +14,7 @@
 <dl class="facts">
   <div><dt>Health at last check</dt><dd>@template.parts.badge(state = summary.health())</dd></div>
   <div><dt>Kubernetes</dt><dd>${summary.version().orElse("–")}</dd></div>
-  <div><dt>Nodes ready</dt><dd>${status.map(its -> its.nodes().stream().filter(StatusJson.NodeJson::ready).count() + " of " + its.nodes().size()).orElse("–")}</dd></div>
+  <div><dt>Nodes ready</dt><dd>${status.filter(its -> its.etcd().members() > 0).map(its -> its.nodes().stream().filter(StatusJson.NodeJson::ready).count() + " of " + its.nodes().size()).orElse("–")}</dd></div>
   <div><dt>etcd can lose</dt><dd>${status.filter(its -> its.etcd().members() > 0).map(its -> Show.count(its.etcd().canLose(), "member")).orElse("–")}</dd></div>
   <div><dt>Last backup</dt><dd>@template.parts.time(at = summary.backupAt(), missing = "none found")</dd></div>
   <div><dt>Checked</dt><dd>@template.parts.time(at = summary.checkedAt(), missing = "not yet")</dd></div>

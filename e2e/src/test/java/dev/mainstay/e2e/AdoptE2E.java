@@ -38,13 +38,15 @@ final class AdoptE2E {
     PLAIN.create(
         Map.of(
             "CLUSTER",
-            "apiServer: {certSANs: [k8s.example.com], extraArgs: [{name: event-ttl, value: 2h}]}\n" + "scheduler: {extraEnvs: [{name: GOGC, value: '77'}], extraVolumes: [{name: release, hostPath: /etc/debian_version, mountPath: /release}]}",
+            "apiServer: {certSANs: [k8s.example.com], extraArgs: [{name: event-ttl, value: 2h}]}\n"
+                + "scheduler: {extraEnvs: [{name: GOGC, value: '77'}], extraVolumes: [{name:"
+                + " release, hostPath: /etc/debian_version, mountPath: /release}]}",
             "KUBELET",
             "maxPods: 77"),
         "m1",
         "w1");
     CLUSTER.kubectl("label node w1 team=blue");
-CLUSTER.on("m1", "mkdir -p /root/.kube; cp /etc/kubernetes/admin.conf /root/.kube/config");
+    CLUSTER.on("m1", "mkdir -p /root/.kube; cp /etc/kubernetes/admin.conf /root/.kube/config");
   }
 
   @AfterAll
@@ -117,7 +119,7 @@ CLUSTER.on("m1", "mkdir -p /root/.kube; cp /etc/kubernetes/admin.conf /root/.kub
         .contains("masters/amend/m1")
         .doesNotContain("masters/join");
     PLAIN.isUndisturbed();
-CLUSTER.on("m1", "cmp /etc/kubernetes/admin.conf /root/.kube/config");
+    CLUSTER.on("m1", "cmp /etc/kubernetes/admin.conf /root/.kube/config");
     assertThat(
             CLUSTER.on(
                 "m1", "crictl inspecti $(ctr -n k8s.io images ls -q | grep kube-apiserver:)"))
@@ -133,21 +135,32 @@ CLUSTER.on("m1", "cmp /etc/kubernetes/admin.conf /root/.kube/config");
         .contains("before.db", PLAIN.address("m1") + ":6443");
   }
 
-@Test @Order(3) void restoresTheSnapshotFromBeforeTheAdoption() {
-String name = CLUSTER.on("m1", "cd /var/lib/mainstay/backup; ls etcd-before-adoption-*/before.db | head -n 1").strip();
-CLUSTER.kubectl("create configmap later");
-CLUSTER.succeeds("etcd", "restore", name, "--yes");
-CLUSTER.applyTwice();
-assertThat(CLUSTER.kubectl("get configmaps")).doesNotContain("later");
-for (String map : List.of("kube-proxy", "kubeadm-config")) {
-assertThat(CLUSTER.kubectl("-n kube-system get configmap -o yaml " + map)).contains("api.adopted.internal:7443");
-}
-}
+  @Test
+  @Order(3)
+  void restoresTheSnapshotFromBeforeTheAdoption() {
+    String name =
+        CLUSTER
+            .on(
+                "m1",
+                "cd /var/lib/mainstay/backup; ls etcd-before-adoption-*/before.db | head -n 1")
+            .strip();
+    CLUSTER.kubectl("create configmap later");
+    CLUSTER.succeeds("etcd", "restore", name, "--yes");
+    CLUSTER.applyTwice();
+    assertThat(CLUSTER.kubectl("get configmaps")).doesNotContain("later");
+    for (String map : List.of("kube-proxy", "kubeadm-config")) {
+      assertThat(CLUSTER.kubectl("-n kube-system get configmap -o yaml " + map))
+          .contains("api.adopted.internal:7443");
+    }
+  }
 
   private static void hasTheOwnersSettings() {
     for (String master : SharedCluster.MASTERS) {
       assertThat(CLUSTER.on(master, "pgrep -ax kube-apiserver")).contains("--event-ttl=2h");
-CLUSTER.on(master, "cd /proc/$(pgrep -x kube-scheduler) && grep -qz ^GOGC=77 environ && test -f root/release");
+      CLUSTER.on(
+          master,
+          "cd /proc/$(pgrep -x kube-scheduler) && grep -qz ^GOGC=77 environ && test -f"
+              + " root/release");
       assertThat(
               CLUSTER.on(
                   master,
@@ -219,7 +232,7 @@ CLUSTER.on(master, "cd /proc/$(pgrep -x kube-scheduler) && grep -qz ^GOGC=77 env
     Cluster.changedNothing(CLUSTER.mainstay("release", "--yes", "-o", "json"));
     assertThat(CLUSTER.mainstay("reset", "--yes").exit()).isEqualTo(6);
     assertThat(CLUSTER.mainstay("etcd", "restore", "latest", "--yes").err())
-        .contains("[adoption-pending]");
+        .contains("[cluster-released]");
 
     String adopting = Files.readString(PLAIN.file());
     CLUSTER.set("adopt", "");

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     description =
         "Show the health of nodes, etcd, certificates and the local proxies through which nodes"
             + " reach the API servers. Exits with 0 if the cluster is healthy, 11 if it is degraded"
-            + " and 12 if it is down.")
+            + " or its state is unknown, and 12 if it is down or no host is reachable.")
 public final class StatusCommand implements Callable<Integer> {
   @Mixin GlobalOptions options = new GlobalOptions();
 
@@ -49,6 +49,7 @@ public final class StatusCommand implements Callable<Integer> {
       case HEALTHY -> ExitCode.DONE;
       case DEGRADED -> ExitCode.DEGRADED;
       case DOWN -> ExitCode.DOWN;
+      case UNKNOWN -> status.isUnreachable() ? ExitCode.DOWN : ExitCode.DEGRADED;
     };
   }
 

@@ -41,9 +41,11 @@ public final class StatusText {
         "%s %s   Kubernetes %s%s\nendpoint: https://%s\n"
             .formatted(
                 spec.name(),
-                status.nodes().stream().anyMatch(ClusterStatus.NodeStatus::reachable)
-                    ? "is " + status.state().word()
-                    : "cannot be reached from this machine",
+                status.isUnreachable()
+                    ? "cannot be reached from this machine"
+                    : status.state() == ClusterStatus.State.UNKNOWN
+                        ? "is in an unknown state"
+                        : "is " + status.state().word(),
                 status.versions(),
                 newer.isEmpty() ? "" : " (" + newer.getLast() + " is available)",
                 spec.endpoint()));
@@ -147,7 +149,9 @@ public final class StatusText {
   }
 
   static String state(ClusterStatus.NodeStatus node) {
-    return !node.reachable() ? "no ssh" : node.ready() ? "ready" : "not ready";
+    return !node.reachable()
+        ? "no ssh"
+        : node.ready() ? "ready" : node.kubelet().isEmpty() ? "unknown" : "not ready";
   }
 
   private static String proxy(ClusterStatus.NodeStatus node) {

@@ -105,14 +105,7 @@ public record ClusterFacts(
    * Callers would otherwise treat its masters as lost.
    */
   public void requireManaged(ClusterSpec spec) {
-    pendingAdoption(spec)
-        .or(() ->
-            spec.nodes().stream()
-                .filter(node ->
-                    host(node.name()).filter(host -> host.traces().isReleased()).isPresent())
-                .findFirst()
-                .map(ClusterFacts::released))
-        .filter(_ -> !clusterExists())
+    spec.nodes().stream().filter(node -> host(node.name()).filter(host -> host.traces().isReleased()).isPresent()).findFirst().map(ClusterFacts::released).or(() -> pendingAdoption(spec)).filter(_ -> !clusterExists())
         .ifPresent(problem -> {
           throw new Failure.Failed(
               problem.code(), problem.where(), problem.what(), problem.remedy());

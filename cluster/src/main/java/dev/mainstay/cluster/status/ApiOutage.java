@@ -5,18 +5,72 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.etcd.Quorum;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Explains why no API server of a cluster responds. A pure function. */
 final class ApiOutage {
   private ApiOutage() {}
 
-  static Problem explain(ClusterSpec spec, ClusterFacts facts) {
+  static boolean mayBeRunning(ClusterFacts facts, NodeSpec node) {
+    Failure failure = facts.unreachable().get(node.name());
+    return failure != null && StatusError.isInconclusive(failure.code());
+  }
+
+  /** Whether the hosts that responded show that no API server is serving. */
+  static boolean isConfirmed(
+      ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
+    if (isServing(spec, facts, healths)) {
+      return false;
+    }
+    if (!facts.clusterExists()) {
+      return facts.unreachable().isEmpty();
+    }
+    // A master that is not ready confirms that it has lost the others too.
+    boolean hasWitness = spec.masters().stream().anyMatch(facts::isNode);
+    return uninspected(spec, facts)
+        .allMatch(master ->
+            (hasWitness && !mayBeRunning(facts, master))
+                || healths.values().stream()
+                    .anyMatch(health -> health.lost().contains(master.name().value())));
+  }
+
+  private static boolean isServing(
+      ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
+    return !Observe.ready(spec, facts.hosts()).isEmpty()
+        || uninspected(spec, facts)
+            .map(master -> new ClusterStatus.BackendStatus(master.name().value(), true))
+            .anyMatch(
+                up -> healths.values().stream().anyMatch(health -> health.backends().contains(up)));
+  }
+
+  private static Stream<NodeSpec> uninspected(ClusterSpec spec, ClusterFacts facts) {
+    return spec.masters().stream().filter(master -> facts.host(master.name()).isEmpty());
+  }
+
+  static Problem explain(ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
     String cluster = spec.name().value();
+    if (!isConfirmed(spec, facts, healths)
+        && (facts.clusterExists()
+            || spec.nodes().stream().anyMatch(node -> mayBeRunning(facts, node)))) {
+      return Problem.error(
+          StatusError.CLUSTER_STATE_UNKNOWN,
+          cluster,
+          isServing(spec, facts, healths)
+              ? "the nodes report a ready API server, but Mainstay could not query it"
+              : "Mainstay could not inspect the masters, so it cannot tell whether the API is"
+                  + " available",
+          "Check SSH access to the masters, and the load on them and on the control machine. Then"
+              + " try again.");
+    }
     if (facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned)) {
       List<NodeSpec> members = facts.members(spec);
       int masters = members.size();

@@ -134,7 +134,8 @@ public final class AssessStatus {
         .forEach(problems::add);
     facts
         .api()
-        .map(ClusterApi::dns).filter(_ -> spec.network().dns().managed())
+        .map(ClusterApi::dns)
+        .filter(_ -> spec.network().dns().managed())
         .ifPresent(dns -> {
           dns.onlyNode()
               .filter(node -> dns.couldLeave(node, Set.of()))
@@ -159,11 +160,13 @@ public final class AssessStatus {
                     Message.of(
                         "To remove the node, run %s.", mainstay("apply --remove " + name)))));
     if (facts.api().isEmpty()) {
-      problems.add(ApiOutage.explain(spec, facts));
+      problems.add(ApiOutage.explain(spec, facts, healths));
     }
     return new ClusterStatus(
         spec,
-        state(facts, problems, blind),
+        facts.api().isEmpty() && !ApiOutage.isConfirmed(spec, facts, healths)
+            ? State.UNKNOWN
+            : state(facts, problems, blind),
         facts.api().map(api -> etcd(spec, api, peers)).orElse(new Etcd(0, 0, "", 0)),
         nodes,
         problems);

@@ -61,11 +61,20 @@ public record ClusterStatus(
         .orElse(spec.kubernetes().tag());
   }
 
+  /** Whether no host accepts a login, as opposed to hosts that are only slow. */
+  public boolean isUnreachable() {
+    return etcd.members() == 0
+        && nodes.stream().noneMatch(NodeStatus::reachable)
+        && problems.stream().map(Problem::code).noneMatch(StatusError::isInconclusive);
+  }
+
   /** The overall health. */
   public enum State {
     HEALTHY,
     DEGRADED,
-    DOWN;
+    DOWN,
+    /** The API could not be queried, and nothing shows that it is down. */
+    UNKNOWN;
 
     /** The constant in lower case, as in the JSON. */
     public String word() {

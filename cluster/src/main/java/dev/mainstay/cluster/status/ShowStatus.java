@@ -18,6 +18,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.time.Duration;
@@ -137,7 +138,25 @@ public final class ShowStatus {
     Optional<ClusterApi> api =
         Observe.askAny(
             Observe.ready(spec, facts), patience, master -> askWithPatience(spec, master));
-    return new ClusterFacts(facts, unreachable, api);
+    ClusterFacts seen = new ClusterFacts(facts, unreachable, api);
+    return api.isPresent() || ApiOutage.isConfirmed(spec, seen, healths)
+        ? seen
+        : new ClusterFacts(facts, unreachable, askSlowMasters(spec, seen, patience));
+  }
+
+  /** Gives the API more time, and also queries it on masters that were too slow to inspect. */
+  private Optional<ClusterApi> askSlowMasters(
+      ClusterSpec spec, ClusterFacts facts, Duration patience) throws InterruptedException {
+    List<NodeSpec> masters =
+        spec.masters().stream()
+            .filter(master -> facts.isReady(master) || ApiOutage.mayBeRunning(facts, master))
+            .toList();
+    masters.forEach(master -> questions.begin(master.name(), () -> observe.ask(master)));
+    Duration limit = ANSWER.plus(patience.multipliedBy(2));
+    return Observe.askAny(
+        masters,
+        Duration.ZERO,
+        master -> questions.take(master.name(), limit).flatMap(answer -> answer));
   }
 
   private Seen seeWithin(ClusterSpec spec, NodeSpec node, Duration patience) {
@@ -193,11 +212,9 @@ public final class ShowStatus {
     try {
       // kubeadm gives the API's Service the first one
       String services = spec.network().services().first().address(1).value();
-      return HostHealth.parse(
-          hosts
-              .login(node)
-              .query(RemoteCommand.of(Scripts.script("status/health"), services))
-              .stdout());
+      Output output =
+          hosts.login(node).query(RemoteCommand.of(Scripts.script("status/health"), services));
+      return output.isSuccess() ? HostHealth.parse(output.stdout()) : HostHealth.NONE;
     } catch (Failure lost) {
       return HostHealth.NONE;
     }

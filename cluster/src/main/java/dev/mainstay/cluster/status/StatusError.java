@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.model.ErrorCode;
+import dev.mainstay.ssh.SshError;
 
 /** Error codes for the health report. */
 public enum StatusError implements ErrorCode {
@@ -29,5 +31,13 @@ public enum StatusError implements ErrorCode {
   SERVICES_UNREACHABLE,
   STATIC_POD_OUTDATED,
   TOO_FEW_MASTERS_REACHABLE,
-  UNIT_NOT_RUNNING
+  UNIT_NOT_RUNNING;
+
+  /** Whether a host whose inspection failed with {@code code} may only be slow or busy. */
+  static boolean isInconclusive(ErrorCode code) {
+    return code == HOST_RESPONSE_TIMEOUT
+        || code == SshError.REMOTE_COMMAND_TIMEOUT
+        || code == SshError.SSH_SESSION_LIMIT
+        || code == ObservationError.HOST_INSPECTION_FAILED;
+  }
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.adopt;
 
-import dev.mainstay.cluster.remote.HostFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,6 +23,7 @@ import dev.mainstay.cluster.provision.PlanHosts;
 import dev.mainstay.cluster.provision.Preflight;
 import dev.mainstay.cluster.provision.ProvisionError;
 import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
@@ -198,9 +198,30 @@ final class PlanAdoptionTest {
         .contains("--shutdown-delay-duration=5s", "--advertise-client-urls=https://m1:2379");
   }
 
-@Test void theOwnersDnsServerGetsNoStepsAndStaticPodsGetTheirAdditions() {
-Plan<Action> plan = nextPlan(PlainHost.spec(PlainHost.file(master, worker) + "dns: {managed: false}\nstaticPods: {etcd: {env: [{name: GOGC, value: 50}]}}"));
-assertThat(Plans.ids(plan)).contains("cluster/settings/kubeadm-config").noneMatch(id -> id.contains("dns"));
-assertThat(Plans.step(plan, "masters/amend/m1").action().writtenFiles()).filteredOn(file -> file.path().equals(StaticPod.path("etcd"))).singleElement().extracting(HostFile::content).asString().contains("name: GOGC", "https://m1:2379");
-}
+  @Test
+  void theOwnersDnsServerGetsNoStepsAndStaticPodsGetTheirAdditions() {
+    Plan<Action> plan =
+        nextPlan(
+            PlainHost.spec(
+                PlainHost.file(master, worker)
+                    + "dns: {managed: false}\n"
+                    + "staticPods: {etcd: {env: [{name: GOGC, value: 50}]}}"));
+    assertThat(Plans.ids(plan))
+        .contains("cluster/settings/kubeadm-config")
+        .noneMatch(id -> id.contains("dns"));
+    assertThat(Plans.step(plan, "masters/amend/m1").action().writtenFiles())
+        .filteredOn(file -> file.path().equals(StaticPod.path("etcd")))
+        .singleElement()
+        .extracting(HostFile::content)
+        .asString()
+        .contains("name: GOGC", "https://m1:2379");
+  }
+
+  @Test
+  void aReleasedClusterIsReportedAsReleasedAlthoughItsFileAllowsAnAdoption() {
+    FakeHost released = plain("m1");
+    released.traces.add("/etc/mainstay/unmanaged");
+    assertThatThrownBy(() -> facts(released).requireManaged(spec))
+        .hasMessageContaining("a released cluster");
+  }
 }

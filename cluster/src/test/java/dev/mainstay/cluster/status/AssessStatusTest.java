@@ -23,6 +23,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.SshError;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AssessStatusTest {
   private static final ClusterSpec SPEC = Fixture.spec(1, 1);
@@ -148,6 +151,7 @@ final class AssessStatusTest {
     List<HostFacts> hosts = new ArrayList<>();
     misses.forEach((name, others) -> {
       FakeHost host = FakeHost.of(three, name).at(Stage.PROVISIONED, three, Fixture.bundle(folder));
+      host.ready = api.isPresent();
       host.peers = Optional.of(new UnreachedPeers("id-" + name, others));
       hosts.add(host.facts());
     });
@@ -265,6 +269,7 @@ final class AssessStatusTest {
 
   @Test
   void whyAnEtcdWithAQuorumAnswersNobodyIsSaid() {
+    master.ready = false;
     master.settings = Fixture.hazardous(Map.of("etcd-corrupt", "-"));
     ClusterFacts facts = Fixture.facts(List.of(master.facts(), worker.facts()), Optional.empty());
     assertThat(AssessStatus.status(SPEC, facts, Map.of(), Map.of(), Instant.EPOCH).problems())
@@ -278,6 +283,7 @@ final class AssessStatusTest {
   void whereMastersAreMissingForAQuorumThatIsSaid() {
     ClusterSpec three = Fixture.spec(3, 0);
     FakeHost alone = FakeHost.of(three, "m1").at(Stage.PROVISIONED, three, Fixture.bundle(folder));
+    alone.ready = false;
     ClusterStatus status =
         AssessStatus.status(
             three,
@@ -393,12 +399,49 @@ final class AssessStatusTest {
                 "Run `mainstay apply` to create it."));
   }
 
-@Test void onlyTheClustersOwnWorkloadsCount() {
-ClusterApi well = Fixture.api(SPEC, Fixture.bundle(folder));
-List<ClusterApi.Workload> workloads = new ArrayList<>(well.workloads());
-workloads.add(new ClusterApi.Workload("Deployment", "extra", 1, 0));
-workloads.add(new ClusterApi.Workload("DaemonSet", "exporter", 2, 0));
-workloads.add(new ClusterApi.Workload("DaemonSet", "ours", 2, 0, "digest"));
-assertThat(status(new ClusterApi(well.nodes(), workloads, well.members(), well.endpoints(), well.description(), well.dns())).problems()).extracting(Problem::where).containsExactly("ours");
-}
+  @Test
+  void onlyTheClustersOwnWorkloadsCount() {
+    ClusterApi well = Fixture.api(SPEC, Fixture.bundle(folder));
+    List<ClusterApi.Workload> workloads = new ArrayList<>(well.workloads());
+    workloads.add(new ClusterApi.Workload("Deployment", "extra", 1, 0));
+    workloads.add(new ClusterApi.Workload("DaemonSet", "exporter", 2, 0));
+    workloads.add(new ClusterApi.Workload("DaemonSet", "ours", 2, 0, "digest"));
+    assertThat(
+            status(
+                    new ClusterApi(
+                        well.nodes(),
+                        workloads,
+                        well.members(),
+                        well.endpoints(),
+                        well.description(),
+                        well.dns()))
+                .problems())
+        .extracting(Problem::where)
+        .containsExactly("ours");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UP 60, UNKNOWN, report a ready API server",
+    "NOLB 60, UNKNOWN, cannot tell",
+    "DOWN 60, DOWN, rebuild"
+  })
+  void aMasterThatCannotBeInspectedIsDownOnlyIfTheWorkersAgree(
+      String backend, State state, String text) {
+    Failure slow = new Failure.Unreachable(SshError.SSH_HOST_UNREACHABLE, "timed out", "", true);
+    ClusterFacts facts =
+        new ClusterFacts(
+            Map.of(worker.node.name(), worker.facts()),
+            Map.of(master.node.name(), slow),
+            Optional.empty());
+    ClusterStatus status =
+        AssessStatus.status(
+            SPEC,
+            facts,
+            Map.of(worker.node.name(), HostHealth.parse("backend masters m1 " + backend)),
+            Map.of(),
+            Instant.EPOCH);
+    assertThat(status.state()).isEqualTo(state);
+    assertThat(status.problems().getLast().toString()).contains(text);
+  }
 }

@@ -121,12 +121,14 @@ final class HostHealthTest {
   }
 
   @Test
-  void aMasterWithoutItsProxyBlockAndApiIsDown() throws Exception {
+  void aReadyMasterWhoseApiCannotBeQueriedIsNotDown() throws Exception {
     ClusterStatus status = show(Duration.ofDays(300));
-    assertThat(status.state()).isEqualTo(ClusterStatus.State.DOWN);
+    assertThat(status.state()).isEqualTo(ClusterStatus.State.UNKNOWN);
     assertThat(status.problems())
         .extracting(Problem::what)
-        .contains("the local proxy is not running", "no API server responds");
+        .contains(
+            "the local proxy is not running",
+            "the nodes report a ready API server, but Mainstay could not query it");
     ClusterStatus.NodeStatus node = status.nodes().getFirst();
     assertThat(node.reachable()).isTrue();
     assertThat(node.hostsBlock()).isEqualTo("missing");
@@ -160,7 +162,8 @@ final class HostHealthTest {
         .isEqualTo(Problem.error(FakeError.HOST_DOWN, "m1", "m1 is off", "switch it on"));
     assertThat(status.nodes().getFirst().reachable()).isFalse();
     assertThat(status.nodes().getFirst().hostsBlock()).isEqualTo("unknown");
-    assertThat(status.state()).isEqualTo(ClusterStatus.State.DOWN);
+    assertThat(status.isUnreachable()).isTrue();
+    assertThat(status.state()).isEqualTo(ClusterStatus.State.UNKNOWN);
   }
 
   @Test
@@ -293,5 +296,20 @@ final class HostHealthTest {
         .extracting(Problem::what)
         .isNotEmpty()
         .noneMatch(what -> what.contains("haproxy.cfg"));
+  }
+
+  @Test
+  void theApiIsQueriedEvenIfEveryHostIsTooSlowToInspect() throws Exception {
+    CompletableFuture<Output> late = new CompletableFuture<>();
+    hosts.answer("observe/observe", _ -> late.join());
+    ShowStatus show = new ShowStatus(hosts, Clock.systemUTC());
+    ClusterStatus unknown = show.show(spec, Duration.ZERO);
+    hosts.answer("observe/cluster", new Output(0, ClusterAnswersTest.WHOLE, ""));
+    ClusterStatus known = show.show(spec, Duration.ZERO);
+    late.complete(new Output(1, "", ""));
+    assertThat(unknown.state()).isEqualTo(ClusterStatus.State.UNKNOWN);
+    assertThat(unknown.isUnreachable()).isFalse();
+    assertThat(known.state()).isEqualTo(ClusterStatus.State.DEGRADED);
+    assertThat(known.nodes().getFirst().ready()).isTrue();
   }
 }

@@ -69,7 +69,7 @@ public final class CheckCluster implements Jobs.Worker {
         check =
             new Check(
                 start,
-                Health.UNREACHABLE,
+                Health.of(failure),
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
@@ -80,7 +80,7 @@ public final class CheckCluster implements Jobs.Worker {
     Reported reported =
         isChanging ? observations.reported(name) : report(name, check, observations.reported(name));
     observations.store(name, check, status, reported);
-    boolean isUnconfirmed = check.health() != Health.HEALTHY && !reported.isUnhealthy();
+    boolean isUnconfirmed = check.health().isProblem() && !reported.isUnhealthy();
     return Optional.of(
         isChanging || isUnconfirmed
             ? workspaces.clock().instant().plus(CONFIRMATION)
@@ -90,10 +90,9 @@ public final class CheckCluster implements Jobs.Worker {
   private Check check(ClusterStatus status, StatusOperation operation, Workspace workspace)
       throws InterruptedException {
     Instant now = workspaces.clock().instant();
-    boolean isReachable = status.nodes().stream().anyMatch(ClusterStatus.NodeStatus::reachable);
     return new Check(
         now,
-        isReachable ? Health.valueOf(status.state().name()) : Health.UNREACHABLE,
+        status.isUnreachable() ? Health.UNREACHABLE : Health.valueOf(status.state().name()),
         Optional.of(workspace.shown(StatusJson.of(status, now), StatusJson.class)),
         status.etcd().members() == 0 ? Optional.empty() : members(operation),
         status.spec().addons().stream().map(addon -> addon(addon, status)).toList(),
@@ -132,8 +131,7 @@ public final class CheckCluster implements Jobs.Worker {
   private Reported report(String name, Check check, Reported before) {
     String page = "/clusters/" + name;
     boolean isHealthy = check.health() == Health.HEALTHY;
-    boolean isUnhealthy =
-        !isHealthy && before.health() != Health.HEALTHY && before.health() != Health.UNKNOWN;
+    boolean isUnhealthy = check.health().isProblem() && before.health().isProblem();
     if (isUnhealthy && (!before.isUnhealthy() || check.health().compareTo(before.health()) < 0)) {
       String why =
           check

@@ -1,12 +1,31 @@
 package dev.mainstay.server.health;
 
+import dev.mainstay.model.Failure;
+
 /** The overall state of a cluster, worst first. */
 public enum Health {
   DOWN,
   /** The server could not log in to any host. */
   UNREACHABLE,
   DEGRADED,
-  /** The cluster has not been checked yet. */
+  /** The cluster has not been checked yet, or its hosts were too slow to tell. */
   UNKNOWN,
-  HEALTHY
+  /** The cluster file describes a kubeadm cluster that has not been adopted yet. */
+  ADOPTION_PENDING,
+  RELEASED,
+  HEALTHY;
+
+  /** The state of a cluster whose status check ended with {@code failure}. */
+  static Health of(Failure failure) {
+    return switch (failure.code().id()) {
+      case "adoption-pending" -> ADOPTION_PENDING;
+      case "cluster-released" -> RELEASED;
+      default -> UNREACHABLE;
+    };
+  }
+
+  /** Whether a check with this result calls for an alert. */
+  boolean isProblem() {
+    return compareTo(UNKNOWN) <= 0;
+  }
 }

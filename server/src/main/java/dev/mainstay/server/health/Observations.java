@@ -115,12 +115,14 @@ public final class Observations {
                     row.flag("is_reported"),
                     row.time("certificates_reported_at")),
             cluster)
-        .orElse(new Reported(Health.UNKNOWN, false, Instant.EPOCH));
+        .orElse(new Reported(Health.HEALTHY, false, Instant.EPOCH));
   }
 
   void store(String cluster, Check check, Optional<ClusterStatus> status, Reported reported) {
     Summary before = summary(cluster);
-    Optional<ClusterStatus> seen = status.filter(_ -> check.health() != Health.UNREACHABLE);
+    Optional<ClusterStatus> seen =
+        status.filter(
+            _ -> check.health() != Health.UNREACHABLE && check.health() != Health.UNKNOWN);
     database.update(
         "INSERT INTO checks VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (cluster) DO UPDATE"
             + " SET health = excluded.health, version = excluded.version, upgrade ="
