@@ -53,6 +53,7 @@ final class AssembledScriptsTest {
           "dns",
           "drop-ins",
           "etcd-state",
+          "failed-reads",
           "faults",
           "fingerprints",
           "health",

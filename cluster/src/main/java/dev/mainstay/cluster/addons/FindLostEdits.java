@@ -1,8 +1,5 @@
 package dev.mainstay.cluster.addons;
 
-import java.util.Base64;
-import dev.mainstay.cluster.remote.KeyedLines;
-import tools.jackson.databind.json.JsonMapper;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
@@ -10,6 +7,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -20,9 +18,11 @@ import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Secret;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Finds the hand edits of CoreDNS and kube-proxy that a plan would overwrite. Changes nothing. */
 public final class FindLostEdits {
@@ -65,14 +65,19 @@ public final class FindLostEdits {
               arguments,
               DEADLINE);
     } catch (Failure failed) {
-      return List.of(
-          Problem.warning(
+      Failure unchecked =
+          new Failure.Failed(
               AddonError.MANUAL_EDITS_UNCHECKED,
               String.join(", ", new TreeSet<>(addons)),
               "this plan overwrites any manual edits to these add-ons, and the check for such edits"
                   + " failed: "
                   + failed.getMessage(),
-              Message.of("Run %s to check again.", mainstay("plan"))));
+              Message.of("Run %s to check again.", mainstay("plan")));
+      // an interrupted upgrade has passed this check, and must be finished
+      if (!facts.isInUpgrade()) {
+        throw unchecked;
+      }
+      return List.of(unchecked.asProblem().asWarning());
     }
     refuseForeignDns(output);
     List<Problem> problems = new ArrayList<>();
@@ -90,14 +95,24 @@ public final class FindLostEdits {
     return problems;
   }
 
-/** kubeadm's CoreDNS always has the Service kube-dns, which is the only Service in the output. */
-private static void refuseForeignDns(String output) {
-List<String> kinds = KeyedLines.parse(output).getOrDefault("live", List.of()).stream()
-.flatMap(live -> JsonMapper.shared().readTree(Base64.getDecoder().decode(live)).path("items").valueStream())
-.map(object -> object.path("kind").asString("")).toList();
-if (kinds.contains("Deployment") && !kinds.contains("Service")) {
-throw new Failure.Refused(AddonError.COREDNS_NOT_MANAGED, "this plan would overwrite the Deployment coredns, which is not kubeadm's: the Service kube-dns does not exist",
-"Nothing was changed. To keep your DNS server, set `dns: {managed: false}` in the cluster file.");
-}
-}
+  /** kubeadm's CoreDNS always has the Service kube-dns, which is the only Service in the output. */
+  private static void refuseForeignDns(String output) {
+    List<String> kinds =
+        KeyedLines.parse(output).getOrDefault("live", List.of()).stream()
+            .flatMap(live ->
+                JsonMapper.shared()
+                    .readTree(Base64.getDecoder().decode(live))
+                    .path("items")
+                    .valueStream())
+            .map(object -> object.path("kind").asString(""))
+            .toList();
+    if (kinds.contains("Deployment") && !kinds.contains("Service")) {
+      throw new Failure.Refused(
+          AddonError.COREDNS_NOT_MANAGED,
+          "this plan would overwrite the Deployment coredns, which is not kubeadm's: the Service"
+              + " kube-dns does not exist",
+          "Nothing was changed. To keep your DNS server, set `dns: {managed: false}` in the cluster"
+              + " file.");
+    }
+  }
 }

@@ -40,8 +40,6 @@ public final class PlanAddons {
    * @param joins the step after which the cluster has a second schedulable node; empty if no node
    *     joins
    * @param settled the steps after which no master joins and no node is removed
-   * @param apiComesBack whether the API is down only until moved masters reconnect. The add-ons
-   *     cannot be inspected then, so the next plan checks them
    */
   public record Surroundings(
       boolean founds,
@@ -49,8 +47,7 @@ public final class PlanAddons {
       Set<String> founded,
       boolean empties,
       Optional<String> joins,
-      Set<String> settled,
-      boolean apiComesBack) {
+      Set<String> settled) {
     public Surroundings {
       serving = Set.copyOf(serving);
       founded = Set.copyOf(founded);
@@ -120,8 +117,8 @@ public final class PlanAddons {
    * restore of a backup from before an upgrade, the cluster's own version is older than its nodes.
    *
    * @param upgrades whether this plan upgrades masters: kubeadm stores the new version then
-   * @param apiComesBack as in {@link Surroundings}: the settings may have changed with the
-   *     addresses
+   * @param apiComesBack whether nodes join while the stored settings are unknown, because the API
+   *     is down until moved masters reconnect
    * @return the step; empty where nothing changed
    */
   public Optional<String> uploadSettings(
@@ -147,7 +144,8 @@ public final class PlanAddons {
                 isOlder
                     ? "update %s%sthe node join settings to %s (currently %s)"
                         .formatted(
-                            spec.network().hasKubeProxy() ? "kube-proxy, " : "", spec.network().dns().managed() ? "CoreDNS and " : "",
+                            spec.network().hasKubeProxy() ? "kube-proxy, " : "",
+                            spec.network().dns().managed() ? "CoreDNS and " : "",
                             spec.kubernetes(),
                             recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
                     : missing.isEmpty()
@@ -202,7 +200,7 @@ public final class PlanAddons {
         // a flag can outlast the setting that implied it, and only an upload records that
         && before.security().equals(spec.security())
         && before.network().dns().managed() == spec.network().dns().managed()
-&& before.certSANs().equals(spec.certSANs());
+        && before.certSANs().equals(spec.certSANs());
   }
 
   /** Adds the steps that are needed. */
@@ -257,8 +255,7 @@ public final class PlanAddons {
 
   private Optional<String> applyNetwork(Surroundings around) {
     boolean same =
-        around.apiComesBack()
-            || facts.api().map(api -> description.hasNetworkOf(api.description())).orElse(false);
+        facts.api().map(api -> description.hasNetworkOf(api.description())).orElse(false);
     if (same || description.networkManifests().isEmpty()) {
       return Optional.empty();
     }
@@ -272,10 +269,7 @@ public final class PlanAddons {
   }
 
   private Optional<String> configureKubeProxy(Surroundings around) {
-    boolean same =
-        !(around.apiComesBack() && !spec.settings().kubeProxy().isEmpty())
-            && !changesKubeProxy(spec, facts);
-    if (same) {
+    if (!changesKubeProxy(spec, facts)) {
       return Optional.empty();
     }
     return Optional.of(

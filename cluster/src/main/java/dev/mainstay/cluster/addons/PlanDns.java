@@ -51,7 +51,7 @@ public final class PlanDns {
    * Enables or disables forwarding to the hosts' nameservers, depending on whether they have any.
    */
   Optional<String> forwardToHosts(Surroundings around) {
-    if (!spec.network().dns().managed() || around.apiComesBack()) {
+    if (!spec.network().dns().managed()) {
       return Optional.empty();
     }
     Optional<String> corefile = facts.api().map(api -> api.dns().corefile());
@@ -92,7 +92,7 @@ public final class PlanDns {
   Optional<String> configure(
       Surroundings around, Optional<String> forwarding, Optional<String> network) {
     DnsChange change = DnsChange.of(spec.network().dns(), facts.api());
-    if (!spec.network().dns().managed() || around.apiComesBack() || change.isEmpty()) {
+    if (!spec.network().dns().managed() || change.isEmpty()) {
       return Optional.empty();
     }
     Set<String> after = new HashSet<>(around.founded());
@@ -160,7 +160,8 @@ public final class PlanDns {
   }
 
   private boolean staysInPlace() {
-    return !spec.network().dns().managed() || spec.network().dns().replicas().equals(OptionalInt.of(1));
+    return !spec.network().dns().managed()
+        || spec.network().dns().replicas().equals(OptionalInt.of(1));
   }
 
   private String add(

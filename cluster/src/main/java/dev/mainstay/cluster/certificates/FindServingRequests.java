@@ -48,11 +48,14 @@ public final class FindServingRequests {
       return Optional.empty();
     }
     String json = read(spec, facts, "certificates/serving-requests");
-ServingRequests basic = new ServingRequests(spec, facts);
-ServingRequests requests = CloudNodes.areUsed(spec) || !basic.pending(json).stream().allMatch(ServingRequests.Pending::isGenuine)
- ? basic.with(CloudNames.parse(read(spec, facts, CloudNames.SCRIPT))) : basic;
-List<ServingRequests.Pending> pending = requests.pending(json);
-for (ServingRequests.Pending request : pending) {
+    ServingRequests basic = new ServingRequests(spec, facts);
+    ServingRequests requests =
+        CloudNodes.areUsed(spec)
+                || !basic.pending(json).stream().allMatch(ServingRequests.Pending::isGenuine)
+            ? basic.with(CloudNames.parse(read(spec, facts, CloudNames.SCRIPT)))
+            : basic;
+    List<ServingRequests.Pending> pending = requests.pending(json);
+    for (ServingRequests.Pending request : pending) {
       if (!request.isGenuine()) {
         warnings.add(
             Problem.warning(
@@ -109,8 +112,11 @@ for (ServingRequests.Pending request : pending) {
         : Optional.empty();
   }
 
-/** Empty if the query fails. Nothing that depends on it is approved then. */
-private String read(ClusterSpec spec, ClusterFacts facts, String script) {
-return Observe.ready(spec, facts.hosts()).stream().findFirst().map(master -> queries.run(master, script, List.of(), DEADLINE)).orElse("");
-}
+  /** Empty if the query fails. Nothing that depends on it is approved then. */
+  private String read(ClusterSpec spec, ClusterFacts facts, String script) {
+    return Observe.ready(spec, facts.hosts()).stream()
+        .findFirst()
+        .flatMap(master -> queries.run(master, script, List.of(), DEADLINE))
+        .orElse("");
+  }
 }

@@ -13,9 +13,11 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -161,16 +163,43 @@ public final class Changes {
   }
 
   /**
-   * Whether the plan begins an upgrade or a reboot without an API. It then knows nothing of
-   * admission webhooks and disruption budgets, and cannot store the control plane's settings.
+   * Whether the plan has steps that need facts from the API, which could not be queried. While the
+   * API is known to be down, that applies only to the start of an upgrade or a reboot. An
+   * interrupted upgrade must be finished in any case.
    */
-  boolean restartsNodesUnchecked() {
+  boolean dependsOnUnknownApi() {
+    if (facts.api().isPresent() || limit.isPresent() || facts.isInUpgrade()) {
+      return false;
+    }
+    if (!Observe.ready(spec, facts.hosts()).isEmpty()) {
+      return StepsWithoutApi.of(plan).steps().size() < plan.steps().size();
+    }
     return isApiDown()
-        && facts.hosts().values().stream().noneMatch(host -> host.traces().isInUpgrade())
         && plan.steps().stream()
             .anyMatch(step ->
                 step.reason() == StepReason.VERSION_DIFFERS
                     || step.reason() == StepReason.REBOOT_ASKED);
+  }
+
+  /** The part that needs no facts from the API. Throws {@link Failure.Failed} if there is none. */
+  Changes withoutApi() {
+    Plan<Action> safe = StepsWithoutApi.of(plan);
+    if (safe.isEmpty()) {
+      throw new Failure.Failed(
+          QueryError.OBSERVATION_FAILED,
+          "could not query the API and etcd on any master, and the pending changes depend on their"
+              + " state",
+          Message.of(
+              "Run %s to find the cause, then run the same command again.", mainstay("status")));
+    }
+    return new Changes(
+        spec,
+        facts,
+        bundle,
+        inputs,
+        safe,
+        problems,
+        Optional.of("the changes that are safe while the API cannot be queried"));
   }
 
   public ClusterSpec spec() {

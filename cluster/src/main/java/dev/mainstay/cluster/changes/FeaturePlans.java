@@ -386,7 +386,9 @@ final class FeaturePlans {
     addons.uploadSettings(
         after.all(),
         upgrade.changesMasters(),
-        amendments.quorumIsLost() && !upgrade.changesMasters());
+        amendments.quorumIsLost()
+            && !upgrade.changesMasters()
+            && !facts.hosts().values().stream().allMatch(HostFacts::isProvisioned));
   }
 
   /** It waits for no worker, whose drain may be blocked. */
@@ -435,9 +437,7 @@ final class FeaturePlans {
   /** If the API is down, the add-ons are left to the next plan, which can see them. */
   boolean canInspectAddons() {
     boolean apiIsDown =
-        facts.api().isEmpty()
-            && !amendments.quorumIsLost()
-            && facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned);
+        facts.api().isEmpty() && facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned);
     return !apiIsDown && !renewalRestoresApi();
   }
 
@@ -453,8 +453,7 @@ final class FeaturePlans {
                 Milestone.SETTINGS_STORED,
                 Milestone.NODES_UPDATED,
                 Milestone.MASTERS_JOINED,
-                Milestone.NODES_REMOVED),
-            amendments.quorumIsLost()));
+                Milestone.NODES_REMOVED)));
   }
 
   void changeRuntimeClasses(Dependencies unused) {

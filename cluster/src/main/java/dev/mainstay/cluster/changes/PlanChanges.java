@@ -68,6 +68,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -199,6 +200,7 @@ public final class PlanChanges {
 
   private final Hosts hosts;
   private final Observe observe;
+  private final Duration timeout;
   private final Supplier<String> freshId;
   private final Map<NodeName, SshSpec> logins;
 
@@ -211,8 +213,19 @@ public final class PlanChanges {
   public PlanChanges(
       Hosts hosts, Clock clock, Supplier<String> freshId, Map<NodeName, SshSpec> logins) {
 
+    this(hosts, new Observe(hosts, clock), freshId, logins, API_RESTART);
+  }
+
+  /** {@code timeout} is the longest wait for a cluster to settle. */
+  PlanChanges(
+      Hosts hosts,
+      Observe observe,
+      Supplier<String> freshId,
+      Map<NodeName, SshSpec> logins,
+      Duration timeout) {
     this.hosts = hosts;
-    this.observe = new Observe(hosts, clock);
+    this.observe = observe;
+    this.timeout = timeout;
     this.freshId = freshId;
     this.logins = Map.copyOf(logins);
   }
@@ -230,12 +243,18 @@ public final class PlanChanges {
   public Changes plan(ClusterSpec spec, BundleSource source, Wishes wishes)
       throws InterruptedException {
     Changes changes = look(spec, source, wishes);
-    long end = System.nanoTime() + API_RESTART.toNanos();
-    while (changes.restartsNodesUnchecked() && System.nanoTime() < end) {
+    long end = System.nanoTime() + timeout.toNanos();
+    while (changes.dependsOnUnknownApi() && System.nanoTime() < end) {
       Thread.sleep(PAUSE);
       changes = look(spec, source, wishes);
     }
-    return patiently(changes, () -> look(spec, source, wishes), MOMENT, PAUSE);
+    changes =
+        patiently(
+            changes,
+            () -> look(spec, source, wishes),
+            Collections.min(List.of(MOMENT, timeout)),
+            PAUSE);
+    return changes.dependsOnUnknownApi() ? changes.withoutApi() : changes;
   }
 
   /** Inspects the hosts and the cluster again. */

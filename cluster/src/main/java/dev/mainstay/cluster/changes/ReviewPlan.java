@@ -165,14 +165,26 @@ final class ReviewPlan {
         new ArrayList<>(List.of(spec.kubernetesName(masters.getFirst()).value()));
     arguments.addAll(subjects);
     Map<String, String> rejections = new TreeMap<>();
-    new Queries(hosts)
-        .run(masters.getFirst(), "changes/admission", arguments, DEADLINE)
+    // The webhook may be down only because an upgrade was interrupted, which has to be finished.
+    boolean resumes = facts.isInUpgrade();
+    String subject = "whether admission control accepts the new pods";
+    String output;
+    try {
+      // The script acts as the kubelet of this master, so no other master can run it.
+      output =
+          new Queries(hosts)
+              .require(masters.subList(0, 1), subject, "changes/admission", arguments, DEADLINE);
+    } catch (Failure unknown) {
+      if (!resumes && !replaced.isEmpty() && facts.api().isPresent()) {
+        throw unknown;
+      }
+      return List.of(Queries.unchecked("cluster", subject));
+    }
+    output
         .lines()
         .map(line -> line.split(" ", 2))
         .filter(words -> words.length == 2)
         .forEach(words -> rejections.putIfAbsent(words[0], words[1]));
-    // The webhook may be down only because an upgrade was interrupted, which has to be finished.
-    boolean resumes = facts.hosts().values().stream().anyMatch(host -> host.traces().isInUpgrade());
     if (!resumes && rejections.keySet().stream().anyMatch(replaced::contains)) {
       throw new Failure.Refused(
           ChangeError.ADMISSION_REJECTS_PODS,

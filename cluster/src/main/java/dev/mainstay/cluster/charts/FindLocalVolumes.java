@@ -32,7 +32,12 @@ public final class FindLocalVolumes {
     }
     Map<String, List<String>> byNode =
         KeyedLines.parse(
-            queries.run(masters.getFirst(), "charts/local-volumes", List.of(), DEADLINE));
+            queries.require(
+                masters,
+                "the volumes on the nodes to be removed",
+                "charts/local-volumes",
+                List.of(),
+                DEADLINE));
     return facts.removals().stream()
         .flatMap(removal ->
             Stream.ofNullable(byNode.get(spec.kubernetesName(removal.node()).value()))

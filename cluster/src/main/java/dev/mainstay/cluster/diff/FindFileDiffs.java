@@ -147,6 +147,7 @@ public final class FindFileDiffs {
     if (arguments.size() > 1) {
       new Queries(hosts)
           .run(node, "diff/read-files", arguments, DEADLINE)
+          .orElse("")
           .lines()
           .map(line -> List.of(line.split(" ", -1)))
           .filter(words -> words.size() == 5)

@@ -140,14 +140,18 @@ public final class BackupSource implements AutoCloseable {
     List<Backup> others = new ArrayList<>(ListBackups.here(home.etcdBackups()));
     others.addAll(lists.inBucket(spec));
     ListBackups.Listed listed = lists.list(spec, others);
+    EtcdView view = new ObserveEtcd(hosts).all(spec);
+    if (listed.unreachable().size() > view.unreachable().size()) {
+      throw notFound(
+          "the latest backup is unknown, because a running master did not list its backups",
+          listed);
+    }
     Set<String> unfinished =
-        new ObserveEtcd(hosts)
-            .all(spec).facts().values().stream()
-                .flatMap(master -> master.restore().stream())
-                .filter(
-                    its -> its.isUnfinished() && its.step() != EtcdFacts.Restoring.Step.PREPARED)
-                .flatMap(its -> its.snapshot().stream())
-                .collect(Collectors.toSet());
+        view.facts().values().stream()
+            .flatMap(master -> master.restore().stream())
+            .filter(its -> its.isUnfinished() && its.step() != EtcdFacts.Restoring.Step.PREPARED)
+            .flatMap(its -> its.snapshot().stream())
+            .collect(Collectors.toSet());
     List<Backup> usable =
         listed.backups().stream()
             .filter(backup -> !needsCaKeys || backup.record().encrypted().isPresent())

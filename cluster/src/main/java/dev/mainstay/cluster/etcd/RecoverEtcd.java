@@ -32,6 +32,9 @@ import java.util.stream.Collectors;
 public final class RecoverEtcd {
   private static final int WINDOW = 64;
 
+  /** The exit status of answers.sh if it found that the API does not respond. */
+  private static final int NO_API = 75;
+
   private final Hosts hosts;
   private final Clock clock;
 
@@ -99,8 +102,11 @@ public final class RecoverEtcd {
   private static Worker look(NodeSpec worker, Hosts hosts) {
     try {
       Output output = hosts.login(worker).query(RemoteCommand.of(Scripts.script("plan/answers")));
+      if (!output.isSuccess() && output.exit() != NO_API) {
+        throw RemoteScripts.failure(worker, "checking whether the API responds", output);
+      }
       return new Worker(worker, true, output.isSuccess());
-    } catch (Failure lost) {
+    } catch (Failure.Unreachable lost) {
       return new Worker(worker, false, false);
     } catch (InterruptedException interrupted) {
       throw new CancellationException();

@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ClusterAnswers {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** What they must have; how members are, dead ones do not tell. */
+  /** The responses that are required. The placement of the DNS pods may be unknown. */
   private static final Set<String> ASKED =
       Set.of(
           "nodes",
@@ -45,7 +45,10 @@ public final class ClusterAnswers {
           "endpoints",
           "description",
           "corefile",
-          "members");
+          "members",
+          "etcd-status",
+          "policies",
+          "runtimes");
 
   private static final String ON_ANY_NODE = "kubernetes.io/os";
 
@@ -73,7 +76,9 @@ public final class ClusterAnswers {
     }
     JsonNode nodes = part(parts, "nodes");
     // a list of members that cannot be read is not a cluster without members: quorum hangs on it
-    if (!nodes.path("items").isArray() || part(parts, "members").path("members").isEmpty()) {
+    if (!nodes.path("items").isArray()
+        || part(parts, "members").path("members").isEmpty()
+        || texts.getOrDefault("etcd-status", "").isBlank()) {
       return Optional.empty();
     }
     JsonNode podsOfDns = part(parts, "dns").path("items");

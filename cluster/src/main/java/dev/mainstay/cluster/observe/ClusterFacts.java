@@ -105,7 +105,12 @@ public record ClusterFacts(
    * Callers would otherwise treat its masters as lost.
    */
   public void requireManaged(ClusterSpec spec) {
-    spec.nodes().stream().filter(node -> host(node.name()).filter(host -> host.traces().isReleased()).isPresent()).findFirst().map(ClusterFacts::released).or(() -> pendingAdoption(spec)).filter(_ -> !clusterExists())
+    spec.nodes().stream()
+        .filter(node -> host(node.name()).filter(host -> host.traces().isReleased()).isPresent())
+        .findFirst()
+        .map(ClusterFacts::released)
+        .or(() -> pendingAdoption(spec))
+        .filter(_ -> !clusterExists())
         .ifPresent(problem -> {
           throw new Failure.Failed(
               problem.code(), problem.where(), problem.what(), problem.remedy());
@@ -260,6 +265,11 @@ public record ClusterFacts(
                 .flatMap(seen -> seen.members().stream())
                 .anyMatch(member ->
                     member.leader() && member.name().equals(spec.kubernetesName(master).value())));
+  }
+
+  /** Whether the upgrade of any node has started and not finished. */
+  public boolean isInUpgrade() {
+    return hosts.values().stream().anyMatch(host -> host.traces().isInUpgrade());
   }
 
   /** Whether there is a cluster, as far as hosts that answer know. */

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.observe;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KnownBlocks;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.cluster.remote.Scripts;
@@ -45,9 +46,16 @@ public final class Observe {
 
   private final Hosts hosts;
   private final Clock clock;
+  private final Duration apiTimeout;
   private final KnownBlocks blocks = new KnownBlocks();
 
   public Observe(Hosts hosts, Clock clock) {
+    this(hosts, clock, PATIENCE);
+  }
+
+  /** {@code apiTimeout} is how long a failing query of the API is repeated. */
+  public Observe(Hosts hosts, Clock clock, Duration apiTimeout) {
+    this.apiTimeout = apiTimeout;
     this.hosts = hosts;
     this.clock = clock;
   }
@@ -69,7 +77,8 @@ public final class Observe {
     Optional<ClusterApi> api = askAny(spec, facts);
     List<String> deleted = deletedNodes(spec, facts, api);
     if (api.isPresent() && !deleted.isEmpty()) {
-      api = Optional.of(api.get().with(whatTheyHad(deleted, ready(spec, facts).getFirst())));
+      // Without this, registering the Nodes again would lose their labels and taints.
+      api = whatTheyHad(deleted, ready(spec, facts)).map(api.get()::with);
     }
     return new ClusterFacts(facts, unreachable, api);
   }
@@ -105,20 +114,13 @@ public final class Observe {
         .toList();
   }
 
-  private Map<String, NodeMarks> whatTheyHad(List<String> deleted, NodeSpec master)
-      throws InterruptedException {
-    try {
-      return ClusterAnswers.deleted(
-          hosts
-              .login(master)
-              .query(
-                  RemoteCommand.of(
-                          Scripts.script("observe/deleted-nodes"), deleted.toArray(String[]::new))
-                      .within(ANSWER))
-              .stdout());
-    } catch (Failure lost) {
-      return Map.of();
-    }
+  private Optional<Map<String, NodeMarks>> whatTheyHad(
+      List<String> deleted, List<NodeSpec> masters) {
+    return masters.stream()
+        .flatMap(master ->
+            new Queries(hosts).run(master, "observe/deleted-nodes", deleted, ANSWER).stream())
+        .findFirst()
+        .map(ClusterAnswers::deleted);
   }
 
   /**
@@ -127,7 +129,7 @@ public final class Observe {
    */
   public Optional<ClusterApi> askAny(ClusterSpec spec, Map<NodeName, HostFacts> facts)
       throws InterruptedException {
-    return askAny(ready(spec, facts), PATIENCE, this::ask);
+    return askAny(ready(spec, facts), apiTimeout, this::ask);
   }
 
   /** Queries a master. The result is empty if its API server does not respond. */
@@ -304,7 +306,7 @@ public final class Observe {
           hosts
               .login(master)
               .query(RemoteCommand.of(Scripts.script("observe/cluster")).within(deadline));
-      return ClusterAnswers.parse(output.stdout());
+      return output.isSuccess() ? ClusterAnswers.parse(output.stdout()) : Optional.empty();
     } catch (Failure lost) {
       return Optional.empty();
     }

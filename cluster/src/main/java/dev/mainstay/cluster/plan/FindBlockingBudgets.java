@@ -50,7 +50,12 @@ public final class FindBlockingBudgets {
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
     return drained.isEmpty() || masters.isEmpty()
         ? List.of()
-        : problems(queries.run(masters.getFirst(), "plan/budgets", drained, DEADLINE));
+        : queries
+            .run(masters.getFirst(), "plan/budgets", drained, DEADLINE)
+            .map(FindBlockingBudgets::problems)
+            .orElse(
+                List.of(
+                    Queries.unchecked("cluster", "whether PodDisruptionBudgets block a drain")));
   }
 
   /** The reason why pods on a node cannot be evicted. */

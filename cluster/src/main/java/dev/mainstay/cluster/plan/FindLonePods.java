@@ -2,18 +2,16 @@ package dev.mainstay.cluster.plan;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -24,10 +22,10 @@ import java.util.stream.Collectors;
 public final class FindLonePods {
   private static final Duration SHORT = Duration.ofSeconds(30);
 
-  private final RemoteScripts remote;
+  private final Queries queries;
 
   public FindLonePods(Hosts hosts) {
-    this.remote = new RemoteScripts(hosts);
+    this.queries = new Queries(hosts);
   }
 
   /** A warning for each node that {@code plan} drains and that has such pods. */
@@ -41,20 +39,14 @@ public final class FindLonePods {
     if (drained.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    String said;
-    try {
-      Output output =
-          remote.tryRun(
-              masters.getFirst(),
-              "plan/lone-pods",
-              List.copyOf(drained.keySet()),
-              Stdin.EMPTY,
-              SHORT);
-      said = output.isSuccess() ? output.stdout() : "";
-    } catch (Failure lost) {
-      return List.of();
+    Optional<String> said =
+        queries.run(masters.getFirst(), "plan/lone-pods", List.copyOf(drained.keySet()), SHORT);
+    if (said.isEmpty()) {
+      return List.of(
+          Queries.unchecked("cluster", "whether pods without a controller block a drain"));
     }
     return said
+        .get()
         .lines()
         .map(line -> line.split(" ", 2))
         .collect(

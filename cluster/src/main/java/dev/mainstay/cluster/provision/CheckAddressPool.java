@@ -40,8 +40,12 @@ public final class CheckAddressPool {
       return List.of();
     }
     List<String> addresses = ranges.stream().map(range -> range.first().value()).toList();
-    List<String> routed =
-        queries.run(node.get(), "provision/routed", addresses, DEADLINE).lines().toList();
+    Optional<String> output = queries.run(node.get(), "provision/routed", addresses, DEADLINE);
+    if (output.isEmpty()) {
+      return List.of(
+          Queries.unchecked("addons.load-balancer", "whether its addresses are behind a router"));
+    }
+    List<String> routed = output.get().lines().toList();
     return ranges.stream()
         .filter(range -> routed.contains(range.first().value()))
         .map(range ->

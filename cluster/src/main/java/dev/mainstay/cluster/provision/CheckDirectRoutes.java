@@ -50,8 +50,11 @@ public final class CheckDirectRoutes {
     List<NodeSpec> peers =
         spec.nodes().stream().filter(peer -> !peer.equals(node)).limit(PEERS).toList();
     List<String> addresses = peers.stream().map(peer -> peer.address().value()).toList();
-    List<String> routed =
-        queries.run(node, "provision/routed", addresses, DEADLINE).lines().toList();
+    Optional<String> output = queries.run(node, "provision/routed", addresses, DEADLINE);
+    if (output.isEmpty()) {
+      return Optional.of(Queries.unchecked(node.label(), "whether the host is behind a router"));
+    }
+    List<String> routed = output.get().lines().toList();
     String names =
         peers.stream()
             .filter(peer -> routed.contains(peer.address().value()))

@@ -112,7 +112,9 @@ public final class CheckMtu {
               arguments.add(sources.get(index).address().value());
               arguments.add(mtu.isPresent() ? String.valueOf(mtu.getAsInt()) : "-");
               arguments.addAll(targets.apply(index));
-              return queries.run(sources.get(index), "provision/path-mtu", arguments, DEADLINE);
+              return queries
+                  .run(sources.get(index), "provision/path-mtu", arguments, DEADLINE)
+                  .orElse("");
             });
     return problems(spec, facts, sources, outputs);
   }

@@ -3,13 +3,12 @@ package dev.mainstay.cluster.secrets;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,10 +21,10 @@ import java.util.Map;
 public final class EncryptionGuard {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
 
-  private final RemoteScripts remote;
+  private final Queries queries;
 
   public EncryptionGuard(Hosts hosts) {
-    this.remote = new RemoteScripts(hosts);
+    this.queries = new Queries(hosts);
   }
 
   /** Throws {@link Failure.Refused} if it is not safe to apply the cluster file {@code file}. */
@@ -53,17 +52,16 @@ public final class EncryptionGuard {
     boolean allReached =
         file.masters().stream().allMatch(master -> facts.host(master.name()).isPresent());
     for (Map.Entry<NodeSpec, String> path : paths.entrySet()) {
-      Output current =
-          remote.look(
-              path.getKey(), "secrets/own-configuration", List.of(path.getValue()), DEADLINE);
-      // apply restores a file that is missing
-      if (current.isSuccess()) {
-        refuseUnreadable(
-            path.getKey(),
-            new OwnConfiguration(current.stdout()),
-            new OwnConfiguration(wanted),
-            allReached);
-      }
+      // empty if the file is missing, which apply repairs
+      String current =
+          queries.require(
+              List.of(path.getKey()),
+              "the current encryption configuration",
+              "secrets/own-configuration",
+              List.of(path.getValue()),
+              DEADLINE);
+      refuseUnreadable(
+          path.getKey(), new OwnConfiguration(current), new OwnConfiguration(wanted), allReached);
     }
   }
 

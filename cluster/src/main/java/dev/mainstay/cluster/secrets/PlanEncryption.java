@@ -200,7 +200,12 @@ public final class PlanEncryption {
             .flatMap(one -> Stream.concat(one.providers().stream(), one.loaded().stream()))
             .findFirst()
             .orElse(IDENTITY);
-    return Providers.ordered(writer, required);
+    Set<String> kept = new TreeSet<>(required);
+    if (stored.isEmpty()) {
+      // any of its keys may still be in use
+      kept.addAll(state.providers());
+    }
+    return Providers.ordered(writer, kept);
   }
 
   /** A warning if the change of the encryption has to wait for an unreachable master. */

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.secrets;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
@@ -23,7 +24,8 @@ public final class StoredSecrets {
   }
 
   /**
-   * The number of Secrets by provider; empty if no etcd member responds. It needs no API server.
+   * The number of Secrets by provider; empty if it is unknown while the API is down. Throws {@link
+   * Failure.Failed} if it is unknown in a running cluster.
    */
   public Optional<Map<String, Integer>> count(ClusterSpec spec, ClusterFacts facts) {
     List<NodeSpec> masters =
@@ -31,17 +33,27 @@ public final class StoredSecrets {
             .filter(facts::isNode)
             .sorted(Comparator.comparing(master -> !facts.isReady(master)))
             .toList();
-    for (NodeSpec master : masters) {
-      List<String> lines =
-          queries.run(master, "secrets/usage", List.of(), DEADLINE).lines().toList();
-      if (lines.contains("end")) {
-        return Optional.of(
-            lines.stream()
-                .filter(line -> line.matches("[0-9]+ .+"))
-                .map(line -> line.split(" ", 2))
-                .collect(Collectors.toMap(words -> words[1], words -> Integer.parseInt(words[0]))));
+    try {
+      return Optional.of(
+              queries.require(
+                  masters,
+                  "which keys the Secrets are encrypted with",
+                  "secrets/usage",
+                  List.of(),
+                  DEADLINE))
+          .filter(output -> output.lines().anyMatch("end"::equals))
+          .map(output ->
+              output
+                  .lines()
+                  .filter(line -> line.matches("[0-9]+ .+"))
+                  .map(line -> line.split(" ", 2))
+                  .collect(
+                      Collectors.toMap(words -> words[1], words -> Integer.parseInt(words[0]))));
+    } catch (Failure unknown) {
+      if (facts.api().isPresent() && !masters.isEmpty()) {
+        throw unknown;
       }
+      return Optional.empty();
     }
-    return Optional.empty();
   }
 }

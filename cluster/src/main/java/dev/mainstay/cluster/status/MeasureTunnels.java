@@ -47,7 +47,7 @@ final class MeasureTunnels {
             node ->
                 Map.entry(
                     node.name(),
-                    queries.run(node, "status/tunnel-mtu", peers.apply(node), DEADLINE)))
+                    queries.run(node, "status/tunnel-mtu", peers.apply(node), DEADLINE).orElse("")))
         .forEach(output -> limits.put(output.getKey(), PathLimit.parseAll(output.getValue())));
     return NodeFaults.pathLimits(spec, facts, limits);
   }

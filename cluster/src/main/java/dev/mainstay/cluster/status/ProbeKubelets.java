@@ -67,7 +67,9 @@ final class ProbeKubelets {
             Observe.ready(spec, facts.hosts()),
             WINDOW,
             master ->
-                Map.entry(master.name(), queries.run(master, "status/kubelets", sample, DEADLINE)))
+                Map.entry(
+                    master.name(),
+                    queries.run(master, "status/kubelets", sample, DEADLINE).orElse("")))
         .forEach(output -> outputs.put(output.getKey(), output.getValue()));
     return problems(spec, outputs);
   }

@@ -1,29 +1,25 @@
 package dev.mainstay.cluster.upgrade;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 
 /** Finds the APIs that clients still use and that the target version has removed. */
 public final class FindRemovedApis {
   private static final int WINDOW = 16;
   private static final Duration SHORT = Duration.ofSeconds(30);
 
-  private final RemoteScripts remote;
+  private final Queries queries;
 
   public FindRemovedApis(Hosts hosts) {
-    this.remote = new RemoteScripts(hosts);
+    this.queries = new Queries(hosts);
   }
 
   /** A warning for each of them; nothing is asked where no master gets another version. */
@@ -37,22 +33,19 @@ public final class FindRemovedApis {
                     .filter(host -> UpgradePath.isBehind(host, spec.kubernetes()))
                     .isPresent())
             .toList();
-    return FanOut.map(masters, WINDOW, this::ask).stream()
-        .flatMap(said -> problems(said, spec.kubernetes()).stream())
+    return FanOut.map(masters, WINDOW, master -> ask(master, spec.kubernetes())).stream()
+        .flatMap(List::stream)
         .distinct()
         .toList();
   }
 
   /** Each apiserver knows what it was asked for itself. */
-  private String ask(NodeSpec master) {
-    try {
-      Output output = remote.tryRun(master, "upgrade/removed-apis", List.of(), Stdin.EMPTY, SHORT);
-      return output.isSuccess() ? output.stdout() : "";
-    } catch (Failure lost) {
-      return "";
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
-    }
+  private List<Problem> ask(NodeSpec master, KubernetesVersion version) {
+    return queries
+        .run(master, "upgrade/removed-apis", List.of(), SHORT)
+        .map(said -> problems(said, version))
+        .orElse(
+            List.of(Queries.unchecked(master.name().value(), "whether clients use removed APIs")));
   }
 
   /** What {@code removed-apis.sh} said, as far as it is about {@code version}. */

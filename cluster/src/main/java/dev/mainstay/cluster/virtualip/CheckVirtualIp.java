@@ -59,6 +59,14 @@ public final class CheckVirtualIp {
           .map(ifConfigured)
           .toList();
     }
+    List<Problem> unknown =
+        views.stream()
+            .filter(view -> !view.isKnown())
+            .map(view -> unchecked(view.master(), address))
+            .toList();
+    if (!unknown.isEmpty()) {
+      return unknown;
+    }
     return !outside.isEmpty() || inspected.isEmpty()
         ? outside
         : inUse(inspected, address).stream().toList();
@@ -110,16 +118,11 @@ public final class CheckVirtualIp {
     String answer =
         queries
             .run(master, "virtualip/probe", List.of(address.value()), MasterView.DEADLINE)
+            .orElse("")
             .strip();
     return switch (answer) {
       case "free" -> Optional.empty();
-      case "" ->
-          Optional.of(
-              Problem.error(
-                  VirtualIpError.VIRTUAL_IP_IN_USE,
-                  KEY,
-                  "%s could not check whether %s is in use".formatted(master.label(), address),
-                  "Run the same command again."));
+      case "" -> Optional.of(unchecked(master, address));
       default -> Optional.of(inUse(address, "the machine with the MAC address " + answer));
     };
   }
@@ -127,5 +130,13 @@ public final class CheckVirtualIp {
   private static Problem inUse(Address address, String user) {
     return Problem.error(
         VirtualIpError.VIRTUAL_IP_IN_USE, KEY, address + " is already in use by " + user, CHOOSE);
+  }
+
+  private static Problem unchecked(NodeSpec master, Address address) {
+    return Problem.error(
+        VirtualIpError.VIRTUAL_IP_IN_USE,
+        KEY,
+        "%s could not check whether %s is in use".formatted(master.label(), address),
+        "Run the same command again.");
   }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 /**
  * What one master reports about the virtual IP.
  *
+ * @param isKnown false if the query failed
  * @param isConfigured whether Mainstay has set up this very address on the master
  * @param isInspected false if the host is unreachable, or does not have {@code ip} yet
  * @param holds whether the address is on one of its interfaces
@@ -25,6 +26,7 @@ import java.util.Optional;
  */
 record MasterView(
     NodeSpec master,
+    boolean isKnown,
     boolean isConfigured,
     boolean isInspected,
     boolean holds,
@@ -52,10 +54,11 @@ record MasterView(
                     DEADLINE)));
   }
 
-  private static MasterView parse(NodeSpec master, Address address, String output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
+  private static MasterView parse(NodeSpec master, Address address, Optional<String> output) {
+    Map<String, List<String>> lines = KeyedLines.parse(output.orElse(""));
     return new MasterView(
         master,
+        output.isPresent(),
         lines.getOrDefault("configured", List.of()).contains(address.value()),
         lines.containsKey("inspected"),
         lines.containsKey("holds"),

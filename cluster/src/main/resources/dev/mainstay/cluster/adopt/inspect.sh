@@ -2,15 +2,21 @@
 #   file PATH CONTENT   a configuration file; both in base64
 #   text NAME BASE64    the output of a command
 #   unit UNIT PATH      a file that defines or configures a systemd unit
-# Needs: adopt/plain certificates ownership
+# Needs: adopt/plain certificates failed-reads ownership
 set +e
+stop_on_failed_reads
 work=$(mktemp -d /run/mainstay-inspect.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 export KUBECACHEDIR=$work/cache
 text() { echo "text $1 $(base64 -w0)"; }
+# required NAME COMMAND...: prints the output of a command without which the adoption would lose or replace a setting.
+required() {
+  "${@:2}" > "$work/output" 2> "$work/error" || die "cannot determine $1: $(tail -n 1 "$work/error")"
+  text "$1" < "$work/output"
+}
 files() {
   local path
-  for path; do [ ! -f "$path" ] || echo "file $(printf %s "$path" | base64 -w0) $(base64 -w0 < "$path")"; done
+  for path; do [ ! -f "$path" ] || echo "file $(printf %s "$path" | base64 -w0) $(base64 -w0 "$path")"; done
 }
 manifests=/etc/kubernetes/manifests
 flag() { sed -n "s/^ *- ['\"]\{0,1\}--$2=\([^'\" ]*\).*/\1/p" "$manifests/$1.yaml" | tail -n 1; }
@@ -23,7 +29,8 @@ kubelet=$(systemctl show -p MainPID --value kubelet.service)
 { "/proc/$kubelet/exe" --version || kubelet --version; } 2> /dev/null | text kubelet-version
 files $manifests/* /var/lib/kubelet/{config,instance-config}.yaml /etc/containerd/{certs.d/*/hosts,conf.d/*}.toml
 for unit in kubelet containerd; do
-  for path in $(systemctl show -p FragmentPath,DropInPaths,EnvironmentFiles --value $unit.service); do
+  paths=$(systemctl show -p FragmentPath,DropInPaths,EnvironmentFiles --value $unit.service) || die "cannot list the files of $unit.service"
+  for path in $paths; do
     [ ! -f "$path" ] || { echo "unit $unit $path"; files "$path"; }
   done
 done
@@ -32,14 +39,14 @@ files /etc/default/kubelet
 pid=$(systemctl show -p MainPID --value containerd.service)
 if [ "${pid:-0}" != 0 ]; then
   config=$(tr '\0' ' ' < "/proc/$pid/cmdline" | sed -nE 's/.* (-c|--config)[ =]([^ ]+).*/\2/p')
-  "/proc/$pid/exe" --version | text containerd-version
+  required containerd-version "/proc/$pid/exe" --version
   text containerd-config-path <<< "${config:-/etc/containerd/config.toml}"
   # containerd 2.0 leaves the plugin settings of an older file format out of its dump.
   case $("/proc/$pid/exe" --version) in *[v\ ]2.0.*) dump=migrate ;; *) dump=dump ;; esac
   "/proc/$pid/exe" ${config:+--config "$config"} config $dump 2> /dev/null | text containerd-config
-  "/proc/$pid/exe" config default 2> /dev/null | text containerd-defaults
+  required containerd-defaults "/proc/$pid/exe" config default
   ls /etc/docker/certs.d 2> /dev/null | text docker-certificates
-  ctr -n k8s.io images check -q 2> /dev/null | text complete-images
+  ! command -v ctr > /dev/null || required complete-images ctr -n k8s.io images check -q
 else
   grep -so /etc/mainstay/containerd.toml /etc/systemd/system/containerd.service | text containerd-config-path
 fi
@@ -69,7 +76,7 @@ EOF
       { grep -v '^To see the stack trace' "$work/error" | tail -n 1 | text kubeadm-error; return; }
   done
   for name in etcd kube-apiserver kube-controller-manager kube-scheduler config; do text "default-$name" < "$work/out/$name.yaml"; done
-  kubeadm init phase addon kube-proxy --config "$work/kubeadm.yaml" --print-manifest 2> /dev/null | text default-kube-proxy
+  required default-kube-proxy kubeadm init phase addon kube-proxy --config "$work/kubeadm.yaml" --print-manifest
 }
 if [ -f $manifests/kube-apiserver.yaml ]; then
   kubeadm_defaults

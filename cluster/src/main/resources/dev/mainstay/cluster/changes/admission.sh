@@ -4,7 +4,11 @@
 name=$1
 shift
 # Runs the command after the subject $1 in the background: a webhook that does not respond takes up to 30 seconds per request.
-try() { { "${@:2}" | sed "s/^/$1 /"; } & }
+try() {
+  { said=$("${@:2}"); [ -z "$said" ] || echo "$1 $said"; } &
+  requests+=($!)
+}
+requests=()
 for subject; do
   case $subject in
     control-plane)
@@ -22,4 +26,4 @@ for subject; do
     flannel) try "$subject" workload_pod_rejection kube-flannel daemonset/kube-flannel-ds daemon-set-controller ;;
   esac
 done
-wait
+for request in "${requests[@]}"; do wait "$request"; done

@@ -1,6 +1,7 @@
 # Prints the cluster's ID, and then the verified etcd backups on this master as PATH, a tab and the metadata. Besides scheduled backups,
 # these are the snapshots that Mainstay saved before upgrades and other changes.
-# Needs: node
+# Needs: failed-reads node
+stop_on_failed_reads
 identity clusterId
 for metadata in /var/lib/mainstay/etcd-backups/*.db{,.age}.json /var/lib/mainstay/backup/etcd-*/before.db.json; do
   backup=${metadata%.json}

@@ -1,6 +1,7 @@
 # Says what etcd is like on this host, one KEY VALUE a line; changes nothing. Works without a quorum, and without etcd.
-# Needs: clients etcd-state faults health node restore-paths
+# Needs: clients etcd-state failed-reads faults health node restore-paths
 set +e
+stop_on_failed_reads
 if [ -e /run/mainstay/step.lock ]; then
   flock -s -w 600 /run/mainstay/step.lock true || fail host-busy "a step of an earlier run has been running on this host for 10 minutes"
 fi

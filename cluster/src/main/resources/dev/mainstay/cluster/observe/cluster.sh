@@ -1,7 +1,8 @@
 # Prints what the API and etcd know of the cluster, KEY BASE64 a line, but for what could not be asked; run on a master
 # that is ready. Changes nothing.
-# Needs: clients observe/api
+# Needs: clients failed-reads observe/api
 set +e
+stop_on_failed_reads
 # Side by side: what the API answers to a GET of path $2, kept as $1.
 ask() { (api_fetch "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") & }
 system=/api/v1/namespaces/kube-system

@@ -3,8 +3,9 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: faults fingerprints health kubelet-files node observe/network observe/runtime ownership preparation/state private-files provision/drop-ins secrets/keys
+# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership preparation/state private-files provision/drop-ins secrets/keys
 set +e
+stop_on_failed_reads
 patience=$1
 shift
 if [ "$patience" != 0 ] && [ -e /run/mainstay/step.lock ]; then
@@ -17,7 +18,7 @@ say_line() {
   { read -r line < "$2"; } 2> /dev/null
   say "$1" "$line"
 }
-content() { [ -f "$2" ] && say "$1" "$(base64 -w0 < "$2")"; }
+content() { [ -f "$2" ] && say "$1" "$(base64 -w0 "$2")"; }
 
 # The time that a connection takes to the port where a master's proxy says how it is: nodes need that one anyhow, and a
 # refusal comes as fast. What the kernel measured counts where it did: on a busy host we ourselves wait for a processor longer
@@ -199,10 +200,13 @@ else
   content stage /etc/mainstay/stage
 fi
 # few processes: on a host under load each start of one counts
-sha256sum "${paths[@]}" 2>/dev/null | sed 's/^\([0-9a-f]*\)  /file \1 /'
+regular=()
+for file in "${paths[@]}"; do [ ! -f "$file" ] || regular+=("$file"); done
+[ ${#regular[@]} = 0 ] || sha256sum "${regular[@]}" | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
 systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip}.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
+[ "${PIPESTATUS[0]}" = 0 ] || [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"
 
 report_preparation
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
@@ -222,7 +226,8 @@ if [ -f /var/lib/mainstay/installed ]; then
     awk 'NR == FNR {is[$0] = 1; next} ($2 " " $3 " " $4) in is {print "artifact " $1}' - /var/lib/mainstay/installed
 fi
 if [ -f /var/lib/mainstay/imported ] && [ -S /run/containerd/containerd.sock ]; then
-  images=$(ctr -n k8s.io images ls -q 2>/dev/null) && missing_images "${images:--}"
+  # If containerd does not respond, the images count as present until it does.
+  if images=$(ctr -n k8s.io images ls -q 2>/dev/null); then missing_images "${images:--}"; else images=$(cut -d' ' -f2 /var/lib/mainstay/imported); fi
   awk 'NR == FNR {is[$0] = 1; next} $2 in is {print "artifact " $1; if ($3 == "addon") print "addon-image " $2}' - /var/lib/mainstay/imported <<< "$images"
 fi
 # what waits to be installed or to be passed on, by its name: it is verified before it is used
@@ -266,7 +271,7 @@ for file in /etc/kubernetes/*.conf; do [ -f "$file" ] && kubeconfigs+=("$file");
   }' "${kubeconfigs[@]}"
 for component in kube-apiserver kube-controller-manager kube-scheduler etcd; do
   manifest=/etc/kubernetes/manifests/$component.yaml
-  [ -f $manifest ] && say manifest "$component $(base64 -w0 < $manifest)"
+  [ -f $manifest ] && say manifest "$component $(base64 -w0 $manifest)"
 done
 # without the file that pods' nameservers come from kubelet starts none
 reads=$(sed -n 's/^resolvConf: *"\{0,1\}\([^"]*\).*/\1/p' /var/lib/kubelet/config.yaml 2> /dev/null)
@@ -299,7 +304,7 @@ if [ -x $kubelet ]; then
   is=$(stat -c '%s %Y' $kubelet)
   size='' mtime='' version=''
   [ -f $known ] && read -r size mtime version < $known
-  if [ "$size $mtime" != "$is" ]; then
+  if [ "$size $mtime" != "$is" ] || [ -z "$version" ]; then
     version=$($kubelet --version 2>/dev/null | sed 's/^Kubernetes //')
     mkdir -p /run/mainstay && echo "$is $version" > $known
   fi
@@ -314,7 +319,7 @@ content settled /etc/mainstay/address
 [ -f /var/lib/mainstay/amending ] && sed 's/^/amending /' /var/lib/mainstay/amending
 etcd_lost_its_data && say etcd-data-lost 1
 etcd=$(static_process etcd)
-if [ -n "$etcd" ] && [ "$(stat -L -c %d:%i "/proc/$etcd/root/etc/hosts")" != "$(stat -c %d:%i /etc/hosts)" ]; then
+if [ -n "$etcd" ] && mounted=$(stat -L -c %d:%i "/proc/$etcd/root/etc/hosts") && [ "$mounted" != "$(stat -c %d:%i /etc/hosts)" ]; then
   say etcd-sees-other-hosts 1
 fi
 if [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null; then

@@ -1,6 +1,7 @@
 # Prints "budgets BASE64" with all PodDisruptionBudgets as JSON. If there are any, prints "pod NODE NAMESPACE NAME =READY =OWNER_KIND LABELS"
 # for each running pod on the nodes $@. Changes nothing.
 # Needs: clients
+set -o pipefail
 budgets=$(kubectl_here --request-timeout 20s get --raw /apis/policy/v1/poddisruptionbudgets)
 echo "budgets $(base64 -w0 <<< "$budgets")"
 case $budgets in *'"items":[]'*) exit 0 ;; esac

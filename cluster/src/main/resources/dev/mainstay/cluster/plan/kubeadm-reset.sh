@@ -5,7 +5,7 @@ one_at_a_time
 if [ "$1" = aside ]; then
   [ ! -e /var/lib/etcd/member ] || fail host-changed-during-run "another run has put etcd data on this host; nothing was reset" 75
 else
-  stage=$(tr -dc a-z 2> /dev/null < /etc/mainstay/stage) || true
+  stage=$([ ! -e /etc/mainstay/stage ] || tr -dc a-z < /etc/mainstay/stage)
   case $stage in '' | joined | provisioned) ;; *) stage=started ;; esac
   [ "${stage:--}" = "$1" ] || fail host-changed-during-run "another run has changed this host since the plan was made (its setup stage was $1 and is now ${stage:--})" 75
 fi

@@ -2,7 +2,7 @@
 # Needs: files preparation/state
 # Removes the line $2 from the list $1 of the record.
 drop_line() {
-  grep -vxF "$2" "$preparation/$1" > "$preparation/$1.mainstay-new" || true
+  grep -vxF "$2" "$preparation/$1" > "$preparation/$1.mainstay-new" || [ $? = 1 ]
   replace_file "$preparation/$1"
 }
 # Restores the original of the file $1, or deletes the file if there was none.

@@ -32,8 +32,8 @@ keep_theirs() {
 [ -e /etc/kubernetes/kubelet.conf ] || rm -f $unmanaged
 # before the first cluster of ours brings its own
 if [ ! -e /etc/mainstay/node.json ] && [ ! -e $cni_before ]; then
-  theirs=$(find /etc/cni/net.d /opt/cni/bin -mindepth 1 -maxdepth 1 2> /dev/null |
-    grep -vxF "$(cut -d' ' -f4 /var/lib/mainstay/installed 2> /dev/null)") || true
+  theirs=$(for directory in /etc/cni/net.d /opt/cni/bin; do [ ! -d $directory ] || find $directory -mindepth 1 -maxdepth 1 || exit; done)
+  theirs=$(grep -vxF "$(cut -d' ' -f4 /var/lib/mainstay/installed 2> /dev/null)" <<< "$theirs") || [ $? = 1 ]
   if [ -n "$theirs" ]; then
     mkdir -p /etc/mainstay
     echo "$theirs" > $cni_before.mainstay-new

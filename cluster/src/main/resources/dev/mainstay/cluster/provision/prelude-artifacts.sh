@@ -90,7 +90,7 @@ use_contexts() { [ ! -e /sys/fs/selinux/enforce ] || restorecon -R "$1"; }
 # Records that $2 now matches the artifact with the SHA-256 $1.
 remember_installed() {
   touch /var/lib/mainstay/installed
-  grep -v " $2\$" /var/lib/mainstay/installed > /var/lib/mainstay/installed.new || true
+  grep -v " $2\$" /var/lib/mainstay/installed > /var/lib/mainstay/installed.new || [ $? = 1 ]
   echo "$1 $(stat -c '%s %Y' "$2") $2" >> /var/lib/mainstay/installed.new
   mv -f /var/lib/mainstay/installed.new /var/lib/mainstay/installed
 }

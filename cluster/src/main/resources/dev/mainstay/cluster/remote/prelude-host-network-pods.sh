@@ -16,7 +16,8 @@ replace_host_network_pods() {
       if [ -z "$all" ]; then
         all=$left
         for namespace in $(cut -d' ' -f1 <<< "$left" | sort -u); do
-          webhook=$(silent_webhook "$1" "$2" "$namespace")
+          # An API server that has just started may fail the first request.
+          webhook=$(silent_webhook "$1" "$2" "$namespace" 2> /dev/null || { sleep 2; silent_webhook "$1" "$2" "$namespace"; })
           [ -n "$webhook" ] || continue
           echo "warning: the webhook $webhook does not respond and blocks new pods in $namespace, so the pods on $1 were restarted in place"
           while read -r _ pod; do

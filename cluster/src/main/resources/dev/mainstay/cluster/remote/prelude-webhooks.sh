@@ -1,9 +1,9 @@
 # Detects admission webhooks that block new pods.
 # Prints the name of an admission webhook that does not respond and therefore blocks new pods in namespace $3 on node $1. $2: the kubectl to
-# use. The test is a dry run with a mirror pod, which is the only kind of pod that a kubelet may create.
+# use. The test is a dry run with a mirror pod, which is the only kind of pod that a kubelet may create. Fails if the API does not respond.
 silent_webhook() {
   local uid
-  uid=$("$2" --request-timeout 5s get node "$1" -o 'jsonpath={.metadata.uid}' 2> /dev/null) || return 0
+  uid=$("$2" --request-timeout 5s get node "$1" -o 'jsonpath={.metadata.uid}') || return 1
   {
     "$2" --request-timeout 35s create --dry-run=server --validate=false -f - 2>&1 > /dev/null <<EOF || true
 apiVersion: v1

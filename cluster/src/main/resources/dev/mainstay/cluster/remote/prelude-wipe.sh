@@ -5,14 +5,14 @@ forget_cni() {
   local before
   [ -e $cni_before ] || [ -e /etc/mainstay/node.json ] || return 0
   # The list is also missing if an older Mainstay did not record it. Nothing is kept in that case.
-  before=$(cat $cni_before 2> /dev/null || true)
+  before=$([ ! -e $cni_before ] || cat $cni_before)
   find "$@" -mindepth 1 -maxdepth 1 2> /dev/null | { grep -vxF "$before" || true; } | xargs -r -d '\n' rm -rf
 }
 # Empties /var/lib/kubelet, and deletes kubeadm's and Mainstay's data in /var/lib/etcd. Both directories may be mount points. Another etcd
 # on the host may keep its data in /var/lib/etcd too, and on a worker any data there belongs to such an etcd. Volumes that are mounted under
 # /var/lib/kubelet belong to pods. They are unmounted first, and nothing is deleted if that fails.
 empty_state() {
-  local volumes volume tries=0
+  local volumes volume node tries=0
   systemctl stop kubelet.service 2> /dev/null || true
   ! systemctl is-active -q kubelet.service || die "the kubelet does not stop; none of its data was deleted"
   while volumes=$(awk '$2 ~ "^/var/lib/kubelet/" {print $2}' /proc/mounts | sort -r) && [ -n "$volumes" ]; do
@@ -23,7 +23,8 @@ empty_state() {
     while read -r volume; do umount "$(printf '%b' "$volume")" 2> /dev/null || true; done <<< "$volumes"
   done
   [ ! -d /var/lib/kubelet ] || find /var/lib/kubelet -xdev -mindepth 1 -delete 2> /dev/null || true
-  [ "$(identity role)" != worker ] || return 0
+  node=$([ ! -e /etc/mainstay/node.json ] || cat /etc/mainstay/node.json)
+  [[ $node != *'"role":"worker"'* ]] || return 0
   rm -rf --one-file-system /var/lib/etcd/member /var/lib/etcd/mainstay-* || die "the etcd data in /var/lib/etcd cannot be deleted"
 }
 # Deletes directory $1 and its content. A mount point is only emptied.

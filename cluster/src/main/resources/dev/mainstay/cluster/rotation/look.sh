@@ -1,6 +1,7 @@
 # Prints the state of this node's CA rotation, one "KEY VALUE" per line. Changes nothing, and prints no key. $1: "tokens" to list the
 # Secrets that contain a service account token.
-# Needs: clients expiry node-names rotation/state
+# Needs: clients expiry failed-reads health node-names rotation/state
+stop_on_failed_reads
 [ ! -e /run/mainstay/step.lock ] || flock -s -w 600 /run/mainstay/step.lock true || fail host-busy "a step of an earlier run is still running on this host"
 echo "stage $(cat /etc/mainstay/stage 2> /dev/null)"
 echo "machine-id $(cat /etc/machine-id)"
@@ -19,4 +20,4 @@ for ca in "${all_cas[@]}"; do [ -s "$pki/$ca.key" ] || echo "lacks $pki/$ca.key"
 command -v openssl > /dev/null || echo "lacks openssl"
 sed 's/^/user /' /var/lib/mainstay/user-certificates 2> /dev/null || true
 [ "$1" != tokens ] || kubectl_here --request-timeout 20s get secrets -A --field-selector type=kubernetes.io/service-account-token \
-  -o 'jsonpath={range .items[*]}token {.metadata.namespace}/{.metadata.name}{"\n"}{end}' 2> /dev/null || true
+  -o 'jsonpath={range .items[*]}token {.metadata.namespace}/{.metadata.name}{"\n"}{end}' || [ -d $rotation ] || ! api_serves

@@ -1,2 +1,2 @@
-# Prints the user's own EncryptionConfiguration, which is the file $1. The output is secret. Changes nothing.
-cat "$1"
+# Prints the user's own EncryptionConfiguration, which is the file $1, if it exists. The output is secret. Changes nothing.
+[ ! -e "$1" ] || cat "$1"

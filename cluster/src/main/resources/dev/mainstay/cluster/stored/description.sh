@@ -1,7 +1,8 @@
 # Prints what this node and its cluster know of themselves, KEY BASE64 a line: node (node.json), hosts, description (the
 # ConfigMap's data). Changes nothing.
-# Needs: clients
+# Needs: clients failed-reads
 set +e
+stop_on_failed_reads
 say() { printf '%s %s\n' "$1" "$(base64 -w0)"; }
 [ ! -f /etc/mainstay/node.json ] || say node < /etc/mainstay/node.json
 say hosts < /etc/hosts

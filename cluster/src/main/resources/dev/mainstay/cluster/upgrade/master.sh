@@ -146,13 +146,13 @@ deadline=$((SECONDS + 180)) next_dry_run=$((SECONDS + 30))
 until pod_is_new; do
   rejection=
   if [ $SECONDS -ge $next_dry_run ]; then
-    rejection=$(mirror_pod_rejection "$name")
+    rejection=$(mirror_pod_rejection "$name" 2> /dev/null) || rejection=
     next_dry_run=$((SECONDS + 15))
   fi
   [ -z "$rejection" ] && [ $SECONDS -lt $deadline ] ||
     fail mirror-pod-missing "this master is healthy and stays on $version, but kubeadm cannot finish the upgrade without the mirror pod kube-apiserver-$name: ${rejection:-the kubelet has not created it}"
 done
-has=$(configuration_of_cluster | sed -n 's/^kubernetesVersion: //p')
+has=$(set -o pipefail; configuration_of_cluster | sed -n 's/^kubernetesVersion: //p')
 before=$(digest < $config)
 # the first master upgrades what the cluster has in common, too, and the last one its add-ons
 how="apply -y"

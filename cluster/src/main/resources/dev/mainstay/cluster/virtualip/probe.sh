@@ -6,6 +6,7 @@ ip neigh flush to "$1" > /dev/null 2>&1 || true
 { echo > "/dev/udp/$1/9"; } 2> /dev/null || true
 for _ in {1..12}; do
   sleep 0.1
-  ip neigh show to "$1" | sed -n 's/.* lladdr \([^ ]*\) .*\(REACHABLE\|DELAY\).*/\1/p' | grep -m 1 . && exit 0
+  neighbors=$(ip neigh show to "$1")
+  echo "$neighbors" | sed -n 's/.* lladdr \([^ ]*\) .*\(REACHABLE\|DELAY\).*/\1/p' | grep -m 1 . && exit 0
 done
 echo free

@@ -110,6 +110,8 @@ final class DrillTurnTest {
             "{\"items\":[{\"endpoints\":[%s]}]}".formatted(list("{\"addresses\":[\"ADDRESS\"]}")))
         + ClusterAnswersTest.line("description", "")
         + ClusterAnswersTest.line("corefile", "")
+        + ClusterAnswersTest.line("policies", "")
+        + ClusterAnswersTest.line("runtimes", "")
         + ClusterAnswersTest.line(
             "members",
             "{\"members\":[%s]}"

@@ -20,7 +20,7 @@ final class MastersLeftTest {
   private final MastersLeft left = new MastersLeft(hosts, Clock.systemUTC());
 
   MastersLeftTest() {
-    hosts.answer("plan/answers", new Output(1, "", "no answer"));
+    hosts.answer("plan/answers", new Output(75, "", "no answer"));
   }
 
   /** All masters are as far as {@code stage} says; empty hosts say nothing. */
@@ -74,6 +74,14 @@ final class MastersLeftTest {
     // that of a run which broke off
     at("started");
     assertThat(left.look(SPEC)).isEqualTo(MastersLeft.Left.NONE);
+  }
+
+  @Test
+  void aFailedCheckDoesNotCountAsAnUnreachableApi() {
+    at("");
+    hosts.answer("plan/answers", new Output(137, "", "Killed"));
+    assertThatThrownBy(() -> left.look(SPEC))
+        .hasMessageContaining("checking whether the API responds failed");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -15,11 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,5 +142,28 @@ final class RestoreEtcdTest {
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused -> assertThat(refused.advice()).contains("Use another backup"));
+  }
+
+  @Test
+  void theSnapshotFromBeforeAnAdoptionIsListedAndRestored() throws Exception {
+    String id = ClusterIds.ofAdopted("ca");
+    String record =
+        BackupFileTest.record(SNAPSHOT).text().replace(Fixture.ID, "").replace("\n", "");
+    hosts.answer(
+        "etcd/look", new Output(0, "stage provisioned\ncluster-id " + id + "\nend ok\n", ""));
+    hosts.answer(
+        "etcd/backups",
+        new Output(0, id + "\n/backup/etcd-before-adoption-1/before.db\t" + record, ""));
+    List<ListBackups.Backup> listed = new ListBackups(hosts).list(spec, List.of()).backups();
+    assertThat(ChooseBackup.named(listed, "etcd-before-adoption-1/before.db")).isPresent();
+    assertThat(ChooseBackup.latest(listed, Set.of(), Instant.EPOCH)).isEmpty();
+    Files.writeString(BackupFile.recordOf(file()), record);
+    hosts.answer("plan/register", new Output(1, "", "the test ends here"));
+    restore.run(plan(file()), List.of(), new StopSignal(), _ -> {});
+    assertThat(hosts.scripts()).containsSubsequence("m1 etcd/start", "m1 etcd/keep-endpoint");
+    assertThat(hosts.ran)
+        .filteredOn(ran -> ran.script().equals("etcd/prepare"))
+        .extracting(ran -> ran.arguments().getLast())
+        .containsOnly("-");
   }
 }

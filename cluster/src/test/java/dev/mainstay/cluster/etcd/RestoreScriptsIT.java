@@ -332,4 +332,21 @@ final class RestoreScriptsIT extends ScriptSandbox {
                 + state);
     assertThat(started.out()).contains("\nexit 0\nr1 recover started\n");
   }
+
+  @Test
+  void aSnapshotWithoutAClusterIdMustContainTheClustersCa() throws Exception {
+    Result result =
+        sandbox(
+            REAL_CERTIFICATES
+                + """
+                cp /usr/local/bin/{fake,etcdutl}
+                for file in /etc/kubernetes/pki/{etcd/ca,ca}.crt; do
+                  %s r "$(sha256sum < $file | cut -c1-64)" "$(wc -c < $file)" m1 m1=url 1 - < $file
+                  grep -c ^etcdutl /run/calls
+                done
+                """
+                    .formatted(script("etcd/prepare")));
+    assertThat(result.out().lines()).as(result.err()).containsExactly("0", "1");
+    assertThat(result.err()).containsOnlyOnce("a cluster with another CA");
+  }
 }

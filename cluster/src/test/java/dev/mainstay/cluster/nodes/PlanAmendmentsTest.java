@@ -216,15 +216,9 @@ final class PlanAmendmentsTest {
       assertThat(((NodeAction.AmendMaster) amend.action()).quorumIsLost()).isTrue();
     }
     assertThat(step(plan, "hosts/configure/w1").after()).isEmpty();
-    // nothing is known of add-ons: they are not applied on suspicion
-    assertThat(ids(plan)).doesNotContain("cluster/addons/network", "cluster/addons/dns");
-    // the file's settings may have changed with the addresses: nodes that join are to have them
-    assertThat(step(plan, "cluster/addons/description").after())
-        .containsExactlyInAnyOrder(
-            "masters/amend/m1",
-            "masters/amend/m2",
-            "masters/amend/m3",
-            "cluster/settings/kubeadm-config");
+    // What the cluster has stored is unknown, so the next plan compares it.
+    assertThat(ids(plan))
+        .noneMatch(id -> id.startsWith("cluster/addons/") || id.startsWith("cluster/settings/"));
   }
 
   @Test

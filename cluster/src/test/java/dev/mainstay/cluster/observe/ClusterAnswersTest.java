@@ -80,6 +80,8 @@ public final class ClusterAnswersTest {
               "description",
               "{\"kind\":\"ConfigMap\",\"data\":{\"cluster.json\":\"{\\\"name\\\":1}\"}}")
           + line("corefile", "{\"data\":{\"Corefile\":\".:53 {\\n}\\n\"}}")
+          + line("policies", "{}")
+          + line("runtimes", "{}")
           + line("members", MEMBERS)
           + line("etcd-status", ETCD_STATUS);
 

@@ -566,8 +566,8 @@ final class ObserveScriptIT extends ScriptSandbox {
               case $* in
                 *compact_rev_key*json*) echo '{"header":{"cluster_id":1,"revision":1000,"raft_term":2}}' ;;
                 *compact_rev_key*) echo -n '%s' ;;
-                */a*) [ "${@: -1}" -ge 50 ] && [ "${@: -1}" -lt 900 ] && echo a ;;
-                */b*) [ "${@: -1}" -ge 3 ] && [ "${@: -1}" -le 20 ] && echo b ;;
+                */a*) [ "${@: -1}" -ge 50 ] && [ "${@: -1}" -lt 900 ] && echo /registry/minions/a || true ;;
+                */b*) [ "${@: -1}" -ge 3 ] && [ "${@: -1}" -le 20 ] && echo /registry/minions/b || true ;;
               esac
               EOF
               cat > /usr/local/bin/kubectl <<'EOF'
