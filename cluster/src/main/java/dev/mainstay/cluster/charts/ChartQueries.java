@@ -183,15 +183,29 @@ final class ChartQueries {
 
   /** Sends queries and dry runs. Returns their responses in the same order. */
   List<ApiResponse> read(List<ApiRequest> requests) throws InterruptedException {
-    return send("charts/read", requests, Duration.ZERO);
+    return send(
+        requests,
+        (digest, input) -> remote.look(master, "charts/read", List.of(digest), input, deadline));
   }
 
   /** Sends requests under the master's step lock, for which it waits up to {@code timeout}. */
   List<ApiResponse> write(List<ApiRequest> requests, Duration timeout) throws InterruptedException {
-    return send("charts/write", requests, timeout);
+    return send(
+        requests,
+        (digest, input) ->
+            remote.tryRun(
+                master,
+                "charts/write",
+                List.of(digest, String.valueOf(timeout.toSeconds())),
+                input,
+                deadline.plus(timeout)));
   }
 
-  private List<ApiResponse> send(String script, List<ApiRequest> requests, Duration lockTimeout)
+  private interface Script {
+    Output run(String digest, Stdin input) throws InterruptedException;
+  }
+
+  private List<ApiResponse> send(List<ApiRequest> requests, Script script)
       throws InterruptedException {
     if (requests.isEmpty()) {
       return List.of();
@@ -203,14 +217,7 @@ final class ChartQueries {
                 String.join(
                     "\t", request.method(), request.path(), request.header(), request.body()))
             .collect(Collectors.joining("\n", UUID.randomUUID() + "\n", "\n"));
-    String output =
-        check(
-            remote.tryRun(
-                master,
-                script,
-                List.of(HostFile.sha256(input), String.valueOf(lockTimeout.toSeconds())),
-                Stdin.of(Secret.of(input)),
-                deadline.plus(lockTimeout)));
+    String output = check(script.run(HostFile.sha256(input), Stdin.of(Secret.of(input))));
     List<ApiResponse> responses = new ArrayList<>();
     StringBuilder body = new StringBuilder();
     for (String line : output.split("\n", -1)) {

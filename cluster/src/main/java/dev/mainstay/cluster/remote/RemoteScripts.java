@@ -112,9 +112,16 @@ public final class RemoteScripts {
    */
   public Output look(NodeSpec node, String script, List<String> arguments, Duration deadline)
       throws InterruptedException {
+    return look(node, script, arguments, Stdin.EMPTY, deadline);
+  }
+
+  /** The same with an input that can be sent twice. */
+  public Output look(
+      NodeSpec node, String script, List<String> arguments, Stdin stdin, Duration deadline)
+      throws InterruptedException {
     return hosts
         .login(node)
-        .query(new RemoteCommand(Scripts.script(script), arguments, Stdin.EMPTY, deadline));
+        .query(new RemoteCommand(Scripts.script(script), arguments, stdin, deadline));
   }
 
   /**
