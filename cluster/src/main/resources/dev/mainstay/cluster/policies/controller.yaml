@@ -56,10 +56,10 @@ spec:
         - --service-node-port-range=@NODE_PORTS@
         - --iptables-sync-period=1m
         - --health-port=0
-        # The mark appears in the rules after the first complete synchronization. kube-router's health port responds before that.
+        # Only a complete synchronization writes these rules. The health port responds before that, and other chains have the mark too.
         startupProbe:
           exec:
-            command: [/bin/sh, -c, "@IPTABLES@-save -t filter | grep -q 0x20000/0x20000"]
+            command: [/bin/sh, -c, "@IPTABLES@-save -t filter | grep -Eq '^-A KUBE-ROUTER-FORWARD .*(0x20000/0x20000|-j KUBE-NWPLCY-TAIL)'"]
           periodSeconds: 1
           timeoutSeconds: 10
           failureThreshold: 300

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.policies;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -81,5 +82,25 @@ final class PolicyScriptsIT extends ScriptSandbox {
     for (String setUp : List.of("", MARKER + kubeRouter("--run-firewall=true"))) {
       assertThat(clean(setUp)).isEmpty();
     }
+  }
+
+  @Test
+  void theControllerIsReadyOnlyAfterACompleteSynchronization() throws Exception {
+    String probe =
+        PolicyManifest.of(Fixture.spec(1, 0), "image")
+            .text()
+            .replaceFirst("(?s).*\\[/bin/sh, -c, \"(.*?)\"].*", "$1");
+    Result result =
+        sandbox(
+            NODE
+                + """
+                accept='-m mark --mark 0x20000/0x20000 -j ACCEPT'
+                for rule in "KUBE-NWPLCY-TAIL $accept" "KUBE-ROUTER-FORWARD $accept" 'KUBE-ROUTER-FORWARD -j KUBE-NWPLCY-TAIL'; do
+                  echo "-A $rule" > /run/filter
+                  %s && echo ready || echo starting
+                done
+                """
+                    .formatted(probe));
+    assertThat(result.out().lines()).containsExactly("starting", "ready", "ready");
   }
 }
