@@ -29,7 +29,7 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
   private static final int RECIPE = 1;
 
   /** The release that the go.mod of the released Traefik requires. */
-  private static final String GATEWAY_API = "v1.6.1";
+  static final String GATEWAY_API = "v1.6.1";
 
   static final List<String> METALLB_CRDS =
       List.of(
