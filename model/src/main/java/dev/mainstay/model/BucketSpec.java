@@ -2,6 +2,7 @@ package dev.mainstay.model;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,13 +21,22 @@ public record BucketSpec(
     SecretSource secretKey,
     Optional<String> region,
     Optional<Path> ca) {
-  private static final Pattern REGIONAL_HOST =
-      Pattern.compile("s3[.-](?:dualstack\\.)?([a-z]{2}(?:-[a-z]+)+-\\d+)\\..+");
+  /** The host names of Amazon and similar services, then those of Scaleway and OVHcloud. */
+  private static final List<Pattern> REGIONAL_HOSTS =
+      List.of(
+          Pattern.compile("s3[.-](?:dualstack\\.)?([a-z]{2}(?:-[a-z]+)+-\\d+)\\..+"),
+          Pattern.compile("s3\\.([a-z-]+)\\.(?:scw\\.cloud|(?:\\w+\\.)?cloud\\.ovh\\.\\w+)"));
 
   /** The region that requests are signed for. */
   public String signingRegion() {
-    Matcher host = REGIONAL_HOST.matcher(url.getHost());
-    return region.orElse(host.matches() ? host.group(1) : "us-east-1");
+    return region
+        .or(() ->
+            REGIONAL_HOSTS.stream()
+                .map(pattern -> pattern.matcher(url.getHost()))
+                .filter(Matcher::matches)
+                .map(host -> host.group(1))
+                .findFirst())
+        .orElse("us-east-1");
   }
 
   /** The URL of the bucket itself, without the prefix. */

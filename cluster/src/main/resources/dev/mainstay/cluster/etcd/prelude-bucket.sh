@@ -18,7 +18,8 @@ open_bucket() {
     esac
   done < "$1"
   # The bundled curl knows only where Debian keeps its CA certificates.
-  for file in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/cert.pem; do
+  for file in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem \
+    /etc/ssl/ca-bundle.pem /etc/ssl/cert.pem; do
     [ -n "$bucket_ca" ] || [ ! -s $file ] || bucket_ca=$file
   done
   # The ID keeps a new cluster with the same name from deleting the backups of the old one.
@@ -52,13 +53,16 @@ bucket_put() {
 bucket_get() { bucket_request "read from" "$bucket_url/$bucket_prefix$1"; }
 bucket_delete() { bucket_request "delete from" -X DELETE "$bucket_url/$bucket_prefix$1"; }
 # Prints the names of the objects that start with $1, without the bucket's prefix.
+# curl before 8.19 signs a plus sign in a query incorrectly, and continuation tokens contain them. A page therefore starts after a plain name.
 bucket_list() {
-  local token=''
+  local after='' last
   while :; do
-    bucket_request list --url-query list-type=2 --url-query "prefix=$bucket_prefix$1" ${token:+--url-query "continuation-token=$token"} "$bucket_url"
+    bucket_request list --url-query list-type=2 --url-query "prefix=$bucket_prefix$1" ${after:+--url-query "start-after=$bucket_prefix$after"} "$bucket_url"
     grep -q '<ListBucketResult' "$bucket_work/response" || fail bucket-request-failed "cannot list $bucket_url/$bucket_prefix: the response is not an S3 listing"
-    grep -o "<Key>${bucket_prefix}[^<]*" "$bucket_work/response" | cut -c$((${#bucket_prefix} + 6))-
-    token=$(sed -n 's|.*<NextContinuationToken>\([^<]*\)<.*|\1|p' "$bucket_work/response")
-    [ -n "$token" ] || break
+    grep -o "<Key>${bucket_prefix}[^<]*" "$bucket_work/response" | cut -c$((${#bucket_prefix} + 6))- | tee "$bucket_work/page"
+    grep -q '<IsTruncated>true<' "$bucket_work/response" || break
+    last=$(sed -n '\|^[A-Za-z0-9._/-]*$|p' "$bucket_work/page" | tail -n 1)
+    [ "${last:-$after}" != "$after" ] || fail bucket-request-failed "cannot list $bucket_url/$bucket_prefix: the listing does not advance to its next page"
+    after=$last
   done
 }

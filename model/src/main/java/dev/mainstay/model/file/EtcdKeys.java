@@ -59,8 +59,10 @@ final class EtcdKeys {
                           Type.matching("region name", "^[A-Za-z0-9_-]+$"),
                           "The region of the bucket. Mainstay uses it to sign S3 requests.")
                       .defaultRule(
-                          "The region in the host name of `url`, as in `s3.eu-west-1.example.com`."
-                              + " If the host name contains no region, the default is `us-east-1`.")
+                          "The region in the host name of `url`, if that name has the form"
+                              + " `s3.eu-west-1.example.com`, `s3.nl-ams.scw.cloud` or"
+                              + " `s3.gra.io.cloud.ovh.net`. Otherwise, the default is"
+                              + " `us-east-1`.")
                       .example(bucketExample("\n      region: eu-central-1"))
                       .storedAs(BucketSpec::region),
                   key(

@@ -9,6 +9,7 @@ import dev.mainstay.model.Problem;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BackupReaderTest {
@@ -102,5 +103,16 @@ final class BackupReaderTest {
     assertThat(ClusterFileText.of(withBucket("https://s3.example.com/a").spec().orElseThrow()))
         .contains(RECIPIENT, "https://s3.example.com/a")
         .doesNotContain("my-id", "hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3.nl-ams.scw.cloud, nl-ams",
+    "s3.gra.io.cloud.ovh.net, gra",
+    "s3.us-east-va.io.cloud.ovh.us, us-east-va",
+    "s3.my-lab.example.com, us-east-1"
+  })
+  void findsARegionWithoutANumberOnlyAtKnownProviders(String host, String region) {
+    assertThat(bucket("https://" + host + "/backups").signingRegion()).isEqualTo(region);
   }
 }
