@@ -93,7 +93,8 @@ final class GrowE2E {
     String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");
     assertThat(CLUSTER.status().path("state").asString("")).isIn("healthy", "degraded");
     String proxy = CLUSTER.on("w1", "systemctl show -p MainPID mainstay-proxy");
-    assertThat(CLUSTER.mainstay("plan").out()).contains("install automatic certificate renewal");
+    assertThat(CLUSTER.mainstay("plan").out())
+        .contains("install automatic certificate renewal", "restart containerd");
     CLUSTER.applyTwice();
     CLUSTER.isHealthy();
     CLUSTER.on("w1", "systemctl is-active mainstay-renewal.timer");

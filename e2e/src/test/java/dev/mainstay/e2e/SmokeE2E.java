@@ -52,6 +52,9 @@ final class SmokeE2E {
     JsonNode status = CLUSTER.isHealthy();
     assertThat(status.path("nodes")).hasSize(4);
     assertThat(status.at("/etcd/healthy").asInt()).isEqualTo(3);
+    assertThat(CLUSTER.on("w1", "grep 'open files' /proc/$(pgrep -ox pause)/limits"))
+        .as("the soft limit of a container")
+        .containsPattern("files +\\d{5,} ");
     for (String master : SharedCluster.MASTERS) {
       assertThat(CLUSTER.on(master, "ps -ww -o args= -C etcd"))
           .as("a member that loses its data must not create a second cluster")

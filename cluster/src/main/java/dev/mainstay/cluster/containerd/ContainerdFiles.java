@@ -134,6 +134,8 @@ public final class ContainerdFiles {
         KillMode=process
         Restart=always
         RestartSec=2
+        # Containers inherit this limit. The default of 1024 is too low for many servers.
+        LimitNOFILE=1048576
         LimitNPROC=infinity
         LimitCORE=infinity
         TasksMax=infinity
