@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.nodes.ResetCluster;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
@@ -35,7 +36,11 @@ public final class ResetOperation extends SinglePlanOperation {
             Message.of(
                 "Nothing to reset. Mainstay is not installed on any %shost.",
                 planned.unreachable().isEmpty() ? "" : "reachable "),
-            Message.from("The cluster is deleted."),
+            Message.from(
+                "The cluster is deleted."
+                    + (cluster.spec().network().plugin() == NetworkSpec.Plugin.CILIUM
+                        ? " Reboot the hosts to remove Cilium's interfaces and BPF programs."
+                        : "")),
             mainstay("reset"));
     Proposal proposal =
         new Proposal(

@@ -291,8 +291,7 @@ public final class PlanRemovals {
                   step(
                       RESET,
                       removal,
-                      "run kubeadm reset and remove everything that Mainstay installed, including"
-                          + " its block in /etc/hosts"
+                      ResetCluster.describe(spec)
                           + (removal.node().isMaster()
                               ? "; the etcd backups on this host are deleted too"
                               : ""),

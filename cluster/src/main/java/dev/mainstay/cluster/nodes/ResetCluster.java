@@ -19,6 +19,7 @@ import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Secret;
@@ -85,8 +86,7 @@ public final class ResetCluster {
               "hosts/reset/" + node.name(),
               node.name().value(),
               StepReason.RESET_ASKED,
-              "run kubeadm reset and remove everything that Mainstay installed, including its block"
-                  + " in /etc/hosts",
+              describe(spec),
               Disruption.CONTROL_PLANE,
               Set.of(),
               NodeAction.Reset.of(node, host.get())));
@@ -95,6 +95,15 @@ public final class ResetCluster {
     return new Reset(
         new Plan<>(List.of(new Phase<>("hosts/reset", "reset the hosts", steps))),
         List.copyOf(facts.unreachable().values()));
+  }
+
+  /** What the reset of one host does. */
+  static String describe(ClusterSpec spec) {
+    return "run kubeadm reset and remove everything that Mainstay installed, including its block in"
+        + " /etc/hosts"
+        + (spec.network().plugin() == NetworkSpec.Plugin.CILIUM
+            ? "; Cilium's interfaces and BPF programs remain until you reboot the host"
+            : "");
   }
 
   private static void refuseOthers(ClusterSpec spec, NodeSpec node, NodeIdentity identity) {

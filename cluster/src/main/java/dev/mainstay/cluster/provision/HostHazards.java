@@ -92,8 +92,8 @@ final class HostHazards {
                         where,
                         "the interface %s uses UDP port 8472, which the pod network needs"
                             .formatted(at),
-                        "Another cluster left this interface behind. Run `ip link delete %s`, or reboot the host."
-                            .formatted(at)));
+                        "Another cluster left this interface behind. Reboot the host, which also"
+                            + " removes the rules and BPF programs of its network plugin."));
               }
             }
             case "no-kmsg" ->

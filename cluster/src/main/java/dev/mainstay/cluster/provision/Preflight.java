@@ -364,8 +364,12 @@ public final class Preflight {
                 where,
                 "%s is mounted read-only, but %s must be writable"
                     .formatted(mount.point(), mount.folder()),
-                "Run `mount -o remount,rw %s`, and remove the `ro` option from its entry in /etc/fstab."
-                    .formatted(mount.point())));
+                (mount.point().equals("/usr")
+                        ? "Systems with an immutable /usr, such as Flatcar, are not supported. On"
+                            + " other systems, run"
+                        : "Run")
+                    + " `mount -o remount,rw %s`, and remove the `ro` option from its entry in /etc/fstab."
+                        .formatted(mount.point())));
       }
       if (mount.noexec() && PROGRAMS.contains(mount.folder())) {
         problems.add(

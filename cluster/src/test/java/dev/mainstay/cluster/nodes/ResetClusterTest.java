@@ -10,6 +10,7 @@ import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import java.nio.file.Path;
@@ -69,5 +70,26 @@ final class ResetClusterTest {
     assertThatThrownBy(() -> steps(finished("m1"), other))
         .isInstanceOf(Failure.Refused.class)
         .hasMessage("the hosts belong to 2 different clusters with the same name: (m1) and (w1)");
+  }
+
+  @Test
+  void thePlanSaysThatCiliumNeedsAReboot() {
+    ClusterSpec cilium =
+        ClusterFile.decode(
+                "{name: demo, kubernetes: 1.36.3, masters: {m1: 10.77.0.11}, network: {plugin:"
+                    + " cilium}}",
+                Path.of("cluster.yaml"),
+                Path.of("/"))
+            .spec()
+            .orElseThrow();
+    assertThat(
+            ResetCluster.plan(
+                    cilium, Fixture.facts(List.of(finished("m1").facts()), Optional.empty()))
+                .plan()
+                .steps()
+                .getFirst()
+                .what())
+        .contains("until you reboot");
+    assertThat(steps(finished("m1")).getFirst().what()).doesNotContain("reboot");
   }
 }

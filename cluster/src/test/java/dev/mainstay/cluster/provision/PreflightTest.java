@@ -271,6 +271,18 @@ final class PreflightTest {
     m1.settings =
         Fixture.hazardous(Map.of("no-vxlan", "-", "vxlan-taken", "cilium_vxlan", "no-kmsg", "-"));
     assertThat(check(m1)).hasSize(3).allMatch(Problem::isError);
+    assertThat(check(m1).toString()).contains("Reboot the host").doesNotContain("ip link delete");
+  }
+
+  @Test
+  void saysThatAnImmutableUsrIsNotSupported() {
+    FakeHost m1 = FakeHost.of(SPEC, "m1");
+    m1.settings =
+        settings(
+            Optional.empty(),
+            List.of(),
+            new HostSettings.Mount("/usr/local/bin", "/usr", 9000, false, true));
+    assertThat(check(m1)).singleElement().asString().contains("Flatcar, are not supported");
   }
 
   @Test
