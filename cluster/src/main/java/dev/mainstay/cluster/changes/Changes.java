@@ -216,11 +216,14 @@ public final class Changes {
 
   /**
    * The content that the steps install, apart from the text of the cluster file: the digest of the
-   * bundle, the network manifests, the charts and the API server's files.
+   * bundle, the network manifests, the charts and the API server's files. It also has the stored
+   * configuration that they replace, because a step can revert another apply without a change in
+   * its description.
    */
   public List<String> contents() {
     List<String> contents = new ArrayList<>(List.of(bundle.digest()));
     contents.addAll(inputs);
+    facts.api().map(ClusterApi::description).ifPresent(contents::add);
     contents.addAll(new TreeMap<>(spec.settings().apiServerFiles()).values());
     return contents;
   }

@@ -14,6 +14,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.provision.PlanMissingImages;
 import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
@@ -145,5 +146,14 @@ final class ReviewPlanTest extends PlannerCase {
         new Output(
             0, ClusterAnswersTest.line("live", "{\"items\": [{\"kind\": \"Deployment\"}]}"), ""));
     assertThatThrownBy(this::review).hasMessageContaining("is not kubeadm's");
+  }
+
+  @Test
+  void theContentsOfAPlanIncludeTheStoredConfigurationThatItReplaces() {
+    ClusterApi api = Fixture.api(SPEC, bundle);
+    Changes changes =
+        new Changes(
+            SPEC, facts(Optional.of(api)), bundle, List.of(), new Plan<>(List.of()), List.of());
+    assertThat(changes.contents()).contains(api.description());
   }
 }

@@ -8,6 +8,7 @@ import dev.mainstay.model.file.ClusterFileText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
@@ -17,10 +18,7 @@ final class PlanDigest {
   private PlanDigest() {}
 
   static String of(Proposal proposal) {
-    List<Object> parts = new ArrayList<>();
-    parts.add(ClusterFileText.of(proposal.spec()));
-    parts.add(proposal.danger().orElse(""));
-    parts.add(proposal.contentDigest());
+    List<Object> parts = new ArrayList<>(inputs(proposal));
     // the text of a problem may contain a measurement, which is different every time
     parts.add(
         Stream.concat(
@@ -40,6 +38,20 @@ final class PlanDigest {
               new TreeSet<>(step.after())));
     }
     return sha256(parts);
+  }
+
+  static Function<Step<Action>, String> ofSteps(Proposal proposal) {
+    String inputs = sha256(inputs(proposal));
+    return step ->
+        sha256(
+            List.of(inputs, step.id(), step.reason().name(), step.what(), step.disrupts().word()));
+  }
+
+  private static List<Object> inputs(Proposal proposal) {
+    return List.of(
+        ClusterFileText.of(proposal.spec()),
+        proposal.danger().orElse(""),
+        proposal.contentDigest());
   }
 
   static String sha256(List<?> parts) {

@@ -2,6 +2,7 @@ package dev.mainstay.operations.run;
 
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -9,6 +10,8 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.SuggestedCommand;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A plan, together with what a person needs to know before approving it.
@@ -80,5 +83,25 @@ public record Proposal(
    */
   public String digest() {
     return PlanDigest.of(this);
+  }
+
+  /**
+   * The digest of one step, with the configuration and the data that it uses. It does not depend on
+   * the other steps.
+   */
+  public Function<Step<Action>, String> stepDigests() {
+    return PlanDigest.ofSteps(this);
+  }
+
+  /**
+   * The lines of the diff of {@code step}, and one line that identifies each file that it writes.
+   * No digest covers them, because they can contain generated values.
+   */
+  public static List<String> details(Step<Action> step) {
+    return Stream.concat(
+            step.action().diff().stream(),
+            step.action().writtenFiles().stream()
+                .map(file -> file.path() + " " + file.mode() + " " + file.sha256()))
+        .toList();
   }
 }
