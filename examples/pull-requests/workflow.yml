@@ -3,7 +3,8 @@
 name: cluster
 
 on:
-  pull_request:
+  # With this event, the workflow comes from main, so a pull request cannot name another author.
+  pull_request_target:
     branches: [main]
     paths: ["cluster/**"]
   push:
@@ -16,6 +17,8 @@ permissions:
 env:
   MAINSTAY_URL: https://mainstay.example.com
   MAINSTAY_CLUSTER: demo
+  # The people whose name in the server is not their GitHub login.
+  MAINSTAY_USERS: '{"octocat": "oidc:octocat@example.com"}'
 
 defaults:
   run:
@@ -24,14 +27,26 @@ defaults:
 
 jobs:
   plan:
-    # A pull request from a fork gets no secrets.
-    if: github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name == github.repository
+    # Do not plan pull requests from forks: planning can reveal the cluster's passwords.
+    if: github.event_name == 'pull_request_target' && github.event.pull_request.head.repo.full_name == github.repository
     runs-on: ubuntu-latest
+    # Restrict this environment to the branch main, so that no other workflow can read its token.
+    environment: cluster-plan
     steps:
       - uses: actions/checkout@v4
-      - run: bash "$GITHUB_WORKSPACE/ci/change.sh" plan
+        with: {persist-credentials: false}
+      # These files are only uploaded. Never run anything from this directory.
+      - uses: actions/checkout@v4
+        with:
+          ref: ${{ github.event.pull_request.head.sha }}
+          path: proposed
+          persist-credentials: false
+      - run: test ! -L cluster && cd cluster && bash "$GITHUB_WORKSPACE/ci/change.sh" plan
+        working-directory: proposed
         env:
+          # A token with the role planner.
           MAINSTAY_TOKEN: ${{ secrets.MAINSTAY_PLAN_TOKEN }}
+          MAINSTAY_AUTHORS: ${{ github.event.pull_request.user.login }} ${{ github.actor }}
 
   apply:
     if: github.event_name == 'push'
@@ -45,3 +60,4 @@ jobs:
         env:
           # If the cluster requires a second person, this token must belong to a different user than the plan job's token.
           MAINSTAY_TOKEN: ${{ secrets.MAINSTAY_APPLY_TOKEN }}
+          MAINSTAY_APPROVER: ${{ github.actor }}

@@ -1,5 +1,5 @@
-@import dev.mainstay.server.accounts.Credentials
 @import dev.mainstay.server.http.Role
+@import dev.mainstay.server.http.Token
 @import dev.mainstay.server.pages.Frame
 @import dev.mainstay.server.pages.SettingsPages
 @import dev.mainstay.server.pages.Show
@@ -23,6 +23,7 @@
     </ul>
     @if(view.user().isLocal())
       <h2>Password</h2>
+      @if(view.user().hasPassword())<p class="muted">Changing your password revokes your tokens.</p>@endif
       @template.parts.form(frame = frame, action = "/account/password", button = "Save the password", look = "plain", body = @`
         @if(view.user().hasPassword())<label>Current password<input name="current" type="password" required autocomplete="current-password"></label>@endif
         <label>New password<input name="password" type="password" required minlength="12" autocomplete="new-password"></label>
@@ -34,7 +35,7 @@
     <p class="muted">A token acts as you, with at most the role that you choose. The <a href="/api/openapi.json">OpenAPI document</a> describes the API.</p>
     @if(!view.tokens().isEmpty())
       @template.parts.table(label = "Tokens", columns = List.of("Name", "Role", "Cluster", "Expires", ""), rows = @`
-        @for(Credentials.Token token : view.tokens())
+        @for(Token token : view.tokens())
           <tr>
             <td>${token.name()}</td><td>${Words.of(token.role())}</td><td>${token.cluster().equals("*") ? "all" : token.cluster()}</td><td>@template.parts.time(at = Optional.of(token.expiresAt()))</td>
             <td>@template.parts.form(frame = frame, action = "/tokens/" + token.id() + "/delete", button = "Revoke", look = "link", layout = "inline asks")</td>

@@ -1,3 +1,4 @@
+@import dev.mainstay.server.accounts.Credentials
 @import dev.mainstay.server.accounts.Users
 @import dev.mainstay.server.http.Role
 @import dev.mainstay.server.notifications.Event
@@ -6,6 +7,7 @@
 @import dev.mainstay.server.pages.SettingsPages
 @import dev.mainstay.server.storage.Words
 @import java.util.List
+@import java.util.Optional
 @param Frame frame
 @param SettingsPages.AdminView view
 @template.layout(frame = frame, title = "Administration", body = @`
@@ -33,12 +35,40 @@
       <p class="muted">An admin of all clusters also administers the server.</p>
       @template.parts.grants(frame = frame, path = "/grants", grants = view.grants())
       <h2>Reset a password</h2>
+      <p class="muted">This also revokes the sessions and tokens of the user.</p>
       @template.parts.form(frame = frame, action = "/users/password", button = "Reset", look = "plain", body = @`
         <label>User<select name="name">@template.parts.options(values = view.users().stream().filter(Users.User::isLocal).map(Users.User::name).toList())</select></label>
         <label>New password<input name="password" type="password" required minlength="12" autocomplete="new-password"></label>
       `)
     </section>
   </div>
+  <section class="card">
+    <h2>API tokens</h2>
+    @if(view.tokens().isEmpty())
+      <p class="empty">No user has a token.</p>
+    @else
+      @template.parts.table(label = "Tokens", columns = List.of("User", "Token", "Role", "Cluster", "Expires", ""), rows = @`
+        @for(Credentials.UserToken owned : view.tokens())
+          <tr>
+            <td>${owned.user()}</td><td>${owned.token().label()}</td><td>${Words.of(owned.token().role())}</td><td>${owned.token().cluster().equals("*") ? "all" : owned.token().cluster()}</td>
+            <td>@template.parts.time(at = Optional.of(owned.token().expiresAt()))</td>
+            <td>@template.parts.form(frame = frame, action = "/users/tokens/" + owned.token().id() + "/delete", button = "Revoke", look = "link", layout = "inline asks")</td>
+          </tr>
+        @endfor
+      `)
+    @endif
+  </section>
+  <section class="card">
+    <h2>Retention</h2>
+    <p class="muted">Saving deletes older runs, logs and unused revisions immediately. Older backups are deleted after the next backup. The audit log is kept.</p>
+    @template.parts.form(frame = frame, action = "/retention", button = "Save the periods", look = "plain", body = @`
+      <label>Days of history<input name="historyDays" type="number" min="1" max="36500" value="${view.retention().historyDays()}"></label>
+      <label>Days of backups<input name="backupDays" type="number" min="1" max="36500" value="${view.retention().backupDays()}"></label>
+      <label>Minimum number of backups<input name="minBackups" type="number" min="1" max="36500" value="${view.retention().minBackups()}"></label>
+      <label>Hours to approve a plan<input name="planHours" type="number" min="1" max="36500" value="${view.retention().planHours()}"></label>
+      <label>Hours to start an approved run<input name="approvalHours" type="number" min="1" max="36500" value="${view.retention().approvalHours()}"></label>
+    `)
+  </section>
   <section class="card">
     <h2>Webhooks</h2>
     <p class="muted">Messages are in the format of Slack's incoming webhooks. A URL is stored encrypted and is never shown again.</p>

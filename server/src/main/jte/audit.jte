@@ -9,7 +9,7 @@
   <section class="card">
     @template.parts.table(label = "Audit log", columns = List.of("Time", "User", "Address", "Cluster", "Action", "Detail"), rows = @`
       @for(AuditLog.Entry entry : view.entries())
-        <tr><td>@template.parts.time(at = Optional.of(entry.at()), style = "absolute")</td><td>${entry.actor()}</td><td>${entry.address()}</td><td>${entry.cluster()}</td><td><code>${entry.action()}</code></td><td class="long">${entry.detail()}</td></tr>
+        <tr><td>@template.parts.time(at = Optional.of(entry.at()), style = "absolute")</td><td>${entry.actor()}@if(entry.token().isPresent())<div class="muted small">Token ${entry.token().get()}</div>@endif</td><td>${entry.address()}</td><td>${entry.cluster()}</td><td><code>${entry.action()}</code></td><td class="long">${entry.detail()}</td></tr>
       @endfor
     `)
     @if(view.next().isPresent())<p><a href="${frame.path()}?skip=${view.next().get()}">Older entries</a></p>@endif

@@ -4,7 +4,7 @@
 @param Frame frame
 @param RunPages.History view
 @template.layout(frame = frame, title = "Drills", body = @`
-  @if(frame.isOperator())
+  @if(frame.isPlanner())
     <section class="card">
       <h2>Start a drill</h2>
       <p class="muted">A drill injects a fault into a healthy cluster, reverts it, and measures what every node's clients see.</p>

@@ -37,7 +37,7 @@
     <h1>${frame.cluster()}<span class="visually-hidden">: ${title}</span></h1>
     <nav class="tabs" aria-label="Cluster">
       <a href="${frame.base()}" aria-current="${frame.path().equals(frame.base()) ? "page" : "false"}">Overview</a>
-      @if(frame.isOperator())
+      @if(frame.isPlanner())
         @template.parts.tab(frame = frame, path = frame.base() + "/change", label = "Change")
       @endif
       @template.parts.tab(frame = frame, path = frame.base() + "/runs", label = "Runs")

@@ -10,7 +10,7 @@
   <section class="card">
     <div class="heading"><h2>Revision ${number}: ${view.revision().message()}</h2>@if(number == view.current())<span class="badge good">Current</span>@endif</div>
     <p class="muted">
-      Written by ${view.revision().author()}, @template.parts.time(at = Optional.of(view.revision().createdAt()), style = "absolute").
+      Written by ${String.join(", ", view.revision().authors())}, @template.parts.time(at = Optional.of(view.revision().createdAt()), style = "absolute").
       @if(view.diff().from() > 0)Compared with revision ${view.diff().from()}.@endif
       @if(number != view.current() && view.diff().from() != view.current())<a href="${frame.path()}?from=${view.current()}">Compare with the current revision</a>@endif
     </p>
@@ -24,4 +24,11 @@
       <a class="button plain" href="${frame.base()}/change?revision=${number}">Edit from here</a>
     </div>
   </section>
+  @if(frame.isAdmin() && number != view.current())
+    <section class="card">
+      <h2>Purge this revision</h2>
+      <p class="muted">The server permanently deletes its files, and the plans and logs of its runs.</p>
+      @template.parts.form(frame = frame, action = frame.base() + "/revisions/" + number + "/delete", button = "Purge", look = "danger", body = @`<label>Enter the name of the cluster<input name="confirm" required autocomplete="off"></label>`)
+    </section>
+  @endif
 `)

@@ -6,6 +6,7 @@
 @import dev.mainstay.server.runs.Review
 @import dev.mainstay.server.runs.Run
 @import dev.mainstay.server.runs.RunState
+@import dev.mainstay.server.runs.RunsApi
 @import dev.mainstay.server.storage.Words
 @import java.util.Map
 @import java.util.Optional
@@ -14,27 +15,29 @@
 !{Run run = view.details().run();}
 !{Optional<Review> review = view.details().review();}
 !{boolean mayAct = frame.has(run.request().kind().role());}
+!{boolean mayRequest = frame.has(run.request().kind().requesterRole());}
 !{boolean isAwaiting = run.state() == RunState.AWAITING_APPROVAL;}
 !{Map<String, String> unknown = review.map(Review::unknownHostKeys).orElse(Map.of());}
 @template.layout(frame = frame, title = "Run " + run.number(), body = @`
   <div class="heading">
     <div>
       <h2 class="title">#${run.number()} ${run.request().kind().title()} <span class="muted">${run.request().options()}</span></h2>
-      <span class="muted">Revision ${run.revision()}. Requested by ${run.requestedBy()}, @template.parts.time(at = Optional.of(run.requestedAt()), style = "absolute").@if(run.reviewer().isPresent()) Approved by ${run.reviewer().get()}.@endif</span>
+      <span class="muted">Revision ${run.revision()}. Requested by ${run.requestedBy()}, @template.parts.time(at = Optional.of(run.requestedAt()), style = "absolute").@if(run.authors().size() > 1) Authors: ${String.join(", ", run.authors())}.@endif@if(run.reviewer().isPresent()) Approved by ${run.reviewer().get()}.@endif</span>
     </div>
-    @if(mayAct && !run.state().isFinal())
+    @if(frame.has(RunsApi.roleToStop(frame.user().get().name(), run)) && !run.state().isFinal())
       @template.parts.form(frame = frame, action = run.path() + "/stop", button = run.approvedBy().isPresent() ? "Stop" : "Cancel", look = "plain", layout = "inline")
-    @elseif(mayAct && run.state() != RunState.SUCCEEDED && unknown.isEmpty())
+    @elseif(mayRequest && run.state().isFinal() && run.state() != RunState.SUCCEEDED && unknown.isEmpty())
       @template.parts.form(frame = frame, action = run.path() + "/resume", button = run.startedAt().isPresent() ? "Resume" : "Plan again", layout = "inline")
     @endif
   </div>
+  @if(!run.reason().isEmpty())<p class="notice idle">Reason: ${run.reason()}</p>@endif
   @template.parts.live(view = view.progress())
   @if(!unknown.isEmpty())
     <section class="card">
       <h2>Unknown SSH host keys</h2>
       <p class="muted">Compare each fingerprint with the output of <code>ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub</code> on the host.</p>
       <ul class="list">@for(var key : unknown.entrySet())<li><strong>${key.getKey()}</strong> <code>${key.getValue()}</code></li>@endfor</ul>
-      @if(mayAct)
+      @if(mayRequest)
         @template.parts.form(frame = frame, action = run.path() + "/resume", button = "Trust and plan again", body = @`
           @for(var key : unknown.entrySet())<input type="hidden" name="trust.${key.getKey()}" value="${key.getValue()}">@endfor
         `)
@@ -74,6 +77,7 @@
       @endif
       @if(isAwaiting)
         <div class="approval">
+          @if(frame.isPlanner())<p><a href="${frame.base()}/change/${run.revision()}?from=0">Read all files of revision ${run.revision()}</a></p>@endif
           @if(review.get().danger().isPresent())<p class="notice bad"><strong>${review.get().danger().get()}</strong></p>@endif
           @if(!mayAct)
             <p class="muted">Approving this run needs the role ${Words.of(run.request().kind().role())}.</p>
@@ -84,7 +88,7 @@
               <input type="hidden" name="digest" value="${review.get().digest()}">
               @if(review.get().danger().isPresent())<label>Enter the name of the cluster<input name="confirm" required autocomplete="off" autocapitalize="off"></label>@endif
             `)
-            <p class="muted small">The approval is for exactly this plan. It lapses if the plan changes before the run starts.</p>
+            <p class="muted small">The approval is for exactly this plan. It lapses if the plan or a secret changes, or if the run does not start in time.</p>
           @endif
         </div>
       @endif

@@ -8,7 +8,7 @@
     <h2>Runs</h2>
     @template.parts.history(frame = frame, runs = view.runs(), none = "The server has not run anything on this cluster yet.")
   </section>
-  @if(frame.isOperator())
+  @if(frame.isPlanner())
     <section class="card">
       <h2>Maintenance</h2>
       <p class="muted">Each of these shows a plan first. Nothing changes until someone approves it.</p>

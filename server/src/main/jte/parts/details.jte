@@ -59,7 +59,7 @@
       <p>An apply would take ${Show.count(inspection.get().drift().get().changes(), "step")}:</p>
       <ul>@for(var step : inspection.get().drift().get().phases().stream().flatMap(phase -> phase.steps().stream()).limit(5).toList())<li><strong>${step.node()}</strong> ${step.what()}</li>@endfor</ul>
     @endif
-    @if(frame.isOperator() && !view.state().summary().drift().equals(Optional.of(0L)))
+    @if(frame.isPlanner() && !view.state().summary().drift().equals(Optional.of(0L)))
       @template.parts.start(frame = frame, kind = RunKind.APPLY, button = "Plan an apply")
     @endif
     <h2>Add-ons</h2>

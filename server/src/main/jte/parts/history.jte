@@ -21,5 +21,5 @@
       </tr>
     @endfor
   `)
-  @if(runs.size() == 50)<p><a href="${frame.path()}?before=${runs.getLast().number()}">Older runs</a></p>@endif
+  @if(runs.size() >= 50)<p><a href="${frame.path()}?before=${runs.getLast().number()}">Older runs</a></p>@endif
 @endif

@@ -109,7 +109,7 @@ final class ServerE2E {
     button(admin, "Trust and plan again").click();
     admin.getByText("A second person must approve this plan.").waitFor();
     assertThat(admin.locator("main").innerText())
-        .contains("+  w2: ", "node missing")
+        .contains("+  w2: ", "node missing", "Reason: Add a second worker")
         .doesNotContain("Approve and run");
   }
 

@@ -209,7 +209,8 @@ final class ServerLifeE2E {
         "sh",
         "-ec",
         "git init -q; git add .; git -c user.name=a -c user.email=a@example.com commit -qm Greet");
-    assertThat(example(repository, author, "plan")).contains("/etc/issue");
+    assertThat(example(repository, FormClient.of(link("admin")).api("role", "planner"), "plan"))
+        .contains("/etc/issue");
     assertThat(example(repository, approver, "apply")).contains("succeeded");
     assertThat(CLUSTER.on("w1", "test -e /etc/crictl.yaml; cat /etc/issue"))
         .isEqualTo("from a pull request\n");
@@ -224,6 +225,8 @@ final class ServerLifeE2E {
         "MAINSTAY_URL=" + api.url(),
         "MAINSTAY_TOKEN=" + api.token(),
         "MAINSTAY_CLUSTER=served",
+        "MAINSTAY_AUTHORS=admin",
+        "MAINSTAY_APPROVER=bob",
         Path.of("../examples/pull-requests/change.sh").toAbsolutePath().toString(),
         action);
   }
@@ -316,12 +319,22 @@ final class ServerLifeE2E {
     awaitRun(author, run, "\"line\":\"masters/upgrade/m");
     killed.running().kill();
     long start = System.nanoTime();
-    awaitRun(author, run, "Resuming the run");
+    awaitRun(author, run, "Resuming the run|differs from the approved plan");
     System.out.printf(
         "e2e: the second instance resumed the run after %.1f s%n",
         (System.nanoTime() - start) / 1e9);
 
-    assertThat(author.settled(run, "succeeded").path("steps").findValuesAsString("state"))
+    // The remaining steps depend on how far the interrupted one got.
+    boolean hasLapsed =
+        author.get(ApiClient.pathOf(run)).at("/run/state").asString().equals("lapsed");
+    if (hasLapsed) {
+      author.settled(approve(author.get(PATH + "/runs").at("/runs/0")), "succeeded");
+    }
+    assertThat(
+            author
+                .settled(run, hasLapsed ? "lapsed" : "succeeded")
+                .path("steps")
+                .findValuesAsString("state"))
         .contains("interrupted")
         .doesNotContain("running");
     assertThat(CLUSTER.kubectl("get nodes -o jsonpath='{..kubeletVersion}'").split(" ", -1))

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.etcd.VerifyBackup;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,11 @@ public final class BackupOperation {
     try (Hosts hosts = cluster.connect()) {
       return new ListBackups(hosts, cluster.clock()).list(cluster.spec(), directory);
     }
+  }
+
+  /** The backups in the local {@code directory}, newest first. */
+  public static List<ListBackups.Backup> listLocal(Path directory) {
+    return ListBackups.here(directory);
   }
 
   /** Verifies {@code backup}. An encrypted backup needs the age {@code identity} file. */

@@ -8,10 +8,12 @@ import dev.mainstay.server.accounts.AccountsApi;
 import dev.mainstay.server.accounts.Oidc;
 import dev.mainstay.server.accounts.SignIn;
 import dev.mainstay.server.audit.AuditLog;
+import dev.mainstay.server.clusters.Authors;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.clusters.ClustersApi;
 import dev.mainstay.server.clusters.ImportCluster;
 import dev.mainstay.server.clusters.Revisions;
+import dev.mainstay.server.clusters.Revocations;
 import dev.mainstay.server.clusters.Secrets;
 import dev.mainstay.server.clusters.StateFiles;
 import dev.mainstay.server.clusters.Workspaces;
@@ -33,9 +35,11 @@ import dev.mainstay.server.pages.SettingsPages;
 import dev.mainstay.server.pages.StaticFiles;
 import dev.mainstay.server.pages.Templates;
 import dev.mainstay.server.runs.Backups;
+import dev.mainstay.server.runs.ClusterOperations;
 import dev.mainstay.server.runs.ExecuteRun;
 import dev.mainstay.server.runs.PlanRun;
 import dev.mainstay.server.runs.Progress;
+import dev.mainstay.server.runs.Retention;
 import dev.mainstay.server.runs.Run;
 import dev.mainstay.server.runs.RunContext;
 import dev.mainstay.server.runs.RunState;
@@ -65,6 +69,7 @@ import java.util.function.Supplier;
 /** Mutable: one instance of the server. It creates and connects all features by hand. */
 public final class Server implements AutoCloseable {
   private static final Duration SWEEP = Duration.ofSeconds(3);
+  private static final Duration RETENTION_SWEEP = Duration.ofMinutes(10);
 
   private final ServerSettings settings;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -75,6 +80,8 @@ public final class Server implements AutoCloseable {
   private final Workspaces workspaces;
   private final AuditLog audit;
   private final Jobs jobs;
+  private final Revocations revocations;
+  private final Retention retention;
   private final Map<Job, Jobs.Worker> workers;
   private final List<Runnable> sweeps;
   private final Templates templates = new Templates();
@@ -116,29 +123,49 @@ public final class Server implements AutoCloseable {
             clock);
     Webhooks webhooks = new Webhooks(database, vault, audit);
     Notifier notifier = new Notifier(database, webhooks, jobs, network, this::url, clock);
-    Runs runs = new Runs(database, clusters, clock);
+    Runs runs = new Runs(database, clusters, audit, clock);
+    retention = new Retention(database, clusters, runs, audit, clock);
+    revocations = new Revocations(database);
     Backups backups =
         new Backups(settings.backups().map(Path::toAbsolutePath).orElse(directory.backups()));
     RunContext context =
         new RunContext(
-            runs, new Progress(database), workspaces, backups, jobs, notifier, settings.log());
+            runs,
+            new Progress(database),
+            workspaces,
+            new ClusterOperations(backups),
+            backups,
+            retention,
+            accounts,
+            jobs,
+            notifier,
+            settings.log());
     Observations observations = new Observations(database);
     LiveMaps maps = new LiveMaps(workspaces, observations, jobs);
     resources.push(maps);
     resources.push(jobs);
 
     ClustersApi clustersApi =
-        new ClustersApi(workspaces, jobs, audit, name -> backups.retire(name, clock.instant()));
-    Revisions revisions = new Revisions(workspaces, audit);
-    RunsApi runsApi = new RunsApi(context, revisions, audit);
+        new ClustersApi(
+            workspaces, revocations, jobs, audit, name -> backups.retire(name, clock.instant()));
+    Authors authors = new Authors(accounts.users(), clusters);
+    Revisions revisions = new Revisions(workspaces, authors, audit);
+    RunsApi runsApi = new RunsApi(context, revisions, authors, audit);
     HealthApi health = new HealthApi(observations, maps, runs, jobs);
-    Schedules schedules = new Schedules(database, runsApi, jobs, audit, clock);
+    Schedules schedules = new Schedules(database, runsApi, accounts, jobs, audit, clock);
     SignIn signIn = new SignIn(accounts, database, audit, clock);
     signIn.addTo(routes);
     settings
         .oidc()
         .ifPresent(oidc -> signIn.addTo(routes, new Oidc(oidc, network), vault, this::url));
-    new AccountsApi(accounts, audit, this::hasCluster)
+    new AccountsApi(
+            accounts,
+            audit,
+            this::hasCluster,
+            user -> {
+              schedules.deleteDrillsOf(user);
+              runsApi.cancelRunsOf(user);
+            })
         .addTo(routes, token -> templates.part("parts/token", token));
     revisions.addTo(routes, validation -> templates.part("parts/validation", validation));
     webhooks.addTo(routes, notifier, this::hasCluster);
@@ -147,27 +174,55 @@ public final class Server implements AutoCloseable {
     health.addTo(routes);
     schedules.addTo(routes);
     audit.addTo(routes);
+    retention.addTo(routes);
     new KubeconfigApi(workspaces, audit).addTo(routes);
     new FleetPages(templates, health, clock).addTo(routes);
     new ChangePages(templates, clusters, revisions, observations).addTo(routes);
     new RunPages(templates, runsApi, clusters, observations, clock).addTo(routes);
     new SettingsPages(
-            templates, accounts, clustersApi, workspaces, schedules, webhooks, audit, observations)
+            templates,
+            accounts,
+            clustersApi,
+            workspaces,
+            schedules,
+            webhooks,
+            audit,
+            observations,
+            retention)
         .addTo(routes, settings.oidc().isPresent());
     StaticFiles.addTo(routes);
 
     workers =
         Map.of(
-            Job.PLAN, new PlanRun(context),
-            Job.EXECUTE, new ExecuteRun(context),
-            Job.DELIVER, notifier::deliver,
-            Job.CHECK, new CheckCluster(workspaces, observations, runs, notifier),
-            Job.INSPECT, new InspectCluster(workspaces, observations, runs, backups, notifier));
+            Job.PLAN,
+            new PlanRun(context),
+            Job.EXECUTE,
+            new ExecuteRun(context),
+            Job.DELIVER,
+            notifier::deliver,
+            Job.CHECK,
+            untilRemoved(new CheckCluster(workspaces, observations, runs, notifier)),
+            Job.INSPECT,
+            untilRemoved(new InspectCluster(workspaces, observations, runs, backups, notifier)));
     sweeps = List.of(() -> createMissingJobs(runs, notifier), schedules::fireDue, maps::sweep);
   }
 
   private boolean hasCluster(String name) {
     return workspaces.clusters().find(name).isPresent();
+  }
+
+  /** A check fails if its cluster is removed while it runs. That is not an error. */
+  private Jobs.Worker untilRemoved(Jobs.Worker check) {
+    return cluster -> {
+      try {
+        return check.run(cluster);
+      } catch (RuntimeException failed) {
+        if (hasCluster(cluster)) {
+          throw failed;
+        }
+        return Optional.empty();
+      }
+    };
   }
 
   /** A job is created after the row that needs it, so a crash in between can lose one. */
@@ -190,18 +245,19 @@ public final class Server implements AutoCloseable {
 
   /** Imports a cluster file of this machine. See {@link ImportCluster}. */
   public ImportCluster.Result importCluster(Path file, Path home) {
-    ImportCluster.Result result = new ImportCluster(workspaces, file, home).run();
-    result
-        .revision()
-        .ifPresent(number ->
-            audit.record(
-                "(command line)", "", result.cluster(), "cluster.import", "revision " + number));
-    return result;
+    return importCluster(file, home, false);
+  }
+
+  /** With {@code includesDeleted}, it also imports what an admin has deleted from the server. */
+  public ImportCluster.Result importCluster(Path file, Path home, boolean includesDeleted) {
+    return new ImportCluster(
+            workspaces, Optional.of(revocations).filter(_ -> !includesDeleted), audit, file, home)
+        .run();
   }
 
   /** Starts to listen and to run jobs. Throws {@link Failure} if the address cannot be used. */
   public void start() {
-    Gate gate = new Gate(settings.exposure(), accounts.credentials(), this::hasCluster);
+    Gate gate = new Gate(settings.exposure(), accounts.credentials(), this::hasCluster, audit);
     Listener listener =
         new Listener(settings.exposure(), routes.all(), gate, templates, settings.log());
     resources.push(listener);
@@ -221,6 +277,13 @@ public final class Server implements AutoCloseable {
           sweeper.scheduleWithFixedDelay(
               () -> sweep(sweep), 0, SWEEP.toMillis(), TimeUnit.MILLISECONDS);
     });
+    // The first delay lets an admin extend the periods after an upgrade or a restore.
+    var _ =
+        sweeper.scheduleWithFixedDelay(
+            () -> sweep(retention::sweep),
+            RETENTION_SWEEP.toMinutes(),
+            RETENTION_SWEEP.toMinutes(),
+            TimeUnit.MINUTES);
   }
 
   private void sweep(Runnable sweep) {
@@ -249,7 +312,10 @@ public final class Server implements AutoCloseable {
     return routes.all();
   }
 
-  /** Stops listening, and hands running runs over to the next instance. */
+  /**
+   * Stops listening, and waits until each run has finished or can be handed over to the next
+   * instance.
+   */
   @Override
   public void close() {
     while (!resources.isEmpty()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tries every route with every role. The golden file shows who gets through. */
 final class AccessIT {
@@ -34,6 +35,7 @@ final class AccessIT {
           List.of(
               List.of("outsider", "admin", "other"),
               List.of("viewer", "viewer", "demo"),
+              List.of("planner", "planner", "demo"),
               List.of("operator", "operator", "demo"),
               List.of("demo-admin", "admin", "demo"))) {
         FormClient browser = running.user(user.get(0), user.get(1), user.get(2));
@@ -114,6 +116,79 @@ final class AccessIT {
       running.api.fails("request-conflict", "DELETE", "/users?name=admin");
       assertThat(running.api.get("/audit").findValuesAsString("action"))
           .contains("sign-in", "cluster.remove", "user.delete", "role.set", "run.request");
+    }
+  }
+
+  @Test
+  void aPlannerOnlyProposesAndTokensStayWithinTheirLimits(@TempDir Path directory) {
+    try (RunningServer running = new RunningServer(directory)) {
+      ApiClient admin = running.api;
+      running.addCluster("demo");
+      admin.call("PUT", "/clusters/demo", "needsSecondPerson", true);
+      FormClient olga = running.user("olga", "admin", "demo");
+      ApiClient planner = olga.api("role", "planner", "name", "pull requests");
+      String runs = "/clusters/demo/runs";
+      planner.fails("invalid-request", "POST", runs, "kind", "apply");
+      planner.fails(
+          "invalid-request", "POST", runs, "kind", "apply", "authors", List.of("stranger"));
+      planner.fails(
+          "permission-denied", "POST", runs, "kind", "backup", "authors", List.of("admin"));
+      JsonNode drill =
+          planner.post(
+              runs,
+              "kind",
+              "drill",
+              "fault",
+              "etcd-leader",
+              "duration",
+              "9m",
+              "authors",
+              List.of("Admin"),
+              "message",
+              "Quarterly test");
+      planner.settled(drill, "plan-failed");
+      planner.fails("permission-denied", "POST", runs + "/1/approve", "digest", "any");
+      planner.fails(
+          "permission-denied",
+          "POST",
+          ApiClient.pathOf(admin.post(runs, "kind", "apply")) + "/stop");
+      assertThat(olga.get(runs + "/1").body())
+          .contains("for 9m", "Authors: olga, admin", "Quarterly test");
+
+      ApiClient strong = olga.api();
+      String id = admin.get("/users/tokens").at("/tokens/2/token/id").asString();
+      planner.fails("permission-denied", "DELETE", "/tokens/" + id);
+      for (String task : List.of("drill", "backup")) {
+        strong.post(
+            "/clusters/demo/schedules",
+            "task",
+            task,
+            "fault",
+            "etcd-leader",
+            "cron",
+            "0 0 1 7 *",
+            "timeZone",
+            "UTC",
+            "confirm",
+            "demo");
+      }
+      admin.call("DELETE", "/users/tokens/" + id);
+      strong.fails("sign-in-required", "GET", "/account");
+      admin.call("PUT", "/users/password", "name", "olga", "password", RunningServer.PASSWORD);
+      planner.fails("sign-in-required", "GET", "/account");
+      admin.call("DELETE", "/users?name=olga");
+      assertThat(admin.get("/clusters/demo/schedules").findValuesAsString("task"))
+          .containsExactly("backup");
+      assertThat(
+              admin
+                  .get("/clusters/demo/audit")
+                  .path("entries")
+                  .valueStream()
+                  .map(JsonNode::toString))
+          .anySatisfy(entry ->
+              assertThat(entry)
+                  .contains("(pull requests)", "request.refused", "/approve: permission-denied"))
+          .anySatisfy(entry -> assertThat(entry).contains("run.finish", "1: plan-failed"));
     }
   }
 }

@@ -253,4 +253,48 @@ final class ChangesIT {
           .contains("the cluster has no backup named");
     }
   }
+
+  @Test
+  void anImportStoresOnlySelectedOutputsAndRestoresNothingThatWasDeleted() throws IOException {
+    String outputs =
+        "{\"masters\": {\"value\": {\"m1\": \"127.0.0.1\"}}, \"db\": {\"sensitive\": true,"
+            + " \"value\": \"sesame\"}}";
+    Files.writeString(directory.resolve("nodes.json"), outputs, StandardCharsets.UTF_16);
+    Files.writeString(
+        Files.createDirectories(directory.resolve(".ssh")).resolve("id_rsa"),
+        RunningServer.newSshKey());
+    Files.writeString(
+        Files.createDirectories(directory.resolve(".mainstay/demo")).resolve("known_hosts"),
+        "m1 ssh-ed25519 AAAA\n");
+    Path file =
+        Files.writeString(
+            directory.resolve("cluster.yaml"), FILE.replace("m1: 127.0.0.1", "from: ./nodes.json"));
+    try (RunningServer running = new RunningServer(directory)) {
+      ApiClient api = running.api;
+      running.server.importCluster(file, directory);
+      assertThat(api.get("/clusters/demo/revisions/1").toString())
+          .contains("127.0.0.1")
+          .doesNotContain("sesame");
+      JsonNode uploaded =
+          api.post("/clusters/demo/validate", "base", 1, "files", Map.of("nodes.json", outputs));
+      assertThat(uploaded.toString()).contains("\"isValid\":true", "\"revisions\":[1]");
+      assertThat(api.get("/audit").findValuesAsString("action"))
+          .contains("secret.import", "host-key.import");
+
+      Files.writeString(file, "# a password\n", StandardOpenOption.APPEND);
+      running.server.importCluster(file, directory);
+      api.call("DELETE", "/clusters/demo/revisions/2?confirm=demo");
+      api.call("DELETE", "/clusters/demo/secrets?name=ssh-key");
+      api.call("DELETE", "/clusters/demo/host-keys/m1");
+      assertThat(running.server.importCluster(file, directory).warnings()).hasSize(2);
+      assertThat(api.get("/clusters/demo/revisions").path("revisions")).hasSize(1);
+      assertThat(api.get("/clusters/demo/secrets").path("secrets")).isEmpty();
+      assertThat(api.get("/clusters/demo/host-keys").path("hostKeys")).isEmpty();
+
+      api.call("DELETE", "/clusters/demo?confirm=demo");
+      running.server.importCluster(file, directory);
+      api.fails("resource-not-found", "GET", "/clusters/demo");
+      assertThat(running.server.importCluster(file, directory, true).secrets()).hasSize(1);
+    }
+  }
 }

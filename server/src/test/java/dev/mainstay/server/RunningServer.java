@@ -25,7 +25,7 @@ public final class RunningServer implements AutoCloseable {
   public static final Exposure LOOPBACK =
       new Exposure(new Address("127.0.0.1"), 0, Optional.empty(), List.of(), Optional.empty());
 
-  public final MovableClock clock = new MovableClock();
+  public final MovableClock clock;
   public final Server server;
   public final ServerStorage storage;
   public final FormClient browser;
@@ -37,6 +37,11 @@ public final class RunningServer implements AutoCloseable {
   }
 
   public RunningServer(ServerStorage storage, Optional<Oidc.Settings> oidc) {
+    this(storage, oidc, new MovableClock());
+  }
+
+  public RunningServer(ServerStorage storage, Optional<Oidc.Settings> oidc, MovableClock clock) {
+    this.clock = clock;
     this.storage = storage;
     this.server =
         new Server(

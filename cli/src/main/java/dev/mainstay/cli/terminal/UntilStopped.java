@@ -10,17 +10,24 @@ import java.util.concurrent.TimeUnit;
  * the process exits with 0 and not with the number of the signal.
  */
 public final class UntilStopped implements AutoCloseable {
-  /** How long closing may take after a signal. */
+
   private static final Duration CLOSING = Duration.ofSeconds(15);
 
   private final Terminal terminal;
   private final CountDownLatch asked = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread command;
+  private final Duration closing;
   private boolean serving;
   private volatile OptionalInt code = OptionalInt.empty();
 
   public UntilStopped(Terminal terminal, Thread command) {
+    this(terminal, command, CLOSING);
+  }
+
+  /** {@code closing} is how long the command may take to finish after a signal. */
+  public UntilStopped(Terminal terminal, Thread command, Duration closing) {
+    this.closing = closing;
     this.terminal = terminal;
     this.command = command;
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "interrupt"));
@@ -37,7 +44,7 @@ public final class UntilStopped implements AutoCloseable {
       }
     }
     try {
-      boolean inTime = ended.await(CLOSING.toSeconds(), TimeUnit.SECONDS);
+      boolean inTime = ended.await(closing.toSeconds(), TimeUnit.SECONDS);
       if (inTime && code.isPresent()) {
         terminal.out().flush();
         terminal.err().flush();

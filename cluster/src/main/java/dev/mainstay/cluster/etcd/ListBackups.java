@@ -176,7 +176,8 @@ public final class ListBackups {
     }
   }
 
-  static List<Backup> here(Path folder) {
+  /** The backups in a local directory, newest first. */
+  public static List<Backup> here(Path folder) {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }

@@ -38,7 +38,8 @@ public final class YamlText {
     }
   }
 
-  private static String decode(byte[] bytes) throws CharacterCodingException {
+  /** The same for the content of a file. */
+  public static String decode(byte[] bytes) throws CharacterCodingException {
     String text = encoding(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     return text.startsWith(MARK) ? text.substring(MARK.length()) : text;
   }

@@ -14,7 +14,6 @@ import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
-import dev.mainstay.server.storage.Words;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,7 +43,11 @@ public record KubeconfigApi(Workspaces workspaces, AuditLog audit) {
 
   /** The Kubernetes group of a role. Only that of admins has permissions by default. */
   public static String group(Role role) {
-    return role == Role.ADMIN ? UserIdentity.CLUSTER_ADMINS : "mainstay:" + Words.of(role) + "s";
+    return switch (role) {
+      case VIEWER, PLANNER -> "mainstay:viewers";
+      case OPERATOR -> "mainstay:operators";
+      case ADMIN -> UserIdentity.CLUSTER_ADMINS;
+    };
   }
 
   private UserKubeconfig issue(Call call) throws InterruptedException {

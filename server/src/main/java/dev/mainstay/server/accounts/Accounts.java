@@ -45,4 +45,13 @@ public record Accounts(Users users, Grants grants, Credentials credentials) {
     }
     return "/login/link?secret=" + credentials.issueLink(user);
   }
+
+  /** Whether {@code user} exists, and has {@code role} in {@code cluster} now. */
+  public boolean has(String user, Role role, String cluster) {
+    return users
+        .find(user)
+        .map(grants::callerOf)
+        .filter(caller -> caller.has(role, cluster))
+        .isPresent();
+  }
 }

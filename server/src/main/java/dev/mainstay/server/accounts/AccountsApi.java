@@ -9,12 +9,15 @@ import dev.mainstay.server.http.Caller;
 import dev.mainstay.server.http.Input;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Reply;
+import dev.mainstay.server.http.RequestError;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.http.Token;
 import dev.mainstay.server.storage.Words;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -22,11 +25,12 @@ import java.util.function.Predicate;
 public final class AccountsApi {
   private static final String SUBJECT =
       "The name of a user, or group:NAME for a group from OpenID Connect.";
-  private static final String ROLE = "viewer, operator or admin.";
+  private static final String ROLE = "viewer, planner, operator or admin.";
 
   private final Accounts accounts;
   private final AuditLog audit;
   private final Predicate<String> clusterExists;
+  private final Consumer<String> onDeleted;
 
   /** All users, sorted by name. */
   public record UserList(List<Users.User> users) {}
@@ -35,9 +39,18 @@ public final class AccountsApi {
   public record GrantList(List<Grants.Grant> grants) {}
 
   /** The caller's tokens that have not expired. */
-  public record TokenList(List<Credentials.Token> tokens) {}
+  public record TokenList(List<Token> tokens) {}
 
-  public AccountsApi(Accounts accounts, AuditLog audit, Predicate<String> clusterExists) {
+  /** The tokens of all users that have not expired. */
+  public record UserTokenList(List<Credentials.UserToken> tokens) {}
+
+  /** {@code onDeleted} receives the name of a deleted user. */
+  public AccountsApi(
+      Accounts accounts,
+      AuditLog audit,
+      Predicate<String> clusterExists,
+      Consumer<String> onDeleted) {
+    this.onDeleted = onDeleted;
     this.clusterExists = clusterExists;
     this.accounts = accounts;
     this.audit = audit;
@@ -57,7 +70,13 @@ public final class AccountsApi {
     routes.form("/tokens", Access.SIGNED_IN, call -> showToken.apply(createToken(call)));
     routes
         .api("DELETE", "/tokens/{id}", Access.SIGNED_IN, "Revoke one of the caller's tokens.")
-        .changes(this::revokeToken, "/account");
+        .changes(this::revokeOwnToken, "/account");
+    routes
+        .api("GET", "/users/tokens", Access.SERVER_ADMIN, "List the tokens of all users.")
+        .returns(UserTokenList.class, _ -> new UserTokenList(accounts.credentials().tokens()));
+    routes
+        .api("DELETE", "/users/tokens/{id}", Access.SERVER_ADMIN, "Revoke a token of any user.")
+        .changes(call -> revokeToken(call, token(call, _ -> true)), "/admin");
 
     routes
         .api("GET", "/users", Access.SERVER_ADMIN, "List the users.")
@@ -73,7 +92,7 @@ public final class AccountsApi {
             "PUT",
             "/users/password",
             Access.SERVER_ADMIN,
-            "Set the password of a local user, and end the user's sessions.")
+            "Set the password of a local user, and revoke the user's sessions and tokens.")
         .required("name", TEXT, "The name of the user.")
         .required("password", TEXT, "At least 12 characters.")
         .changes(this::resetPassword, "/admin?saved=true");
@@ -82,7 +101,7 @@ public final class AccountsApi {
             "DELETE",
             "/users",
             Access.SERVER_ADMIN,
-            "Delete a user with all sessions, tokens and roles.")
+            "Delete a user with all sessions, tokens, roles and scheduled drills.")
         .required("name", TEXT, "The name of the user.")
         .changes(this::deleteUser, "/admin");
 
@@ -152,9 +171,28 @@ public final class AccountsApi {
     return created;
   }
 
-  private void revokeToken(Call call) {
-    accounts.credentials().revokeToken(call.caller().name(), call.parameter("id"));
-    audit.record(call, "token.revoke", call.parameter("id"));
+  private Credentials.UserToken token(Call call, Predicate<String> isOwner) {
+    return accounts.credentials().tokens().stream()
+        .filter(
+            owned -> owned.token().id().equals(call.parameter("id")) && isOwner.test(owned.user()))
+        .findFirst()
+        .orElseThrow(() -> Rejected.notFound("the token " + call.parameter("id")));
+  }
+
+  private void revokeOwnToken(Call call) {
+    Credentials.UserToken owned = token(call, call.caller().name()::equals);
+    if (call.token().filter(used -> !used.includes(owned.token())).isPresent()) {
+      throw new Rejected(
+          RequestError.PERMISSION_DENIED,
+          "a token cannot revoke a token that has a higher role or other clusters",
+          "Revoke it on your account page.");
+    }
+    revokeToken(call, owned);
+  }
+
+  private void revokeToken(Call call, Credentials.UserToken owned) {
+    accounts.credentials().revoke(owned.token());
+    audit.record(call, "token.revoke", owned.token().label() + " of " + owned.user());
   }
 
   private void createUser(Call call) {
@@ -171,7 +209,7 @@ public final class AccountsApi {
   private void resetPassword(Call call) {
     String name = call.input().text("name");
     accounts.users().setPassword(name, call.input().verbatim("password"));
-    accounts.credentials().endOtherSessions(name, call.cookie(Call.SESSION));
+    accounts.credentials().revokeAll(name, call.cookie(Call.SESSION));
     audit.record(call, "user.password", name);
   }
 
@@ -180,6 +218,7 @@ public final class AccountsApi {
     refuseOwn(call, name);
     accounts.users().delete(name);
     audit.record(call, "user.delete", name);
+    onDeleted.accept(name);
   }
 
   private void grant(Call call, String subject, Role role) {

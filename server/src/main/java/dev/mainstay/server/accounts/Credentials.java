@@ -2,8 +2,8 @@ package dev.mainstay.server.accounts;
 
 import dev.mainstay.server.http.Caller;
 import dev.mainstay.server.http.Gate;
-import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Role;
+import dev.mainstay.server.http.Token;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.RandomText;
 import dev.mainstay.server.storage.Row;
@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -33,8 +32,8 @@ public final class Credentials implements Gate.Identities {
     LINK
   }
 
-  /** A token has the roles of its user, limited to {@code role} and {@code cluster}. */
-  public record Token(String id, String name, String cluster, Role role, Instant expiresAt) {}
+  /** A token and the name of its user. */
+  public record UserToken(String user, Token token) {}
 
   /** A token and its secret, which cannot be shown again. */
   public record NewToken(Token token, String secret) {}
@@ -47,29 +46,31 @@ public final class Credentials implements Gate.Identities {
   }
 
   @Override
-  public Optional<Caller> ofSession(String secret) {
+  public Optional<Gate.Identity> ofSession(String secret) {
     return find(Kind.SESSION, secret);
   }
 
   @Override
-  public Optional<Caller> ofToken(String secret) {
+  public Optional<Gate.Identity> ofToken(String secret) {
     return find(Kind.TOKEN, secret);
   }
 
-  private Optional<Caller> find(Kind kind, String secret) {
+  private Optional<Gate.Identity> find(Kind kind, String secret) {
     return database
         .first(
             "SELECT * FROM credentials WHERE digest = ? AND kind = ? AND expires_at > ?",
-            row -> Map.entry(row.text("user_name"), token(row)),
+            Credentials::userToken,
             RandomText.digest(secret),
             kind,
             clock.instant())
         .flatMap(found ->
             users
-                .find(found.getKey())
+                .find(found.user())
                 .map(grants::callerOf)
                 .map(caller ->
-                    caller.limitedTo(found.getValue().role(), found.getValue().cluster())));
+                    new Gate.Identity(
+                        caller.limitedTo(found.token().role(), found.token().cluster()),
+                        Optional.of(found.token()).filter(_ -> kind == Kind.TOKEN))));
   }
 
   String startSession(String user) {
@@ -87,6 +88,18 @@ public final class Credentials implements Gate.Identities {
   void endOtherSessions(String user, String kept) {
     database.update(
         "DELETE FROM credentials WHERE user_name = ? AND kind = ? AND digest <> ?",
+        user,
+        Kind.SESSION,
+        RandomText.digest(kept));
+  }
+
+  /**
+   * Revokes the sessions, tokens and links of {@code user}, except the session with the secret
+   * {@code kept}.
+   */
+  void revokeAll(String user, String kept) {
+    database.update(
+        "DELETE FROM credentials WHERE user_name = ? AND NOT (kind = ? AND digest = ?)",
         user,
         Kind.SESSION,
         RandomText.digest(kept));
@@ -111,24 +124,25 @@ public final class Credentials implements Gate.Identities {
     return issue(Kind.TOKEN, user, name, cluster, role, validity);
   }
 
-  public List<Token> tokens(String user) {
+  /** The tokens that have not expired, by user and then by age. */
+  public List<UserToken> tokens() {
     return database.list(
-        "SELECT * FROM credentials WHERE user_name = ? AND kind = ? AND expires_at > ? ORDER BY"
+        "SELECT * FROM credentials WHERE kind = ? AND expires_at > ? ORDER BY user_name,"
             + " created_at",
-        Credentials::token,
-        user,
+        Credentials::userToken,
         Kind.TOKEN,
         clock.instant());
   }
 
-  void revokeToken(String user, String id) {
-    if (!database.update(
-        "DELETE FROM credentials WHERE user_name = ? AND id = ? AND kind = ?",
-        user,
-        id,
-        Kind.TOKEN)) {
-      throw Rejected.notFound("the token " + id);
-    }
+  public List<Token> tokens(String user) {
+    return tokens().stream()
+        .filter(owned -> owned.user().equals(user))
+        .map(UserToken::token)
+        .toList();
+  }
+
+  void revoke(Token token) {
+    database.update("DELETE FROM credentials WHERE id = ?", token.id());
   }
 
   private NewToken issue(
@@ -152,12 +166,14 @@ public final class Credentials implements Gate.Identities {
     return new NewToken(token, secret);
   }
 
-  private static Token token(Row row) {
-    return new Token(
-        row.text("id"),
-        row.text("name"),
-        row.text("cluster"),
-        row.word("role", Role.class),
-        row.time("expires_at"));
+  private static UserToken userToken(Row row) {
+    return new UserToken(
+        row.text("user_name"),
+        new Token(
+            row.text("id"),
+            row.text("name"),
+            row.text("cluster"),
+            row.word("role", Role.class),
+            row.time("expires_at")));
   }
 }

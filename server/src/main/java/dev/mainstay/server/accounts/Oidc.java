@@ -24,7 +24,11 @@ import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
+import com.nimbusds.openid.connect.sdk.UserInfoRequest;
+import com.nimbusds.openid.connect.sdk.UserInfoResponse;
+import com.nimbusds.openid.connect.sdk.claims.ClaimsSet;
 import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
+import com.nimbusds.openid.connect.sdk.claims.UserInfo;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import dev.mainstay.bundle.download.Network;
@@ -50,8 +54,23 @@ public final class Oidc {
   private final Settings settings;
   private final Supplier<Network> network;
 
-  /** {@code clientSecret} is empty for a public client. */
-  public record Settings(String issuer, String clientId, Optional<String> clientSecret) {
+  /**
+   * The client, and the claims that it reads.
+   *
+   * @param clientSecret empty for a public client
+   * @param nameClaim empty for the verified email address
+   */
+  public record Settings(
+      String issuer,
+      String clientId,
+      Optional<String> clientSecret,
+      Optional<String> nameClaim,
+      String groupsClaim) {
+    /** With the default claims. */
+    public Settings(String issuer, String clientId, Optional<String> clientSecret) {
+      this(issuer, clientId, clientSecret, Optional.empty(), "groups");
+    }
+
     public Settings {
       if (!issuer.matches(
           "(https://[\\w.:\\[\\]-]+|http://(localhost|127\\.0\\.0\\.1)(:\\d+)?)(/[\\w./~%-]*)?")) {
@@ -76,7 +95,7 @@ public final class Oidc {
   }
 
   /** {@code id} never changes, and {@code name} is for people. */
-  record Identity(String id, String name, List<String> groups) {}
+  record Identity(String id, String subject, String name, List<String> groups) {}
 
   /** {@code network} has the trusted CAs and the proxies. */
   public Oidc(Settings settings, Supplier<Network> network) {
@@ -131,7 +150,8 @@ public final class Oidc {
       JWKSet keys = JWKSet.parse(get(provider.getJWKSetURI()));
       return identity(
           new IDTokenValidator(provider.getIssuer(), client, algorithm, keys)
-              .validate(token, new Nonce(attempt.nonce())));
+              .validate(token, new Nonce(attempt.nonce())),
+          () -> userInfo(provider, tokens));
     } catch (IOException
         | ParseException
         | java.text.ParseException
@@ -141,15 +161,53 @@ public final class Oidc {
     }
   }
 
-  /** Users can often choose their other claims, so only a verified address may be their name. */
-  private Identity identity(IDTokenClaimsSet claims) {
-    String subject = claims.getSubject().getValue();
-    String email = claims.getStringClaim("email");
-    boolean isVerified = Objects.equals(claims.getBooleanClaim("email_verified"), true);
+  private Identity identity(IDTokenClaimsSet token, Supplier<Optional<UserInfo>> userInfo) {
+    Optional<UserInfo> more =
+        name(token).isPresent() && groups(token).isPresent()
+            ? Optional.empty()
+            : userInfo.get().filter(info -> info.getSubject().equals(token.getSubject()));
+    String subject = token.getSubject().getValue();
     return new Identity(
         settings.issuer() + " " + subject,
-        email != null && isVerified ? email : subject,
-        Objects.requireNonNullElse(claims.getStringListClaim("groups"), List.of()));
+        subject,
+        name(token).or(() -> more.flatMap(this::name)).orElse(subject),
+        groups(token).or(() -> more.flatMap(this::groups)).orElse(List.of()));
+  }
+
+  /** Users can often choose their other claims, so the default is only a verified address. */
+  private Optional<String> name(ClaimsSet claims) {
+    boolean isVerified = Objects.equals(claims.getBooleanClaim("email_verified"), true);
+    return settings
+        .nameClaim()
+        .or(() -> Optional.of("email").filter(_ -> isVerified))
+        .map(claims::getStringClaim)
+        .filter(name -> !name.isBlank());
+  }
+
+  /** Some providers send a single group as text. */
+  private Optional<List<String>> groups(ClaimsSet claims) {
+    return Optional.ofNullable(claims.getStringListClaim(settings.groupsClaim()))
+        .or(() -> Optional.ofNullable(claims.getStringClaim(settings.groupsClaim())).map(List::of));
+  }
+
+  /** Empty if the provider does not supply it. The ID token alone is enough to sign in. */
+  private Optional<UserInfo> userInfo(OIDCProviderMetadata provider, OIDCTokenResponse tokens) {
+    if (provider.getUserInfoEndpointURI() == null) {
+      return Optional.empty();
+    }
+    try {
+      UserInfoResponse response =
+          UserInfoResponse.parse(
+              send(
+                  new UserInfoRequest(
+                          provider.getUserInfoEndpointURI(), tokens.getTokens().getAccessToken())
+                      .toHTTPRequest()));
+      return response.indicatesSuccess()
+          ? Optional.ofNullable(response.toSuccessResponse().getUserInfo())
+          : Optional.empty();
+    } catch (IOException | ParseException unavailable) {
+      return Optional.empty();
+    }
   }
 
   private OIDCProviderMetadata provider() {

@@ -69,7 +69,10 @@ public final class SignIn {
           Pending pending = pending(call, vault);
           Oidc.Identity identity =
               oidc.identify(pending.attempt(), callback.get(), call.input().verbatim("code"));
+          Optional<String> oldName = accounts.users().replaceOpaqueName(identity);
           String user = accounts.users().ofOidc(identity.id(), identity.name(), identity.groups());
+          oldName.ifPresent(
+              old -> audit.record(user, call.address(), "", "user.rename", "was " + old));
           return startSession(call, user, "OpenID Connect", pending.next())
               .withCookie(OIDC_COOKIE, "", Duration.ZERO);
         });
@@ -151,11 +154,16 @@ public final class SignIn {
 
   private Reply changePassword(Call call) {
     String user = call.caller().name();
-    if (accounts.users().find(user).filter(Users.User::hasPassword).isPresent()) {
+    boolean hadPassword = accounts.users().find(user).filter(Users.User::hasPassword).isPresent();
+    if (hadPassword) {
       verify(call, user, call.input().verbatim("current"));
     }
     accounts.users().setPassword(user, call.input().verbatim("password"));
-    accounts.credentials().endOtherSessions(user, call.cookie(Call.SESSION));
+    if (hadPassword) {
+      accounts.credentials().revokeAll(user, call.cookie(Call.SESSION));
+    } else {
+      accounts.credentials().endOtherSessions(user, call.cookie(Call.SESSION));
+    }
     audit.record(call, "user.password", user);
     return Reply.redirect("/account?saved=true");
   }

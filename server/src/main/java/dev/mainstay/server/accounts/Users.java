@@ -9,6 +9,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The accounts. The name of a user from OpenID Connect starts with {@code oidc:}. */
@@ -17,6 +18,24 @@ public final class Users {
 
   /** The provider does not report removed users, so their tokens must lose the roles of groups. */
   private static final Duration GROUP_VALIDITY = Duration.ofDays(7);
+
+  /** The columns that contain the name of a user, each with its table. */
+  private static final Map<String, String> NAME_COLUMNS =
+      Map.of(
+          "user_name",
+          "credentials",
+          "subject",
+          "grants",
+          "created_by",
+          "schedules",
+          "updated_by",
+          "secrets",
+          "author",
+          "revisions",
+          "requested_by",
+          "runs",
+          "approved_by",
+          "runs");
 
   private final Database database;
   private final Clock clock;
@@ -40,6 +59,17 @@ public final class Users {
 
   public Optional<User> find(String name) {
     return database.first("SELECT * FROM users WHERE name = ?", this::user, name);
+  }
+
+  /**
+   * The users that a name from another system can mean. Case and the prefix {@code oidc:} are
+   * ignored.
+   */
+  public List<String> matching(String name) {
+    return list().stream()
+        .map(User::name)
+        .filter(own -> own.equalsIgnoreCase(name) || own.equalsIgnoreCase(OIDC + name))
+        .toList();
   }
 
   private User user(Row row) {
@@ -83,8 +113,8 @@ public final class Users {
   }
 
   /**
-   * Creates or updates the user of an identity, and returns the name. A user keeps the first name,
-   * and no other identity can take it.
+   * Creates or updates the user of an identity, and returns the name. It never changes a name, and
+   * no other identity can take it.
    */
   String ofOidc(String identity, String wantedName, List<String> groups) {
     database.update(
@@ -104,6 +134,38 @@ public final class Users {
                 RequestError.SIGN_IN_FAILED,
                 "the user " + OIDC + wantedName + " belongs to another identity",
                 "Ask an administrator to delete that user."));
+  }
+
+  /**
+   * Renames a user who is named after the subject of {@code identity}, if its readable name is
+   * free. Returns the old name. The user keeps all roles and tokens, and remains the author of all
+   * changes.
+   */
+  Optional<String> replaceOpaqueName(Oidc.Identity identity) {
+    String old = OIDC + identity.subject();
+    String name = OIDC + identity.name();
+    return database.inTransaction(() -> {
+      if (!database.update(
+          "INSERT INTO users SELECT ?, '', '', oidc_groups, oidc_signed_in_at, created_at FROM"
+              + " users WHERE name = ? AND oidc_identity = ? ON CONFLICT DO NOTHING",
+          name,
+          old,
+          identity.id())) {
+        return Optional.empty();
+      }
+      NAME_COLUMNS.forEach((column, table) ->
+          database.update(
+              "UPDATE %1$s SET %2$s = ? WHERE %2$s = ?".formatted(table, column), name, old));
+      for (String table : List.of("runs", "revisions")) {
+        database.update(
+            "UPDATE " + table + " SET authors = REPLACE(authors, ?, ?)",
+            Documents.write(old),
+            Documents.write(name));
+      }
+      database.update("DELETE FROM users WHERE name = ?", old);
+      database.update("UPDATE users SET oidc_identity = ? WHERE name = ?", identity.id(), name);
+      return Optional.of(old);
+    });
   }
 
   /** Also ends the user's sessions, tokens and roles. */

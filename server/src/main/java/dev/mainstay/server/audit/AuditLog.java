@@ -4,15 +4,23 @@ import static dev.mainstay.server.http.Field.Type.NUMBER;
 
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
+import dev.mainstay.server.http.Gate;
 import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.http.Token;
 import dev.mainstay.server.storage.Database;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Records each change and each sign-in. Entries are never changed or deleted. */
-public final class AuditLog {
+/**
+ * Records sign-ins, changes, refused requests and the results of runs. Entries are never changed or
+ * deleted.
+ */
+public final class AuditLog implements Gate.Refusals {
+  /** The actor of what the server does by itself. */
+  public static final String SERVER = "(server)";
+
   private static final int PAGE = 100;
 
   private final Database database;
@@ -22,7 +30,13 @@ public final class AuditLog {
    * {@code cluster} is empty for an action on the server, and {@code address} for the server's own.
    */
   public record Entry(
-      Instant at, String actor, String address, String cluster, String action, String detail) {}
+      Instant at,
+      String actor,
+      Optional<String> token,
+      String address,
+      String cluster,
+      String action,
+      String detail) {}
 
   /**
    * Entries, newest first.
@@ -50,24 +64,40 @@ public final class AuditLog {
 
   /** Records an action of the caller, on the cluster in the path if there is one. */
   public void record(Call call, String action, String detail) {
-    record(
-        call.caller().name(),
-        call.address(),
-        call.parameters().getOrDefault("cluster", ""),
-        action,
-        detail);
+    record(call, call.parameters().getOrDefault("cluster", ""), action, detail);
+  }
+
+  /** The same for a cluster that is not in the path. */
+  public void record(Call call, String cluster, String action, String detail) {
+    insert(call.caller().name(), call.token(), call.address(), cluster, action, detail);
   }
 
   /** {@code detail} must not contain a secret. */
   public void record(String actor, String address, String cluster, String action, String detail) {
+    insert(actor, Optional.empty(), address, cluster, action, detail);
+  }
+
+  @Override
+  public void refused(Gate.Identity identity, String address, String cluster, String detail) {
+    insert(identity.caller().name(), identity.token(), address, cluster, "request.refused", detail);
+  }
+
+  private void insert(
+      String actor,
+      Optional<Token> token,
+      String address,
+      String cluster,
+      String action,
+      String detail) {
     database.update(
-        "INSERT INTO audit VALUES (?, ?, ?, ?, ?, ?)",
+        "INSERT INTO audit VALUES (?, ?, ?, ?, ?, ?, ?)",
         clock.instant(),
         actor,
         address,
         cluster,
         action,
-        detail);
+        detail,
+        token.map(Token::label).orElse(""));
   }
 
   /** One page of the entries of the cluster in the path, or of all entries. */
@@ -82,6 +112,7 @@ public final class AuditLog {
                 new Entry(
                     row.time("recorded_at"),
                     row.text("actor"),
+                    row.optionalText("token"),
                     row.text("address"),
                     row.text("cluster"),
                     row.text("action"),

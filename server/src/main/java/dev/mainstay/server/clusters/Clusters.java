@@ -15,6 +15,10 @@ import java.util.function.Function;
  * The clusters that the server knows, and the revisions of their files. A revision never changes.
  */
 public final class Clusters {
+  private static final String REVISIONS =
+      "SELECT number, author, authors, message, created_at FROM revisions WHERE cluster = ? AND"
+          + " files <> '' AND ";
+
   private final Database database;
   private final Vault vault;
   private final Clock clock;
@@ -27,8 +31,14 @@ public final class Clusters {
    */
   public record Cluster(String name, long revision, boolean needsSecondPerson) {}
 
-  /** A revision without its files. */
-  public record Revision(long number, String author, String message, Instant createdAt) {}
+  /**
+   * A revision without its files.
+   *
+   * @param author the user who stored it
+   * @param authors that user, and all others who wrote a part of its change
+   */
+  public record Revision(
+      long number, String author, List<String> authors, String message, Instant createdAt) {}
 
   public Clusters(Database database, Vault vault, Clock clock) {
     this.database = database;
@@ -61,7 +71,7 @@ public final class Clusters {
               name,
               clock.instant());
       if (isNew) {
-        addRevision(name, files, author, message);
+        addRevision(name, files, List.of(author), message);
       }
       return isNew;
     });
@@ -105,65 +115,132 @@ public final class Clusters {
     database.update("UPDATE clusters SET revision = ? WHERE name = ?", number, name);
   }
 
-  Revision addRevision(String name, FileSet files, String author, String message) {
+  /** The first of {@code authors} is the user who stores the revision. */
+  Revision addRevision(String name, FileSet files, List<String> authors, String message) {
     return locked(
         name,
         _ -> {
           long number =
               database.number("SELECT MAX(number) AS n FROM revisions WHERE cluster = ?", name) + 1;
           database.update(
-              "INSERT INTO revisions VALUES (?, ?, ?, ?, ?, ?, ?)",
+              "INSERT INTO revisions VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
               name,
               number,
-              author,
+              authors.getFirst(),
               message,
               clock.instant(),
               files.digest(),
-              vault.seal(purpose(name, number), Documents.write(files)));
+              vault.seal(purpose(name, number), Documents.write(files)),
+              Documents.write(authors));
           return revision(name, number);
         });
   }
 
-  boolean hasRevisionWith(String name, FileSet files) {
-    return database.number(
-            "SELECT COUNT(*) AS n FROM revisions WHERE cluster = ? AND digest = ?",
-            name,
-            files.digest())
-        > 0;
+  /** The numbers of the revisions with exactly these files, including purged ones. */
+  List<Long> revisionsWith(String name, FileSet files) {
+    return database.list(
+        "SELECT number FROM revisions WHERE cluster = ? AND digest = ? ORDER BY number",
+        row -> row.number("number"),
+        name,
+        files.digest());
+  }
+
+  /**
+   * Deletes the files of a revision, and the plans and logs that may quote them. Its digest stays,
+   * so that no import stores it again.
+   */
+  void purge(String name, long number) {
+    locked(
+        name,
+        cluster -> {
+          revision(name, number);
+          if (cluster.revision() == number
+              || database.number(
+                      "SELECT COUNT(*) AS n FROM runs WHERE cluster = ? AND revision = ? AND"
+                          + " finished_at = 0",
+                      name,
+                      number)
+                  > 0) {
+            throw Rejected.conflict(
+                "revision " + number + " is the current one, or has a run that is not finished",
+                "Apply another revision or stop that run, then try again.");
+          }
+          String runs = "cluster = ? AND finished_at > 0 AND ? IN (revision, base_revision)";
+          for (String table : List.of("run_steps", "run_log")) {
+            database.update(
+                "DELETE FROM "
+                    + table
+                    + " WHERE cluster = ? AND run IN (SELECT number FROM runs WHERE "
+                    + runs
+                    + ")",
+                name,
+                name,
+                number);
+          }
+          database.update(
+              "UPDATE runs SET review = '', message = ? WHERE " + runs,
+              "The plan and the log were purged with revision " + number + ".",
+              name,
+              number);
+          return database.update(
+              "UPDATE revisions SET files = '' WHERE cluster = ? AND number = ?", name, number);
+        });
+  }
+
+  /** Deletes the revisions from before {@code time} that neither the cluster nor a run uses. */
+  public void deleteRevisionsBefore(String name, Instant time) {
+    locked(
+        name,
+        cluster -> {
+          database.update(
+              "UPDATE revisions SET files = '' WHERE cluster = ? AND created_at < ? AND number <> ?"
+                  + " AND NOT EXISTS (SELECT 1 FROM runs WHERE runs.cluster = revisions.cluster AND"
+                  + " revisions.number IN (runs.revision, runs.base_revision))",
+              name,
+              time,
+              cluster.revision());
+          // Imports need their digests, and the highest number must not be used again.
+          return database.update(
+              "DELETE FROM revisions WHERE cluster = ? AND files = '' AND author <> ? AND number <"
+                  + " (SELECT MAX(number) FROM revisions WHERE cluster = ?)",
+              name,
+              ImportCluster.AUTHOR,
+              name);
+        });
+  }
+
+  /** False if the revision was purged or deleted. */
+  public boolean hasRevision(String name, long number) {
+    return database.first(REVISIONS + "number = ?", Clusters::revision, name, number).isPresent();
   }
 
   /** Up to 50 revisions with a number below {@code before}, newest first. */
   public List<Revision> revisions(String name, long before) {
     return database.list(
-        "SELECT number, author, message, created_at FROM revisions WHERE cluster = ? AND number < ?"
-            + " ORDER BY number DESC LIMIT 50",
-        Clusters::revision,
-        name,
-        before);
+        REVISIONS + "number < ? ORDER BY number DESC LIMIT 50", Clusters::revision, name, before);
   }
 
   /** Throws {@link Rejected} if it does not exist. */
   public Revision revision(String name, long number) {
     return database
-        .first(
-            "SELECT number, author, message, created_at FROM revisions WHERE cluster = ? AND number"
-                + " = ?",
-            Clusters::revision,
-            name,
-            number)
+        .first(REVISIONS + "number = ?", Clusters::revision, name, number)
         .orElseThrow(() -> Rejected.notFound("revision " + number));
   }
 
   private static Revision revision(Row row) {
     return new Revision(
-        row.number("number"), row.text("author"), row.text("message"), row.time("created_at"));
+        row.number("number"),
+        row.text("author"),
+        List.of(row.document("authors", String[].class)),
+        row.text("message"),
+        row.time("created_at"));
   }
 
   /** Throws {@link Rejected} if the revision does not exist. */
   public FileSet files(String name, long number) {
     return database
         .first(
-            "SELECT files FROM revisions WHERE cluster = ? AND number = ?",
+            "SELECT files FROM revisions WHERE cluster = ? AND number = ? AND files <> ''",
             row -> row.text("files"),
             name,
             number)

@@ -24,6 +24,7 @@ public final class ClustersApi {
 
   private final Workspaces workspaces;
   private final Clusters clusters;
+  private final Revocations revocations;
   private final Jobs jobs;
   private final AuditLog audit;
   private final Consumer<String> onRemoved;
@@ -37,10 +38,16 @@ public final class ClustersApi {
   public record HostKeyList(List<StateFiles.HostKey> hostKeys) {}
 
   /** {@code onRemoved} receives the name of a cluster that was removed from the server. */
-  public ClustersApi(Workspaces workspaces, Jobs jobs, AuditLog audit, Consumer<String> onRemoved) {
+  public ClustersApi(
+      Workspaces workspaces,
+      Revocations revocations,
+      Jobs jobs,
+      AuditLog audit,
+      Consumer<String> onRemoved) {
     this.onRemoved = onRemoved;
     this.workspaces = workspaces;
     this.clusters = workspaces.clusters();
+    this.revocations = revocations;
     this.jobs = jobs;
     this.audit = audit;
   }
@@ -112,7 +119,7 @@ public final class ClustersApi {
   }
 
   private Clusters.Cluster add(Call call) {
-    FileSet files = FileSet.EMPTY.edited(call.input());
+    FileSet files = FileSet.EMPTY.edited(call.input()).withoutSensitiveOutputs();
     ClusterFile.Decoded decoded = workspaces.validate(files);
     String name =
         decoded.spec().orElseThrow(() -> Workspace.invalid(decoded.problems())).name().value();
@@ -129,7 +136,7 @@ public final class ClustersApi {
       workspaces.secrets().set(name, Secrets.SSH_KEY, key, call.caller().name());
     }
     workspaces.stateFiles().addHostKeys(name, call.input().verbatim("knownHosts"));
-    audit.record(call.caller().name(), call.address(), name, "cluster.add", "");
+    audit.record(call, name, "cluster.add", "");
     recheck(name);
     return clusters.get(name);
   }
@@ -146,7 +153,11 @@ public final class ClustersApi {
   private void remove(Call call) {
     call.requireConfirmation(
         "This deletes the revisions, secrets and runs of the cluster from the server.");
-    clusters.delete(call.cluster());
+    revocations.revoke(
+        call.cluster(),
+        Revocations.Kind.CLUSTER,
+        call.cluster(),
+        () -> clusters.delete(call.cluster()));
     audit.record(call, "cluster.remove", "");
     onRemoved.accept(call.cluster());
     try {
@@ -170,13 +181,23 @@ public final class ClustersApi {
   }
 
   private void deleteSecret(Call call) {
-    workspaces.secrets().delete(call.cluster(), call.input().text("name"));
-    audit.record(call, "secret.delete", call.input().text("name"));
+    String name = call.input().text("name");
+    revocations.revoke(
+        call.cluster(),
+        Revocations.Kind.SECRET,
+        name,
+        () -> workspaces.secrets().delete(call.cluster(), name));
+    audit.record(call, "secret.delete", name);
   }
 
   private void forgetHostKey(Call call) {
-    workspaces.stateFiles().forgetHostKey(call.cluster(), call.parameter("node"));
-    audit.record(call, "host-key.forget", call.parameter("node"));
+    String node = call.parameter("node");
+    revocations.revoke(
+        call.cluster(),
+        Revocations.Kind.HOST_KEY,
+        node,
+        () -> workspaces.stateFiles().forgetHostKey(call.cluster(), node));
+    audit.record(call, "host-key.forget", node);
   }
 
   private void recheck(String cluster) {

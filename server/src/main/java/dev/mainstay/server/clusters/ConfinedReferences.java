@@ -6,6 +6,8 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
+import dev.mainstay.server.storage.Documents;
+import dev.mainstay.server.storage.RandomText;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.mina.StoredKeys;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -87,6 +90,10 @@ final class ConfinedReferences implements References, StoredKeys {
                 "the server has no secret named " + name,
                 "Add the private key in the settings of the cluster.",
                 false));
+  }
+
+  String secretsDigest() {
+    return RandomText.digest(Documents.write(new TreeMap<>(secrets)));
   }
 
   boolean has(Map<String, String> others) {

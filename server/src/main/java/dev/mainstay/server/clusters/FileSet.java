@@ -2,18 +2,24 @@ package dev.mainstay.server.clusters;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.model.storage.YamlText;
+import dev.mainstay.model.yaml.NodeFileSelection;
 import dev.mainstay.server.http.Input;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.RequestError;
 import dev.mainstay.server.storage.Documents;
 import dev.mainstay.server.storage.RandomText;
+import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * A cluster file and the files that it refers to, by their {@linkplain FileNames names}.
@@ -26,6 +32,7 @@ public record FileSet(Map<String, String> files, Map<String, String> binaryFiles
   public static final FileSet EMPTY = new FileSet(Map.of(), Map.of());
   static final int MAX_BYTES = 8 << 20;
   static final int MAX_FILES = 1000;
+  private static final Pattern SENSITIVE = Pattern.compile("sensitive\"?\\s*:\\s*true");
 
   public FileSet {
     files = Collections.unmodifiableMap(new TreeMap<>(files));
@@ -115,6 +122,34 @@ public record FileSet(Map<String, String> files, Map<String, String> binaryFiles
         .forEach((path, base64) -> contents.put(FileNames.normalize(path), decoded(path, base64)));
     input.list("delete").forEach(path -> contents.remove(FileNames.normalize(path)));
     return of(contents);
+  }
+
+  /** These files without the entries of node files that the cluster file does not select. */
+  FileSet withSelectedOutputs() {
+    return withSelectedOutputs(_ -> true);
+  }
+
+  private FileSet withSelectedOutputs(Predicate<String> appliesTo) {
+    Map<String, byte[]> contents = contents();
+    for (NodeFileSelection selection : NodeFileSelection.of(clusterFile(), FileNames::normalize)) {
+      try {
+        Optional.of(YamlText.decode(contents.getOrDefault(selection.path(), new byte[0])))
+            .filter(appliesTo)
+            .flatMap(selection::extract)
+            .ifPresent(text -> contents.put(selection.path(), text.getBytes(UTF_8)));
+      } catch (CharacterCodingException binary) {
+        // Validation reports this file.
+      }
+    }
+    return of(contents);
+  }
+
+  /**
+   * The same, but only for node files with a sensitive Terraform output. Clients compare a revision
+   * with the files that they have sent.
+   */
+  FileSet withoutSensitiveOutputs() {
+    return withSelectedOutputs(SENSITIVE.asPredicate());
   }
 
   private static byte[] decoded(String path, String base64) {

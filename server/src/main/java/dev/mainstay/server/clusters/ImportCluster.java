@@ -10,7 +10,9 @@ import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
+import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.http.Rejected;
+import dev.mainstay.server.storage.Words;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -27,13 +29,17 @@ import java.util.stream.Stream;
 /**
  * Mutable: copies a cluster file on this machine into the server, with the files, secrets, SSH keys
  * and host keys that it uses. The person who starts the server chooses that file, so it is trusted.
- * Nothing that the server already has is replaced.
+ * Nothing that the server already has is replaced, and nothing that an admin has deleted is
+ * restored.
  */
 public final class ImportCluster {
-  private static final String AUTHOR = "(import)";
+  static final String AUTHOR = "(import)";
   private static final List<String> DEFAULT_KEYS = List.of("id_ed25519", "id_ecdsa", "id_rsa");
 
   private final Workspaces workspaces;
+  private final Optional<Revocations> revocations;
+  private final AuditLog audit;
+  private final List<Problem> warnings = new ArrayList<>();
   private final Path file;
   private final Path home;
   private final Map<String, Path> files = new TreeMap<>();
@@ -48,8 +54,18 @@ public final class ImportCluster {
   public record Result(
       String cluster, Optional<Long> revision, List<String> secrets, List<Problem> warnings) {}
 
-  /** {@code home} is the directory that {@code ~} stands for. */
-  public ImportCluster(Workspaces workspaces, Path file, Path home) {
+  /**
+   * {@code home} is the directory that {@code ~} stands for. Without {@code revocations}, deleted
+   * items are imported too.
+   */
+  public ImportCluster(
+      Workspaces workspaces,
+      Optional<Revocations> revocations,
+      AuditLog audit,
+      Path file,
+      Path home) {
+    this.revocations = revocations;
+    this.audit = audit;
     this.workspaces = workspaces;
     this.file = file;
     this.home = home;
@@ -67,10 +83,14 @@ public final class ImportCluster {
                         .map(Problem::toString)
                         .collect(Collectors.joining("\n"))));
     String name = spec.name().value();
+    if (workspaces.clusters().find(name).isEmpty() && skips(name, Revocations.Kind.CLUSTER, name)) {
+      return new Result(name, Optional.empty(), List.of(), warnings);
+    }
     workspaces.allowances().allowMirrorsOf(spec);
     findImpliedSecrets(spec);
     try {
       Optional<Long> revision = store(name, readFiles());
+      revision.ifPresent(number -> record(name, "cluster.import", "revision " + number));
       importState(name);
       return importSecrets(name, revision);
     } catch (IOException unreadable) {
@@ -78,6 +98,25 @@ public final class ImportCluster {
     } catch (Rejected tooLarge) {
       throw unusable(String.valueOf(tooLarge.getMessage()));
     }
+  }
+
+  /** Whether an admin has deleted the item. If so, it adds a warning. */
+  private boolean skips(String cluster, Revocations.Kind kind, String name) {
+    boolean isRevoked = revocations.filter(all -> all.has(cluster, kind, name)).isPresent();
+    if (isRevoked) {
+      warnings.add(
+          Problem.warning(
+              RevisionError.DELETED_FROM_SERVER,
+              cluster,
+              "the %s %s was not imported, because an admin has deleted it from the server"
+                  .formatted(Words.of(kind).replace('-', ' '), name),
+              "To import it again, start the server once with `--import-deleted`."));
+    }
+    return isRevoked;
+  }
+
+  private void record(String cluster, String action, String detail) {
+    audit.record("(command line)", "", cluster, action, detail);
   }
 
   private Failure unusable(String why) {
@@ -174,7 +213,7 @@ public final class ImportCluster {
     }
     // The editor shows only UTF-8.
     contents.put(FileSet.CLUSTER_FILE, YamlText.read(file).getBytes(UTF_8));
-    return FileSet.of(contents);
+    return FileSet.of(contents).withSelectedOutputs();
   }
 
   /** A later import only proposes a revision, because the server's own changes may be newer. */
@@ -184,9 +223,9 @@ public final class ImportCluster {
     if (clusters.create(name, set, AUTHOR, message)) {
       return Optional.of(1L);
     }
-    return clusters.hasRevisionWith(name, set)
+    return !clusters.revisionsWith(name, set).isEmpty()
         ? Optional.empty()
-        : Optional.of(clusters.addRevision(name, set, AUTHOR, message).number());
+        : Optional.of(clusters.addRevision(name, set, List.of(AUTHOR), message).number());
   }
 
   private void importState(String name) throws IOException {
@@ -198,26 +237,43 @@ public final class ImportCluster {
       }
       String content = Files.readString(path);
       if (state == StateFiles.Name.KNOWN_HOSTS) {
-        workspaces.stateFiles().addHostKeys(name, content);
+        importHostKeys(name, content);
       } else {
         workspaces.stateFiles().change(name, state, stored -> stored.isEmpty() ? content : stored);
       }
     }
   }
 
+  private void importHostKeys(String cluster, String lines) {
+    StateFiles state = workspaces.stateFiles();
+    Set<String> pinned =
+        state.hostKeys(cluster).stream().map(StateFiles.HostKey::node).collect(Collectors.toSet());
+    state.addHostKeys(
+        cluster,
+        lines
+            .lines()
+            .filter(line ->
+                !pinned.contains(StateFiles.node(line))
+                    && !skips(cluster, Revocations.Kind.HOST_KEY, StateFiles.node(line)))
+            .collect(Collectors.joining("\n")));
+    state.hostKeys(cluster).stream()
+        .filter(key -> !pinned.contains(key.node()))
+        .forEach(key -> record(cluster, "host-key.import", key.node() + ": " + key.fingerprint()));
+  }
+
   private Result importSecrets(String cluster, Optional<Long> revision) {
     List<String> imported = new ArrayList<>();
-    List<Problem> warnings = new ArrayList<>();
     Set<String> stored =
         workspaces.secrets().list(cluster).stream()
             .map(Secrets.StoredSecret::name)
             .collect(Collectors.toSet());
     secrets.forEach((name, source) -> {
       try {
-        if (!stored.contains(name)) {
+        if (!stored.contains(name) && !skips(cluster, Revocations.Kind.SECRET, name)) {
           workspaces
               .secrets()
               .set(cluster, name, source.reveal(name, workspaces.environment()), AUTHOR);
+          record(cluster, "secret.import", name);
           imported.add(source instanceof SecretSource.FromFile(Path path) ? path.toString() : name);
         }
       } catch (Failure.InvalidFile | Rejected unavailable) {

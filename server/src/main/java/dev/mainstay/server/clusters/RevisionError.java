@@ -6,6 +6,7 @@ import dev.mainstay.model.ErrorCode;
 public enum RevisionError implements ErrorCode {
   INVALID_REVISION,
   SECRET_NOT_IMPORTED,
+  DELETED_FROM_SERVER,
   MIRROR_NOT_ALLOWED,
   NODE_IS_THE_SERVER
 }

@@ -33,10 +33,14 @@ public final class Revisions {
           Field.optional(
               "binaryFiles", MAP, "The content of each binary file in base64, by its path."));
 
+  /** The fields that say who wants a change, and why. */
+  public static final List<Field> ORIGIN =
+      List.of(Authors.FIELD, Field.optional("message", TEXT, "What the change is for."));
+
   /** The fields of an edit. */
   public static final List<Field> EDIT =
       Stream.concat(
-              FILES.stream(),
+              Stream.concat(FILES.stream(), ORIGIN.stream()),
               Stream.of(
                   Field.optional(
                       "base",
@@ -48,8 +52,7 @@ public final class Revisions {
                       NUMBER,
                       "The cluster's revision when the edit began. The request fails if it has"
                           + " changed."),
-                  Field.optional("delete", LIST, "The paths to delete from the base."),
-                  Field.optional("message", TEXT, "What the change is for.")))
+                  Field.optional("delete", LIST, "The paths to delete from the base.")))
           .toList();
 
   /** Form encoding triples the size of some characters. */
@@ -57,15 +60,20 @@ public final class Revisions {
 
   private final Workspaces workspaces;
   private final Clusters clusters;
+  private final Authors authors;
   private final AuditLog audit;
 
-  /** The problems of some files. They are valid if no problem is an error. */
-  public record Validation(boolean isValid, List<ProblemJson> problems) {}
+  /**
+   * The problems of some files. They are valid if no problem is an error. {@code revisions} have
+   * exactly these files.
+   */
+  public record Validation(boolean isValid, List<ProblemJson> problems, List<Long> revisions) {}
 
   /** Revisions, newest first. */
   public record RevisionList(List<Clusters.Revision> revisions) {}
 
-  public Revisions(Workspaces workspaces, AuditLog audit) {
+  public Revisions(Workspaces workspaces, Authors authors, AuditLog audit) {
+    this.authors = authors;
     this.workspaces = workspaces;
     this.clusters = workspaces.clusters();
     this.audit = audit;
@@ -86,14 +94,14 @@ public final class Revisions {
         .api(
             "GET",
             "/clusters/{cluster}/revisions/{number}",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Show the files of a revision.")
         .returns(FileSet.class, call -> clusters.files(call.cluster(), call.number("revision")));
     routes
         .api(
             "GET",
             "/clusters/{cluster}/revisions/{number}/diff",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Compare a revision with another one.")
         .optional("from", NUMBER, "The other revision. The default is the one before.")
         .returns(RevisionDiff.class, this::diff);
@@ -101,11 +109,27 @@ public final class Revisions {
         .api(
             "POST",
             "/clusters/{cluster}/validate",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Validate files without storing them.")
         .fields(EDIT)
         .acceptsBytes(MAX_REQUEST)
         .returns(Validation.class, this::validate, (_, result) -> showProblems.apply(result));
+    routes
+        .api(
+            "DELETE",
+            "/clusters/{cluster}/revisions/{number}",
+            Access.ADMIN,
+            "Purge the files of a revision, and the plans and logs of its runs.")
+        .required("confirm", TEXT, "The name of the cluster.")
+        .changes(this::purge, "/clusters/{cluster}/change");
+  }
+
+  private void purge(Call call) {
+    long number = call.number("revision");
+    call.requireConfirmation(
+        "This permanently deletes the files of the revision, and the plans and logs of its runs.");
+    clusters.purge(call.cluster(), number);
+    audit.record(call, "revision.purge", String.valueOf(number));
   }
 
   public List<Clusters.Revision> list(Call call) {
@@ -115,12 +139,24 @@ public final class Revisions {
   public RevisionDiff diff(Call call) {
     long number = call.number("revision");
     return clusters.diff(
-        call.cluster(), call.input().number("from").orElse(Math.max(0, number - 1)), number);
+        call.cluster(),
+        call.input()
+            .number("from")
+            .orElseGet(() ->
+                clusters.revisions(call.cluster(), number).stream()
+                    .findFirst()
+                    .map(Clusters.Revision::number)
+                    .orElse(0L)),
+        number);
   }
 
   private Validation validate(Call call) {
-    List<Problem> problems = problems(call.cluster(), edited(call));
-    return new Validation(problems.stream().noneMatch(Problem::isError), ProblemJson.of(problems));
+    FileSet files = edited(call);
+    List<Problem> problems = problems(call.cluster(), files);
+    return new Validation(
+        problems.stream().noneMatch(Problem::isError),
+        ProblemJson.of(problems),
+        clusters.revisionsWith(call.cluster(), files));
   }
 
   private FileSet edited(Call call) {
@@ -128,7 +164,8 @@ public final class Revisions {
         .number("base")
         .map(base -> clusters.files(call.cluster(), base))
         .orElse(FileSet.EMPTY)
-        .edited(call.input());
+        .edited(call.input())
+        .withoutSensitiveOutputs();
   }
 
   private List<Problem> problems(String cluster, FileSet files) {
@@ -207,8 +244,18 @@ public final class Revisions {
     if (files.equals(clusters.files(call.cluster(), current))) {
       return current;
     }
+    // An edit of a proposal also contains the change of that proposal's authors.
+    Stream<String> earlier =
+        call.input().number("base").filter(base -> base != current).stream()
+            .flatMap(base -> clusters.revision(call.cluster(), base).authors().stream());
     long number =
-        clusters.addRevision(call.cluster(), files, call.caller().name(), message).number();
+        clusters
+            .addRevision(
+                call.cluster(),
+                files,
+                Stream.concat(authors.of(call).stream(), earlier).distinct().toList(),
+                message)
+            .number();
     audit.record(call, "revision.create", number + ": " + message);
     return number;
   }

@@ -55,6 +55,14 @@ public final class Secrets {
         cluster);
   }
 
+  /** The secrets that a cluster file can install, and that were set at or after {@code time}. */
+  public List<StoredSecret> installableSince(String cluster, Instant time) {
+    return list(cluster).stream()
+        .filter(
+            secret -> secret.name().matches("(file|env):.*") && !secret.updatedAt().isBefore(time))
+        .toList();
+  }
+
   Map<String, String> values(String cluster) {
     return database
         .list(

@@ -129,7 +129,7 @@ public final class StateFiles {
     }
   }
 
-  private static String node(String line) {
+  static String node(String line) {
     return line.split(" ", 2)[0];
   }
 

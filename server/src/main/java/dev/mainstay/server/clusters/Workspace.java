@@ -212,6 +212,14 @@ public final class Workspace implements AutoCloseable {
     return Documents.read(shown(Documents.write(document)), type);
   }
 
+  /**
+   * Changes whenever a secret of the cluster does. It cannot be guessed, because the secrets
+   * include an SSH key. Do not store it.
+   */
+  public String secretsDigest() {
+    return references.secretsDigest();
+  }
+
   /** Whether the secrets or the pinned host keys have changed since this workspace was opened. */
   public synchronized boolean hasOutdatedLogins() {
     return !references.has(owner.secrets().values(name))

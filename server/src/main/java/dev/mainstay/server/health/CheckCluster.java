@@ -77,8 +77,11 @@ public final class CheckCluster implements Jobs.Worker {
       }
     }
     boolean isChanging = runs.wasRunningSince(name, start);
+    // A run restarts nodes one at a time, which explains a degraded cluster but not an outage.
     Reported reported =
-        isChanging ? observations.reported(name) : report(name, check, observations.reported(name));
+        isChanging && check.health() == Health.DEGRADED
+            ? observations.reported(name)
+            : report(name, check, observations.reported(name));
     observations.store(name, check, status, reported);
     boolean isUnconfirmed = check.health().isProblem() && !reported.isUnhealthy();
     return Optional.of(

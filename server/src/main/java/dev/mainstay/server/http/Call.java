@@ -9,12 +9,14 @@ import java.util.Optional;
  * A request that has passed the access rule of its route.
  *
  * @param user empty only on a public route
+ * @param token empty for a session
  * @param address the IP address of the client
  * @param parameters the values in the path
  * @param isFromScript whether htmx sent the request, and so expects a part of a page
  */
 public record Call(
     Optional<Caller> user,
+    Optional<Token> token,
     String address,
     String path,
     Map<String, String> parameters,

@@ -3,6 +3,7 @@ package dev.mainstay.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.model.Address;
+import dev.mainstay.model.Failure;
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Turns a request into a {@link Call}, or rejects it.
+ * Passes a request to its route as a {@link Call}, or rejects it.
  *
  * <pre>
  * 1. Behind a proxy, the peer must be that proxy.
@@ -30,21 +31,37 @@ public final class Gate {
   private final Exposure exposure;
   private final Identities identities;
   private final Predicate<String> clusterExists;
+  private final Refusals refusals;
+
+  /** {@code token} is empty for a session. */
+  public record Identity(Caller caller, Optional<Token> token) {}
+
+  /** Records the refused requests of known users. */
+  @FunctionalInterface
+  public interface Refusals {
+    /** {@code cluster} is empty unless the path names one that exists. */
+    void refused(Identity identity, String address, String cluster, String detail);
+  }
 
   /** Finds the user of a credential. The result is empty if it is unknown or has expired. */
   public interface Identities {
-    Optional<Caller> ofSession(String secret);
+    Optional<Identity> ofSession(String secret);
 
-    Optional<Caller> ofToken(String secret);
+    Optional<Identity> ofToken(String secret);
   }
 
-  public Gate(Exposure exposure, Identities identities, Predicate<String> clusterExists) {
+  public Gate(
+      Exposure exposure,
+      Identities identities,
+      Predicate<String> clusterExists,
+      Refusals refusals) {
+    this.refusals = refusals;
     this.exposure = exposure;
     this.identities = identities;
     this.clusterExists = clusterExists;
   }
 
-  Call admit(Route route, ServerRequest request) {
+  Reply handle(Route route, ServerRequest request) throws InterruptedException {
     String address = clientAddress(request);
     Map<String, String> cookies = cookies(request);
     Map<String, String> parameters = new HashMap<>();
@@ -53,25 +70,44 @@ public final class Gate {
         .pathParameters()
         .names()
         .forEach(name -> parameters.put(name, request.path().pathParameters().get(name)));
-    Optional<Caller> user =
+    Optional<Identity> identity =
         route.access() == Access.PUBLIC
             ? Optional.empty()
             : Optional.of(authenticate(route, request, cookies));
-    user.ifPresent(
-        caller -> authorize(route.access(), caller, parameters.getOrDefault("cluster", "")));
-    Call call =
-        new Call(
-            user,
+    String cluster = parameters.getOrDefault("cluster", "");
+    boolean isAuthorized = false;
+    try {
+      identity.ifPresent(known -> authorize(route.access(), known.caller(), cluster));
+      isAuthorized = true;
+      Call call =
+          new Call(
+              identity.map(Identity::caller),
+              identity.flatMap(Identity::token),
+              address,
+              request.path().path(),
+              parameters,
+              input(route, request),
+              cookies,
+              isFromScript(request));
+      if (route.contract().isEmpty() && !route.method().equals("GET")) {
+        refuseOtherSites(request, call);
+      }
+      return route.handler().handle(call);
+    } catch (Rejected | Failure refused) {
+      if (identity.isPresent() && !(isAuthorized && route.method().equals("GET"))) {
+        // The message may quote the request, which may contain a secret.
+        refusals.refused(
+            identity.get(),
             address,
-            request.path().path(),
-            parameters,
-            input(route, request),
-            cookies,
-            isFromScript(request));
-    if (route.contract().isEmpty() && !route.method().equals("GET")) {
-      refuseOtherSites(request, call);
+            clusterExists.test(cluster) ? cluster : "",
+            "%s %.200s: %s"
+                .formatted(
+                    route.method(),
+                    request.path().rawPath(),
+                    ErrorBody.of(refused).orElseThrow().error().code()));
+      }
+      throw refused;
     }
-    return call;
   }
 
   private String clientAddress(ServerRequest request) {
@@ -94,7 +130,7 @@ public final class Gate {
         .value();
   }
 
-  private Caller authenticate(Route route, ServerRequest request, Map<String, String> cookies) {
+  private Identity authenticate(Route route, ServerRequest request, Map<String, String> cookies) {
     if (route.contract().isEmpty()) {
       return identities
           .ofSession(cookies.getOrDefault(Call.SESSION, ""))
@@ -118,6 +154,7 @@ public final class Gate {
     switch (access) {
       case PUBLIC, SIGNED_IN -> {}
       case VIEWER -> requireIn(cluster, caller, Role.VIEWER);
+      case PLANNER -> requireIn(cluster, caller, Role.PLANNER);
       case OPERATOR -> requireIn(cluster, caller, Role.OPERATOR);
       case ADMIN -> requireIn(cluster, caller, Role.ADMIN);
       case SERVER_ADMIN -> caller.require(Role.ADMIN, Caller.ALL);

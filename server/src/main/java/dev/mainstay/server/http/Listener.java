@@ -162,7 +162,7 @@ public final class Listener implements AutoCloseable {
 
   private Reply handle(Route route, ServerRequest request) {
     try {
-      return route.handler().handle(gate.admit(route, request));
+      return gate.handle(route, request);
     } catch (InterruptedException closing) {
       return Reply.NO_CONTENT.withStatus(503);
     } catch (RuntimeException failed) {

@@ -3,6 +3,8 @@ package dev.mainstay.server.http;
 /** What a user may do in a cluster. Each role includes the ones before it. */
 public enum Role {
   VIEWER,
+  /** Proposes changes, but can neither approve them nor start a run that needs no approval. */
+  PLANNER,
   OPERATOR,
   ADMIN;
 

@@ -26,7 +26,7 @@ public record ChangePages(
   public void addTo(Routes routes) {
     routes.page(
         "/clusters/{cluster}/change",
-        Access.OPERATOR,
+        Access.PLANNER,
         call -> {
           long current = clusters.get(call.cluster()).revision();
           long base = call.input().number("revision").orElse(current);
@@ -42,7 +42,7 @@ public record ChangePages(
         });
     routes.page(
         "/clusters/{cluster}/change/{number}",
-        Access.OPERATOR,
+        Access.PLANNER,
         call ->
             templates.page(
                 "revision",

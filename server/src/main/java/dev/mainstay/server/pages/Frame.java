@@ -31,6 +31,10 @@ public record Frame(Optional<Caller> user, String csrf, String cluster, String p
     return user.filter(caller -> caller.has(role, cluster)).isPresent();
   }
 
+  public boolean isPlanner() {
+    return has(Role.PLANNER);
+  }
+
   public boolean isOperator() {
     return has(Role.OPERATOR);
   }

@@ -39,9 +39,7 @@ public record RunPages(
     routes.page(
         "/clusters/{cluster}/runs",
         Access.VIEWER,
-        call ->
-            templates.page(
-                "runs", call, new History(runs.list(call, Optional.empty()), choices(call))));
+        call -> templates.page("runs", call, new History(runs.history(call), choices(call))));
     routes.page(
         "/clusters/{cluster}/drills",
         Access.VIEWER,
@@ -79,7 +77,10 @@ public record RunPages(
     Run run = runs.run(call);
     RunsApi.RunDetails details = runs.details(run);
     boolean showsDiff =
-        run.revision() != run.baseRevision() && call.caller().has(Role.OPERATOR, call.cluster());
+        run.revision() != run.baseRevision()
+            && call.caller().has(Role.PLANNER, call.cluster())
+            && clusters.hasRevision(run.cluster(), run.revision())
+            && clusters.hasRevision(run.cluster(), run.baseRevision());
     Optional<RevisionDiff> diff =
         showsDiff
             ? Optional.of(clusters.diff(run.cluster(), run.baseRevision(), run.revision()))

@@ -14,7 +14,9 @@ import dev.mainstay.server.health.Observations;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Caller;
 import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.http.Token;
 import dev.mainstay.server.notifications.Webhooks;
+import dev.mainstay.server.runs.Retention;
 import dev.mainstay.server.schedules.Schedules;
 import java.util.List;
 
@@ -27,19 +29,22 @@ public record SettingsPages(
     Schedules schedules,
     Webhooks webhooks,
     AuditLog audit,
-    Observations observations) {
+    Observations observations,
+    Retention retention) {
 
   /** {@code next} is the page to open afterwards. */
   public record SignInView(String next, boolean hasOidc) {}
 
   /** The user's own account. */
-  public record AccountView(Users.User user, List<Credentials.Token> tokens, boolean isSaved) {}
+  public record AccountView(Users.User user, List<Token> tokens, boolean isSaved) {}
 
   /** The users and webhooks of the server, and the roles in all clusters. */
   public record AdminView(
       List<Users.User> users,
       List<Grants.Grant> grants,
       List<Webhooks.Webhook> webhooks,
+      List<Credentials.UserToken> tokens,
+      Retention.Periods retention,
       boolean isSaved) {}
 
   /** The settings of one cluster. */
@@ -81,6 +86,8 @@ public record SettingsPages(
                     accounts.users().list(),
                     accounts.grants().in(Caller.ALL),
                     webhooks.list(),
+                    accounts.credentials().tokens(),
+                    retention.periods(),
                     call.input().flag("saved"))));
     routes.page(
         "/audit", Access.SERVER_ADMIN, call -> templates.page("audit", call, audit.list(call)));

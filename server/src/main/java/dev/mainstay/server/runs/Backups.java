@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,6 @@ import java.util.OptionalInt;
  * The etcd backups of clusters. Those that the server takes are in a directory for each cluster.
  */
 public record Backups(Path directory) {
-  private static final int KEPT = 30;
 
   /**
    * One backup.
@@ -70,10 +70,27 @@ public record Backups(Path directory) {
                     "Choose one from the list of backups."));
   }
 
-  BackupEtcd.Made create(ManagedCluster cluster) throws InterruptedException {
+  /** How many backups to keep after the next one: all that are recent, and at least the minimum. */
+  static int kept(List<Instant> taken, Retention.Periods periods, Instant now) {
+    Instant oldest = now.minus(Duration.ofDays(periods.backupDays()));
+    return Math.toIntExact(
+        Math.max(periods.minBackups(), 1 + taken.stream().filter(oldest::isBefore).count()));
+  }
+
+  /** Old backups are deleted only after the new one has been verified. */
+  BackupEtcd.Made create(ManagedCluster cluster, Retention.Periods periods)
+      throws InterruptedException {
+    List<Instant> taken =
+        BackupOperation.listLocal(of(cluster)).stream()
+            .map(backup -> backup.record().at())
+            .toList();
     return new BackupOperation(cluster)
         .create(
-            new BackupEtcd.Request(of(cluster), Optional.empty(), List.of(), OptionalInt.of(KEPT)));
+            new BackupEtcd.Request(
+                of(cluster),
+                Optional.empty(),
+                List.of(),
+                OptionalInt.of(kept(taken, periods, cluster.clock().instant()))));
   }
 
   /**

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <pre>
  * 1. Wait until it is the run's turn in its cluster, then claim it as a new attempt.
- * 2. Perform it. The operation takes the cluster lock and checks the approved digest.
+ * 2. Perform it. The operation takes the cluster lock and runs only approved steps.
  * 3. If the lock is taken, return the run to the queue. Otherwise store how it ended.
  * </pre>
  *
@@ -100,7 +100,8 @@ public final class ExecuteRun implements Jobs.Worker {
         };
     Runnable supervise =
         () -> {
-          if (context.jobs().isClosing()
+          boolean mustFinish = hasStarted.get() && run.request().delaysShutdown();
+          if ((context.jobs().isClosing() && !mustFinish)
               || runs.find(run.id())
                   .filter(now -> now.attempt() == run.attempt() && !now.isStopping())
                   .isEmpty()) {
@@ -111,12 +112,9 @@ public final class ExecuteRun implements Jobs.Worker {
             workspace.saveState();
           }
         };
-    RunWork work = new RunWork(run.request(), workspace, context.backups(), recorder);
+    RunWork work = new RunWork(run, workspace, context, recorder);
     try (Supervisor supervisor = new Supervisor(supervise, stop::request)) {
-      Outcome outcome =
-          isResumed
-              ? resume(run, work, stop, onStart)
-              : work.perform(runs.review(run), false, stop, onStart);
+      Outcome outcome = isResumed ? resume(work, stop, onStart) : work.perform(stop, onStart);
       return outcome.state() == RunState.STOPPED && supervisor.hasGivenUp() ? HANDED_OVER : outcome;
     } catch (RuntimeException failure) {
       if (failure instanceof Failure.Locked && !isResumed && !hasStarted.get()) {
@@ -124,8 +122,7 @@ public final class ExecuteRun implements Jobs.Worker {
             RunState.QUEUED, "Waiting for the cluster lock: " + failure.getMessage());
       }
       if (failure instanceof Failure known && known.code() == RunError.PLAN_CHANGED) {
-        return new Outcome(
-            RunState.LAPSED, "The plan has changed since it was approved. Nothing was changed.");
+        return RunWork.PLAN_CHANGED;
       }
       if (context.jobs().isClosing()) {
         throw failure;
@@ -138,12 +135,12 @@ public final class ExecuteRun implements Jobs.Worker {
    * Waits only as long as a dead instance can hold the cluster lock. Anyone who holds it longer is
    * changing the cluster, and an unreviewed plan could revert that work.
    */
-  private Outcome resume(Run run, RunWork work, StopSignal stop, Runnable onStart)
+  private Outcome resume(RunWork work, StopSignal stop, Runnable onStart)
       throws InterruptedException {
     Instant deadline = context.clock().instant().plus(ABANDONED_LOCK);
     while (true) {
       try {
-        return work.perform(runs.review(run), true, stop, onStart);
+        return work.perform(stop, onStart);
       } catch (Failure.Locked locked) {
         if (context.clock().instant().isAfter(deadline)) {
           throw locked;
@@ -164,6 +161,10 @@ public final class ExecuteRun implements Jobs.Worker {
       return Optional.of(
           new Outcome(RunState.STOPPED, "The run was stopped. The completed steps are kept."));
     }
+    Optional<String> invalid = context.retention().expiry(run).or(() -> lostRole(run));
+    if (invalid.isPresent()) {
+      return Optional.of(new Outcome(RunState.LAPSED, invalid.get()));
+    }
     if (run.startedAt().isPresent()) {
       return Optional.of(
               new Outcome(
@@ -181,6 +182,13 @@ public final class ExecuteRun implements Jobs.Worker {
                     != run.baseRevision());
   }
 
+  private Optional<String> lostRole(Run run) {
+    return run.reviewer()
+        .map(name -> name.replaceFirst("^" + PlanRun.SCHEDULE, ""))
+        .filter(user -> !context.accounts().has(user, run.request().kind().role(), run.cluster()))
+        .map(user -> user + " approved this run, but no longer has the role to do so.");
+  }
+
   private void finish(Run run, Outcome outcome) {
     boolean isHandedOver =
         outcome.state() == RunState.STOPPED
@@ -193,7 +201,8 @@ public final class ExecuteRun implements Jobs.Worker {
     outcome.drill().ifPresent(result -> runs.setDrillResult(run, result));
     if (runs.end(run, outcome.state(), outcome.message(), outcome.rest())
         && outcome.state().isFinal()) {
-      if (outcome.state() == RunState.FAILED) {
+      if (outcome.state() == RunState.FAILED
+          || (outcome.state() == RunState.LAPSED && run.startedAt().isPresent())) {
         context.reportFailure(run, outcome.message());
       }
       context.jobs().submit(Job.CHECK, run.cluster());

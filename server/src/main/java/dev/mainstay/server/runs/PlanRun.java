@@ -49,7 +49,7 @@ public final class PlanRun implements Jobs.Worker {
 
   private void plan(Run run, Workspace workspace) throws InterruptedException {
     Recorder recorder = new Recorder(run, context.progress(), workspace::shown, context.clock());
-    RunWork work = new RunWork(run.request(), workspace, context.backups(), recorder);
+    RunWork work = new RunWork(run, workspace, context, recorder);
     RunWork.Planned planned;
     try (Supervisor _ = new Supervisor(recorder::flush, () -> {})) {
       planned = work.plan();
@@ -64,7 +64,7 @@ public final class PlanRun implements Jobs.Worker {
       fail(run, work, "");
       return;
     }
-    runs.setReview(run, planned.review());
+    runs.setReview(run, planned.review(), planned.steps());
     // New files and new host keys need an approval even if no host changes.
     boolean changesNothing =
         planned.nothingToDo().isPresent()
@@ -91,7 +91,7 @@ public final class PlanRun implements Jobs.Worker {
   private void fail(Run run, RunWork work, String why) {
     String message = why;
     if (!work.unknownHostKeys().isEmpty()) {
-      runs.setReview(run, Review.ofUnknown(work.unknownHostKeys()));
+      runs.setReview(run, Review.ofUnknown(work.unknownHostKeys()), ReviewedSteps.NONE);
       message =
           "Some SSH host keys are not trusted yet. Compare their fingerprints, then plan again with"
               + " those keys.";

@@ -2,6 +2,7 @@ package dev.mainstay.server.runs;
 
 import dev.mainstay.server.storage.Words;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,6 +10,8 @@ import java.util.Optional;
  *
  * @param revision the files that it uses
  * @param baseRevision the cluster's revision when the run was requested
+ * @param authors the users who requested or wrote the change
+ * @param reason what the change is for; may be empty
  * @param attempt how often an instance has taken the run from the queue
  * @param message the result, or what the run is waiting for; may be empty
  */
@@ -21,7 +24,10 @@ public record Run(
     long baseRevision,
     String requestedBy,
     Instant requestedAt,
+    List<String> authors,
+    String reason,
     Optional<String> approvedBy,
+    Optional<Instant> approvedAt,
     Optional<Instant> startedAt,
     Optional<Instant> finishedAt,
     long attempt,

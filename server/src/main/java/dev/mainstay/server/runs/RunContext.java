@@ -1,6 +1,7 @@
 package dev.mainstay.server.runs;
 
 import dev.mainstay.model.Reportable;
+import dev.mainstay.server.accounts.Accounts;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.clusters.Workspaces;
 import dev.mainstay.server.notifications.Event;
@@ -14,7 +15,10 @@ public record RunContext(
     Runs runs,
     Progress progress,
     Workspaces workspaces,
+    RunOperations operations,
     Backups backups,
+    Retention retention,
+    Accounts accounts,
     Jobs jobs,
     Notifier notifier,
     Log log) {

@@ -26,8 +26,13 @@ public enum RunKind {
     return title;
   }
 
-  /** The role that is needed to request, approve or stop such a run. */
+  /** The role that is needed to approve or stop such a run. */
   public Role role() {
     return role;
+  }
+
+  /** The role that is needed to request such a run. A backup starts without an approval. */
+  public Role requesterRole() {
+    return role == Role.OPERATOR && this != BACKUP ? Role.PLANNER : role;
   }
 }

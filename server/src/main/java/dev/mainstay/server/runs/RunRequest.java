@@ -33,6 +33,8 @@ public record RunRequest(
     Optional<String> duration,
     Map<String, String> trust) {
 
+  private static final String DEFAULT_DURATION = "20s";
+
   /** The field that accepts host keys. */
   static final Field TRUST =
       Field.optional(
@@ -139,8 +141,16 @@ public record RunRequest(
         && reboot.isEmpty();
   }
 
+  /**
+   * Whether a server that is stopping lets the run finish, because no instance would resume it. A
+   * drill reverts its fault instead.
+   */
+  boolean delaysShutdown() {
+    return !resumesAutomatically() && kind != RunKind.DRILL;
+  }
+
   DrillRequest drill() {
-    return DrillRequest.parse(fault.orElse(""), target, duration.orElse("20s"));
+    return DrillRequest.parse(fault.orElse(""), target, duration.orElse(DEFAULT_DURATION));
   }
 
   /** The options as a short phrase; empty if there are none. */
@@ -152,7 +162,8 @@ public record RunRequest(
             Stream.of("all").filter(_ -> all),
             backup.stream(),
             fault.stream(),
-            target.stream())
+            target.stream(),
+            fault.stream().map(_ -> "for " + duration.orElse(DEFAULT_DURATION)))
         .flatMap(words -> words)
         .collect(Collectors.joining(", "));
   }

@@ -11,7 +11,7 @@ public enum RunState {
   STOPPED,
   /** No plan could be made, so nothing was changed. */
   PLAN_FAILED,
-  /** The plan or the cluster file changed before the run started. */
+  /** The plan or its approval is no longer valid. */
   LAPSED,
   CANCELED;
 

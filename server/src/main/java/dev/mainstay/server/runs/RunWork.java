@@ -1,7 +1,6 @@
 package dev.mainstay.server.runs;
 
 import dev.mainstay.cluster.changes.ChangeError;
-import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.drill.Drill;
 import dev.mainstay.cluster.drill.DrillReport;
 import dev.mainstay.cluster.drill.Fault;
@@ -13,51 +12,55 @@ import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.operations.ApplyOperation;
-import dev.mainstay.operations.ApplyRequest;
-import dev.mainstay.operations.DefragOperation;
 import dev.mainstay.operations.DrillOperation;
 import dev.mainstay.operations.DrillRequest;
-import dev.mainstay.operations.NodeOptions;
-import dev.mainstay.operations.RecoverOperation;
-import dev.mainstay.operations.RenewOperation;
-import dev.mainstay.operations.ResetOperation;
-import dev.mainstay.operations.RestoreOperation;
-import dev.mainstay.operations.UndoOperation;
 import dev.mainstay.operations.json.PlanJson;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.storage.RandomText;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Plans and performs one run by calling its operation. It knows nothing of queues or approvals. */
+/**
+ * Plans and performs one run by calling its operation. It starts no plan that the approval does not
+ * cover.
+ */
 final class RunWork {
   private static final String FIRST_OF_SEVERAL =
       "Another plan follows this one. It becomes a new run, which needs its own approval.";
 
+  private static final String REJOIN =
+      "If this restore rebuilds the cluster on one master, the approval also covers the apply of"
+          + " this revision that then joins the other nodes.";
+
+  static final Outcome PLAN_CHANGED =
+      new Outcome(
+          RunState.LAPSED,
+          "The plan or a secret has changed since the plan was made. Nothing was changed.");
+
+  private final Run run;
   private final RunRequest request;
   private final Workspace workspace;
-  private final Backups backups;
+  private final RunContext context;
   private final Recorder recorder;
   private final Map<String, String> unknownHostKeys = new ConcurrentHashMap<>();
 
   /** {@code nothingToDo} is present if the plan has no steps. */
-  record Planned(Review review, Optional<String> nothingToDo, boolean reachedAllHosts) {}
+  record Planned(
+      Review review, ReviewedSteps steps, Optional<String> nothingToDo, boolean reachedAllHosts) {}
 
   /** How an attempt ended. {@code rest} is the run that must follow. */
   record Outcome(
@@ -67,10 +70,11 @@ final class RunWork {
     }
   }
 
-  RunWork(RunRequest request, Workspace workspace, Backups backups, Recorder recorder) {
-    this.request = request;
+  RunWork(Run run, Workspace workspace, RunContext context, Recorder recorder) {
+    this.run = run;
+    this.request = run.request();
     this.workspace = workspace;
-    this.backups = backups;
+    this.context = context;
     this.recorder = recorder;
   }
 
@@ -99,30 +103,39 @@ final class RunWork {
           new Review(
               digest(drill),
               Review.NO_STEPS,
-              List.of(),
+              List.of("The fault lasts " + drill.lasts().toSeconds() + " seconds on each target."),
               Optional.of(DrillRequest.danger(drill)),
               List.of(),
               cluster.spec().kubernetes().toString(),
               false,
               Map.of());
-      return new Planned(review, Optional.empty(), true);
+      return new Planned(review, ReviewedSteps.NONE, Optional.empty(), true);
     }
-    ApplyOperation.PlanWithDiff planned =
-        request.kind() == RunKind.APPLY
-            ? apply(cluster, List.of()).planWithDiff()
-            : new ApplyOperation.PlanWithDiff(operation(cluster, List.of()).plan());
+    ApplyOperation.PlanWithDiff planned = context.operations().plan(request, workspace, cluster);
     Proposal proposal = planned.proposal();
+    boolean hasDetails =
+        proposal.plan().steps().stream().anyMatch(step -> !Proposal.details(step).isEmpty());
+    ReviewedSteps steps =
+        ReviewedSteps.of(
+            proposal,
+            hasDetails
+                ? context.operations().operation(request, workspace, cluster, List.of()).plan()
+                : proposal,
+            workspace.secretsDigest());
     boolean hasSequel =
         request.kind() == RunKind.APPLY
             && (planned.isPartial()
                 || !proposal.spec().kubernetes().equals(cluster.spec().kubernetes()));
     Review review =
         new Review(
-            proposal.digest(),
+            steps.digest(),
             workspace.shown(PlanJson.of(proposal, Map.of()).with(planned.files()), PlanJson.class),
-            Stream.concat(
+            Stream.of(
                     proposal.notes().stream().map(workspace::shown),
+                    newSecrets().filter(_ -> request.kind() == RunKind.APPLY),
+                    Stream.of(REJOIN).filter(_ -> request.kind() == RunKind.RESTORE),
                     Stream.of(FIRST_OF_SEVERAL).filter(_ -> hasSequel))
+                .flatMap(notes -> notes)
                 .toList(),
             proposal.danger().or(() -> danger(planned.removed())),
             planned.removed(),
@@ -131,9 +144,25 @@ final class RunWork {
             Map.of());
     return new Planned(
         review,
+        steps,
         Optional.of(workspace.shown(proposal.wording().nothingToDo()))
             .filter(_ -> proposal.plan().isEmpty()),
         proposal.unreachable().isEmpty());
+  }
+
+  /** No diff shows a secret, so the approver is told which ones have changed. */
+  private Stream<String> newSecrets() {
+    return context
+        .workspaces()
+        .secrets()
+        .installableSince(run.cluster(), context.runs().lastApplied(run.cluster()))
+        .stream()
+        .map(secret ->
+            "The secret `%s` has a new value, which %s set at %s."
+                .formatted(
+                    secret.name(),
+                    secret.updatedBy(),
+                    secret.updatedAt().truncatedTo(ChronoUnit.SECONDS)));
   }
 
   private Optional<String> danger(List<String> removed) {
@@ -147,57 +176,57 @@ final class RunWork {
   }
 
   /**
-   * Performs the run.
+   * Performs the run. If an earlier attempt has started it, the remaining work is planned again,
+   * and may consist only of approved steps.
    *
-   * @param review what was approved; empty for a backup
-   * @param isResumed whether an earlier attempt has started the approved plan. What is left of that
-   *     plan has another digest, and may remove only what the approved plan removes.
    * @param onStart called before the first change
    */
-  Outcome perform(Optional<Review> review, boolean isResumed, StopSignal stop, Runnable onStart)
-      throws InterruptedException {
+  Outcome perform(StopSignal stop, Runnable onStart) throws InterruptedException {
     ManagedCluster cluster = cluster();
     if (request.kind() == RunKind.BACKUP) {
       onStart.run();
       return backUp(cluster);
     }
-    Review approved = review.orElseThrow();
+    Review approved = context.runs().review(run).orElseThrow();
     if (request.kind() == RunKind.DRILL) {
       return runDrill(cluster, approved, stop, onStart);
     }
-    Approval approval = isResumed ? Approval.AUTOMATIC : new Approval.Given(approved.digest());
-    AtomicBoolean isLaterPlan = new AtomicBoolean(isResumed);
+    ReviewedSteps steps = context.runs().reviewedSteps(run);
+    Approval approval =
+        run.startedAt().isPresent() ? Approval.AUTOMATIC : new Approval.Given(steps.planDigest());
+    AtomicBoolean hasStarted = new AtomicBoolean();
     AtomicBoolean needsApproval = new AtomicBoolean();
     Consumer<Proposal> guard =
         proposal -> {
-          if (isLaterPlan.getAndSet(true)
-              && request.kind() == RunKind.APPLY
-              && !FollowUp.isCovered(approved, proposal)) {
+          // Workers lose their pods if they wait for an approval after a rebuild.
+          boolean isRejoin = request.kind() == RunKind.RESTORE && hasStarted.get();
+          if (!isRejoin && !steps.cover(proposal, workspace.secretsDigest())) {
             needsApproval.set(true);
             stop.request();
           }
         };
-    Outcome withFollowUp =
-        new Outcome(
-            RunState.SUCCEEDED,
-            "More work is left, which needs its own approval.",
-            Optional.empty(),
-            Optional.of(FollowUp.rest(request, approved)));
+    Runnable start =
+        () -> {
+          hasStarted.set(true);
+          onStart.run();
+        };
     PlanResult last;
     try {
       last =
-          operation(cluster, approved.removes())
-              .run(approval, observer(guard, onStart), stop)
+          context
+              .operations()
+              .operation(request, workspace, cluster, approved.removes())
+              .run(approval, observer(guard, start), stop)
               .plans()
               .getLast();
     } catch (Failure.Refused refused) {
       if (request.kind() == RunKind.APPLY && refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED) {
-        return withFollowUp;
+        return notCovered(approved, hasStarted.get());
       }
       throw refused;
     }
     if (needsApproval.get()) {
-      return withFollowUp;
+      return notCovered(approved, hasStarted.get());
     }
     if (last.isDone()) {
       // An empty plan starts nothing, but its revision still becomes the current one.
@@ -206,39 +235,27 @@ final class RunWork {
     return outcome(last);
   }
 
-  private Operation operation(ManagedCluster cluster, List<String> removable)
-      throws InterruptedException {
-    return switch (request.kind()) {
-      case APPLY -> apply(cluster, removable);
-      case RENEW_CERTIFICATES ->
-          request.all()
-              ? RenewOperation.all(cluster)
-              : RenewOperation.due(cluster, Optional.empty());
-      case DEFRAGMENT -> new DefragOperation(cluster);
-      case RESTORE ->
-          new RestoreOperation(
-              cluster,
-              backups.locate(cluster, request.backup().orElseThrow()),
-              workspace.ageIdentity(),
-              names(request.replace()));
-      case RECOVER -> new RecoverOperation(cluster, names(request.lost()));
-      case UNDO -> new UndoOperation(cluster, names(request.lost()));
-      case RESET -> new ResetOperation(cluster);
-      case BACKUP, DRILL -> throw new IllegalStateException(request.kind() + " has no plan");
-    };
-  }
-
-  private ApplyOperation apply(ManagedCluster cluster, List<String> removable) {
-    PlanChanges.Wishes wishes =
-        new PlanChanges.Wishes(
-            names(request.replace()),
-            PlanChanges.Wishes.NONE.drainTimeout(),
-            names(request.reboot()));
-    return new ApplyOperation(cluster, new ApplyRequest(wishes, names(removable), List.of()));
-  }
-
-  private static Set<NodeName> names(List<String> names) {
-    return NodeOptions.parse("node", names);
+  /**
+   * The outcome if the next plan is not approved. {@code isComplete} says whether this attempt has
+   * completed the approved one.
+   */
+  private Outcome notCovered(Review approved, boolean isComplete) {
+    if (isComplete) {
+      return new Outcome(
+          RunState.SUCCEEDED,
+          "More work is left, which needs its own approval.",
+          Optional.empty(),
+          Optional.of(FollowUp.rest(request, approved)));
+    }
+    return run.startedAt().isEmpty()
+        ? PLAN_CHANGED
+        : new Outcome(
+            RunState.LAPSED,
+            "The run was interrupted, and the remaining work differs from the approved plan. The"
+                + " completed steps are kept. A new run plans the rest, and needs its own"
+                + " approval.",
+            Optional.empty(),
+            Optional.of(request));
   }
 
   private RunObserver observer(Consumer<Proposal> onPlanned, Runnable onStart) {
@@ -294,7 +311,7 @@ final class RunWork {
   }
 
   private Outcome backUp(ManagedCluster cluster) throws InterruptedException {
-    BackupEtcd.Made made = backups.create(cluster);
+    BackupEtcd.Made made = context.backups().create(cluster, context.retention().periods());
     made.failed().forEach(message -> recorder.note(message.toString()));
     made.removed()
         .forEach(old -> recorder.note("Deleted the old backup " + old.getFileName() + "."));

@@ -1,5 +1,6 @@
 package dev.mainstay.server.runs;
 
+import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.storage.Database;
@@ -10,6 +11,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The stored runs. Each change of state names the state that it expects, so of two concurrent
@@ -18,15 +20,18 @@ import java.util.Optional;
 public final class Runs {
   private static final String SELECT =
       "SELECT cluster, number, state, request, revision, base_revision, requested_by, requested_at,"
-          + " approved_by, started_at, finished_at, attempt, is_stopping, message FROM runs WHERE ";
+          + " authors, reason, approved_by, approved_at, started_at, finished_at, attempt,"
+          + " is_stopping, message FROM runs WHERE ";
   private static final String ONE = " WHERE cluster = ? AND number = ?";
   private static final int MAX_UNFINISHED = 20;
 
   private final Database database;
   private final Clusters clusters;
+  private final AuditLog audit;
   private final Clock clock;
 
-  public Runs(Database database, Clusters clusters, Clock clock) {
+  public Runs(Database database, Clusters clusters, AuditLog audit, Clock clock) {
+    this.audit = audit;
     this.database = database;
     this.clusters = clusters;
     this.clock = clock;
@@ -35,7 +40,7 @@ public final class Runs {
   /**
    * Stores a run in the state {@code PLANNING}. Without {@code revision}, it uses the current one.
    */
-  Run create(String cluster, RunRequest request, Optional<Long> revision, String user) {
+  Run create(String cluster, RunRequest request, Optional<Long> revision, Origin origin) {
     return clusters.locked(
         cluster,
         stored -> {
@@ -48,26 +53,36 @@ public final class Runs {
                 MAX_UNFINISHED + " runs of this cluster are being planned or are queued",
                 "Cancel some of them, or wait.");
           }
-          return insert(stored, request, revision, user);
+          return insert(
+              stored,
+              request,
+              revision,
+              revision
+                  .filter(number -> number != stored.revision())
+                  .map(number -> clusters.revision(cluster, number))
+                  .map(proposed -> origin.including(proposed.authors(), proposed.message()))
+                  .orElse(origin));
         });
   }
 
   private Run insert(
-      Clusters.Cluster stored, RunRequest request, Optional<Long> revision, String user) {
+      Clusters.Cluster stored, RunRequest request, Optional<Long> revision, Origin origin) {
     String cluster = stored.name();
     long number =
         database.number("SELECT MAX(number) AS n FROM runs WHERE cluster = ?", cluster) + 1;
     database.update(
         "INSERT INTO runs (cluster, number, state, revision, base_revision, requested_by,"
-            + " requested_at, request) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+            + " requested_at, request, authors, reason) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         cluster,
         number,
         RunState.PLANNING,
         revision.orElse(stored.revision()),
         stored.revision(),
-        user,
+        origin.requester(),
         clock.instant(),
-        Documents.write(request));
+        Documents.write(request),
+        Documents.write(origin.authors()),
+        origin.reason());
     return get(cluster, number);
   }
 
@@ -78,7 +93,12 @@ public final class Runs {
         stored -> {
           boolean isMoved = move(run, to, message);
           rest.filter(_ -> isMoved)
-              .ifPresent(request -> insert(stored, request, Optional.empty(), run.requestedBy()));
+              .ifPresent(request ->
+                  insert(
+                      stored,
+                      request,
+                      Optional.empty(),
+                      new Origin(run.requestedBy(), run.authors(), run.reason())));
           return isMoved;
         });
   }
@@ -111,12 +131,16 @@ public final class Runs {
         Runs::run);
   }
 
-  /** The same for one cluster. */
+  /**
+   * The same for one cluster: the running one, then the queued ones, then the others from newest to
+   * oldest.
+   */
   public List<Run> unfinished(String cluster) {
     return database.list(
         SELECT
             + "cluster = ? AND state IN ('planning', 'awaiting-approval', 'queued', 'running')"
-            + " ORDER BY number",
+            + " ORDER BY CASE state WHEN 'running' THEN 0 WHEN 'queued' THEN 1 ELSE 2 END, number"
+            + " DESC",
         Runs::run,
         cluster);
   }
@@ -131,6 +155,28 @@ public final class Runs {
         > 0;
   }
 
+  /** When the last successful apply was requested; the epoch if there was none. */
+  Instant lastApplied(String cluster) {
+    return list(cluster, Optional.of(RunKind.APPLY), Long.MAX_VALUE).stream()
+        .filter(run -> run.state() == RunState.SUCCEEDED)
+        .map(Run::requestedAt)
+        .findFirst()
+        .orElse(Instant.EPOCH);
+  }
+
+  /**
+   * Deletes the runs that finished before {@code time}. The newest run stays, so that no number is
+   * used twice.
+   */
+  void deleteBefore(String cluster, Instant time) {
+    database.update(
+        "DELETE FROM runs WHERE cluster = ? AND finished_at > 0 AND finished_at < ? AND number <"
+            + " (SELECT MAX(number) FROM runs WHERE cluster = ?)",
+        cluster,
+        time,
+        cluster);
+  }
+
   private static Run run(Row row) {
     return new Run(
         row.text("cluster"),
@@ -141,7 +187,14 @@ public final class Runs {
         row.number("base_revision"),
         row.text("requested_by"),
         row.time("requested_at"),
+        Stream.concat(
+                Stream.of(row.text("requested_by")),
+                Stream.of(row.document("authors", String[].class)))
+            .distinct()
+            .toList(),
+        row.text("reason"),
         row.optionalText("approved_by"),
+        row.optionalTime("approved_at"),
         row.optionalTime("started_at"),
         row.optionalTime("finished_at"),
         row.number("attempt"),
@@ -151,6 +204,10 @@ public final class Runs {
 
   public Optional<Review> review(Run run) {
     return document(run, "review", Review.class);
+  }
+
+  ReviewedSteps reviewedSteps(Run run) {
+    return document(run, "reviewed_steps", ReviewedSteps.class).orElse(ReviewedSteps.NONE);
   }
 
   public Optional<DrillResult> drillResult(Run run) {
@@ -165,10 +222,11 @@ public final class Runs {
         run.number());
   }
 
-  void setReview(Run run, Review review) {
+  void setReview(Run run, Review review, ReviewedSteps steps) {
     database.update(
-        "UPDATE runs SET review = ?" + ONE + " AND state = 'planning'",
+        "UPDATE runs SET review = ?, reviewed_steps = ?" + ONE + " AND state = 'planning'",
         Documents.write(review),
+        Documents.write(steps),
         run.cluster(),
         run.number());
   }
@@ -180,17 +238,25 @@ public final class Runs {
 
   /** Changes the state, unless the state or the attempt is no longer that of {@code run}. */
   boolean move(Run run, RunState to, String message) {
-    return database.update(
-        "UPDATE runs SET state = ?, message = ?, finished_at = ?"
-            + ONE
-            + " AND state = ? AND attempt = ?",
-        to,
-        message,
-        to.isFinal() ? clock.instant() : Instant.EPOCH,
-        run.cluster(),
-        run.number(),
-        run.state(),
-        run.attempt());
+    return database.inTransaction(() -> {
+      boolean isMoved =
+          database.update(
+              "UPDATE runs SET state = ?, message = ?, finished_at = ?"
+                  + ONE
+                  + " AND state = ? AND attempt = ?",
+              to,
+              message,
+              to.isFinal() ? clock.instant() : Instant.EPOCH,
+              run.cluster(),
+              run.number(),
+              run.state(),
+              run.attempt());
+      if (isMoved && to.isFinal()) {
+        audit.record(
+            AuditLog.SERVER, "", run.cluster(), "run.finish", run.number() + ": " + Words.of(to));
+      }
+      return isMoved;
+    });
   }
 
   boolean approve(Run run, String approver) {

@@ -5,6 +5,7 @@ import static dev.mainstay.server.http.Field.Type.TEXT;
 
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.server.audit.AuditLog;
+import dev.mainstay.server.clusters.Authors;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.clusters.Revisions;
 import dev.mainstay.server.http.Access;
@@ -13,11 +14,14 @@ import dev.mainstay.server.http.Input;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.RequestError;
+import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.storage.Words;
 import dev.mainstay.server.work.Job;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The operations that request, approve, stop and resume runs. */
 public final class RunsApi {
@@ -27,6 +31,7 @@ public final class RunsApi {
   private final Runs runs;
   private final Clusters clusters;
   private final Revisions revisions;
+  private final Authors authors;
   private final AuditLog audit;
 
   /** Runs, newest first. */
@@ -45,7 +50,8 @@ public final class RunsApi {
     WORKERS
   }
 
-  public RunsApi(RunContext context, Revisions revisions, AuditLog audit) {
+  public RunsApi(RunContext context, Revisions revisions, Authors authors, AuditLog audit) {
+    this.authors = authors;
     this.context = context;
     this.runs = context.runs();
     this.clusters = context.workspaces().clusters();
@@ -69,9 +75,11 @@ public final class RunsApi {
         .api(
             "POST",
             RUNS,
-            Access.OPERATOR,
-            "Plan a run. Restore, recover, undo and reset need the role admin.")
+            Access.PLANNER,
+            "Plan a run. A backup needs the role operator. Restore, recover, undo and reset need"
+                + " the role admin.")
         .fields(RunRequest.FIELDS)
+        .fields(Revisions.ORIGIN)
         .optional(
             "revision",
             NUMBER,
@@ -85,21 +93,27 @@ public final class RunsApi {
             "Approve the plan of a run, and queue the run.")
         .required("digest", TEXT, "The digest of the plan that you have reviewed.")
         .optional("confirm", TEXT, "The name of the cluster, if the review has a danger.")
+        .optional(
+            "onBehalfOf",
+            TEXT,
+            "The user for whom a CI job approves. The rule about a second person also applies to"
+                + " that user.")
         .returns(Run.class, this::approve, (_, run) -> open(run));
     routes
         .api(
             "POST",
             RUNS + "/{number}/stop",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Cancel a run, or stop it after its current steps.")
         .returns(Run.class, this::stop, (_, run) -> open(run));
     routes
         .api(
             "POST",
             RUNS + "/{number}/resume",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Plan what is left of a finished run, as a new run.")
         .fields(List.of(RunRequest.TRUST))
+        .fields(Revisions.ORIGIN)
         .returns(Run.class, this::resume, (_, run) -> open(run));
     addChanges(routes);
   }
@@ -109,7 +123,7 @@ public final class RunsApi {
         .api(
             "POST",
             "/clusters/{cluster}/changes",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Store edited files as a revision, and plan its apply.")
         .fields(Revisions.EDIT)
         .fields(List.of(RunRequest.TRUST))
@@ -122,29 +136,32 @@ public final class RunsApi {
         .api(
             "POST",
             "/clusters/{cluster}/changes/add-node",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Add a node to the cluster file, and plan the apply.")
         .required("group", TEXT, "masters or workers.")
         .required("name", TEXT, "The name of the node.")
         .required("address", TEXT, "Its IP address or DNS name.")
+        .fields(Revisions.ORIGIN)
         .returns(Run.class, this::addNode, (_, run) -> open(run));
     routes
         .api(
             "POST",
             "/clusters/{cluster}/changes/replace-node",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Plan to reinstall a node on a machine.")
         .required("name", TEXT, "The name of the node.")
         .optional(
             "address", TEXT, "The address of the new machine. The default is the node's address.")
+        .fields(Revisions.ORIGIN)
         .returns(Run.class, this::replaceNode, (_, run) -> open(run));
     routes
         .api(
             "POST",
             "/clusters/{cluster}/changes/upgrade",
-            Access.OPERATOR,
+            Access.PLANNER,
             "Set the Kubernetes version, and plan the apply.")
         .required("version", TEXT, "The new version, such as " + KubernetesVersion.DEFAULT + ".")
+        .fields(Revisions.ORIGIN)
         .returns(
             Run.class,
             call ->
@@ -161,6 +178,18 @@ public final class RunsApi {
 
   public List<Run> list(Call call, Optional<RunKind> kind) {
     return runs.list(call.cluster(), kind, call.input().number("before").orElse(Long.MAX_VALUE));
+  }
+
+  /** As {@link #list}, preceded by the running and queued runs that are not on that page. */
+  public List<Run> history(Call call) {
+    List<Run> page = list(call, Optional.empty());
+    return Stream.concat(
+            runs.unfinished(call.cluster()).stream()
+                .filter(run ->
+                    run.approvedBy().isPresent()
+                        && page.stream().noneMatch(listed -> listed.number() == run.number())),
+            page.stream())
+        .toList();
   }
 
   /** The run in the path. */
@@ -235,24 +264,39 @@ public final class RunsApi {
               + " was requested, and its revision would revert that change",
           "Make the change again on the Change page.");
     }
-    return request(call, earlier.request().trusting(call.input()), revision);
+    return request(
+        call,
+        earlier.request().trusting(call.input()),
+        revision,
+        origin(call).including(earlier.authors(), earlier.reason()));
+  }
+
+  private Origin origin(Call call) {
+    return new Origin(
+        call.caller().name(), authors.of(call), call.input().optional("message").orElse(""));
   }
 
   private Run request(Call call, RunRequest request, Optional<Long> revision) {
-    call.caller().require(request.kind().role(), call.cluster());
-    Run run = submit(call.cluster(), request, revision, call.caller().name());
+    return request(call, request, revision, origin(call));
+  }
+
+  private Run request(Call call, RunRequest request, Optional<Long> revision, Origin origin) {
+    call.caller().require(request.kind().requesterRole(), call.cluster());
+    Run run = submit(call.cluster(), request, revision, origin);
     audit.record(
         call,
         "run.request",
         "%s: %s of revision %s %s"
-            .formatted(run.number(), Words.of(request.kind()), run.revision(), request.options())
-            .strip());
+                .formatted(
+                    run.number(), Words.of(request.kind()), run.revision(), request.options())
+                .strip()
+            + (run.authors().size() > 1 ? ", by " + String.join(", ", run.authors()) : ""));
     return run;
   }
 
   /** Creates a run and starts to plan it. The caller has checked the user's role. */
-  public Run submit(String cluster, RunRequest request, Optional<Long> revision, String user) {
-    Run run = runs.create(cluster, request, revision, user);
+  public Run submit(String cluster, RunRequest request, Optional<Long> revision, Origin origin) {
+    Run run = runs.create(cluster, request, revision, origin);
     context.jobs().submit(Job.PLAN, run.id());
     return run;
   }
@@ -261,14 +305,11 @@ public final class RunsApi {
    * Whether the cluster's rule about a second person allows {@code user} to approve {@code run}.
    */
   public boolean mayApprove(String user, Run run) {
-    boolean isAuthor =
-        user.equals(run.requestedBy())
-            || (run.revision() != run.baseRevision()
-                && user.equals(clusters.revision(run.cluster(), run.revision()).author()));
-    return !isAuthor || !clusters.get(run.cluster()).needsSecondPerson();
+    return !run.authors().contains(user) || !clusters.get(run.cluster()).needsSecondPerson();
   }
 
   private Run approve(Call call) {
+    context.retention().lapseIfExpired(run(call));
     Run run = run(call);
     call.caller().require(run.request().kind().role(), call.cluster());
     if (run.state() != RunState.AWAITING_APPROVAL) {
@@ -286,13 +327,36 @@ public final class RunsApi {
           "you requested this run or wrote its revision, so you cannot approve it",
           "Ask another operator to review the plan.");
     }
+    Optional<String> person = call.input().optional("onBehalfOf");
+    person.ifPresent(name -> requireSecondPerson(name, run));
     review.danger().ifPresent(call::requireConfirmation);
     if (!runs.approve(run, call.caller().name())) {
       throw notAwaiting(run);
     }
-    audit.record(call, "run.approve", run.number() + ": plan " + review.digest());
+    audit.record(
+        call,
+        "run.approve",
+        run.number()
+            + ": plan "
+            + review.digest()
+            + person.map(", on behalf of "::concat).orElse(""));
     context.jobs().submit(Job.EXECUTE, run.id());
     return run(call);
+  }
+
+  private void requireSecondPerson(String name, Run run) {
+    List<String> users = authors.resolve(run.cluster(), name);
+    boolean isSecondPerson =
+        users.stream().noneMatch(run.authors()::contains)
+            && users.stream()
+                .anyMatch(user ->
+                    context.accounts().has(user, run.request().kind().role(), run.cluster()));
+    if (!isSecondPerson && clusters.get(run.cluster()).needsSecondPerson()) {
+      throw new Rejected(
+          RequestError.SECOND_PERSON_REQUIRED,
+          name + " is an author of this change, or does not have the role to approve it",
+          "Ask another operator to review the plan.");
+    }
   }
 
   private static Rejected notAwaiting(Run run) {
@@ -300,13 +364,38 @@ public final class RunsApi {
         "run " + run.number() + " is not awaiting approval", "Reload the run to see its state.");
   }
 
+  /**
+   * The role that {@code user} needs to stop {@code run}. A planner can withdraw a request until it
+   * is approved.
+   */
+  public static Role roleToStop(String user, Run run) {
+    RunKind kind = run.request().kind();
+    return run.requestedBy().equals(user) && run.approvedBy().isEmpty()
+        ? kind.requesterRole()
+        : kind.role();
+  }
+
+  /**
+   * Cancels the runs that a deleted user has requested, scheduled or approved, except backups and
+   * runs that have started.
+   */
+  public void cancelRunsOf(String user) {
+    Set<String> names = Set.of(user, PlanRun.SCHEDULE + user);
+    runs.unfinished().stream()
+        .filter(run -> run.startedAt().isEmpty() && run.request().kind() != RunKind.BACKUP)
+        .filter(
+            run -> names.contains(run.requestedBy()) || names.contains(run.approvedBy().orElse("")))
+        .forEach(run -> stop(run, "The user " + user + " was deleted."));
+  }
+
   private Run stop(Call call) {
-    Run run = run(call);
-    call.caller().require(run.request().kind().role(), call.cluster());
+    String user = call.caller().name();
+    Run run;
     // The state may change between reading and writing it.
-    while (!run.state().isFinal() && !stop(run, call.caller().name())) {
+    do {
       run = run(call);
-    }
+      call.caller().require(roleToStop(user, run), call.cluster());
+    } while (!run.state().isFinal() && !stop(run, user + " canceled the run."));
     if (run.state().isFinal()) {
       throw Rejected.conflict(
           "run " + run.number() + " has already finished", "Reload the run to see its state.");
@@ -315,12 +404,10 @@ public final class RunsApi {
     return run(call);
   }
 
-  private boolean stop(Run run, String user) {
+  private boolean stop(Run run, String message) {
     return run.state() == RunState.RUNNING
         ? runs.requestStop(run)
         : runs.move(
-            run,
-            run.startedAt().isPresent() ? RunState.STOPPED : RunState.CANCELED,
-            user + " canceled the run.");
+            run, run.startedAt().isPresent() ? RunState.STOPPED : RunState.CANCELED, message);
   }
 }

@@ -2,13 +2,16 @@ package dev.mainstay.server.schedules;
 
 import static dev.mainstay.server.http.Field.Type.TEXT;
 
+import dev.mainstay.server.accounts.Accounts;
 import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Input;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Reply;
+import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.runs.Origin;
 import dev.mainstay.server.runs.PlanRun;
 import dev.mainstay.server.runs.Run;
 import dev.mainstay.server.runs.RunKind;
@@ -37,6 +40,7 @@ public final class Schedules {
 
   private final Database database;
   private final RunsApi runs;
+  private final Accounts accounts;
   private final Jobs jobs;
   private final AuditLog audit;
   private final Clock clock;
@@ -63,9 +67,11 @@ public final class Schedules {
   /** The schedules of a cluster, the next one first. */
   public record ScheduleList(List<Schedule> schedules) {}
 
-  public Schedules(Database database, RunsApi runs, Jobs jobs, AuditLog audit, Clock clock) {
+  public Schedules(
+      Database database, RunsApi runs, Accounts accounts, Jobs jobs, AuditLog audit, Clock clock) {
     this.database = database;
     this.runs = runs;
+    this.accounts = accounts;
     this.jobs = jobs;
     this.audit = audit;
     this.clock = clock;
@@ -163,6 +169,26 @@ public final class Schedules {
     audit.record(call, "schedule.delete", call.parameter("id"));
   }
 
+  /**
+   * Deletes the drills that a deleted user has scheduled. Backups and checks need no approval, so
+   * they continue.
+   */
+  public void deleteDrillsOf(String user) {
+    database
+        .list(
+            "DELETE FROM schedules WHERE created_by = ? AND task = ? RETURNING *",
+            Schedules::schedule,
+            user,
+            ScheduledTask.DRILL)
+        .forEach(drill ->
+            audit.record(
+                AuditLog.SERVER,
+                "",
+                drill.cluster(),
+                "schedule.delete",
+                drill.id() + ": the user " + user + " was deleted"));
+  }
+
   /** Starts the tasks that are due. */
   public void fireDue() {
     Instant now = clock.instant();
@@ -192,10 +218,19 @@ public final class Schedules {
           schedule.cluster(),
           "schedule.skip",
           schedule.id() + ": the server was not running at " + schedule.nextAt());
+    } else if (schedule.task() == ScheduledTask.DRILL
+        && !accounts.has(schedule.createdBy(), Role.ADMIN, schedule.cluster())) {
+      audit.record(
+          author,
+          "",
+          schedule.cluster(),
+          "schedule.skip",
+          schedule.id() + ": " + schedule.createdBy() + " is no longer an admin of the cluster");
     } else {
       try {
         Run run =
-            runs.submit(schedule.cluster(), schedule.request().get(), Optional.empty(), author);
+            runs.submit(
+                schedule.cluster(), schedule.request().get(), Optional.empty(), new Origin(author));
         audit.record(
             author,
             "",

@@ -18,6 +18,7 @@ public final class CopyDatabase {
           "clusters",
           "revisions",
           "secrets",
+          "revocations",
           "state_files",
           "checks",
           "inspections",

@@ -8,6 +8,7 @@ import dev.mainstay.model.storage.FileModes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -63,6 +64,12 @@ public record DataDirectory(Path path) {
         throw inUse();
       }
       BundleCache.delete(workspaces());
+      try (DirectoryStream<Path> libraries =
+          Files.newDirectoryStream(path, "sqlite-*sqlitejdbc*")) {
+        for (Path library : libraries) {
+          Files.deleteIfExists(library);
+        }
+      }
       Files.createDirectories(workspaces(), FileModes.of(path, "rwx------"));
       return channel;
     } catch (OverlappingFileLockException sameProcess) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.storage.FileModes;
@@ -29,6 +30,7 @@ import org.jdbi.v3.core.statement.SqlStatement;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteDataSource;
+import org.sqlite.SQLiteJDBCLoader;
 
 /**
  * A SQLite or PostgreSQL database with the current schema. Statements use {@code ?} for their
@@ -37,7 +39,7 @@ import org.sqlite.SQLiteDataSource;
  */
 public final class Database implements AutoCloseable {
   /** The number of the last migration. */
-  static final int SCHEMA = 1;
+  static final int SCHEMA = 2;
 
   private final HikariDataSource pool;
   private final Jdbi jdbi;
@@ -53,8 +55,7 @@ public final class Database implements AutoCloseable {
 
   /** Opens or creates a SQLite database. Throws {@link Failure.Failed} if that fails. */
   public static Database sqlite(Path file) {
-    // The driver unpacks a library, and /tmp often forbids execution.
-    System.setProperty("org.sqlite.tmpdir", String.valueOf(file.toAbsolutePath().getParent()));
+    loadSqlite(file);
     try {
       // SQLite gives its log files the permissions of this one.
       Files.createFile(file, FileModes.of(file, "rw-------"));
@@ -66,11 +67,31 @@ public final class Database implements AutoCloseable {
     config.setTransactionMode(SQLiteConfig.TransactionMode.IMMEDIATE);
     config.setBusyTimeout(10_000);
     config.enforceForeignKeys(true);
+    // A purged revision or a deleted secret must not stay in the free pages of the file.
+    config.setPragma(SQLiteConfig.Pragma.SECURE_DELETE, "true");
     SQLiteDataSource source = new SQLiteDataSource(config);
     source.setUrl("jdbc:sqlite:" + file.toAbsolutePath().toUri());
     // With more connections, virtual threads would block their carriers while they wait for a
     // writer.
     return open(source, 1, file.toString());
+  }
+
+  /**
+   * The driver unpacks its library beside {@code file}, because /tmp often forbids execution. The
+   * driver does not delete that copy if a signal stops the process.
+   */
+  private static synchronized void loadSqlite(Path file) {
+    try {
+      Path unpacked = Files.createTempDirectory(file.toAbsolutePath().resolveSibling(""), "driver");
+      try {
+        System.setProperty("org.sqlite.tmpdir", unpacked.toString());
+        SQLiteJDBCLoader.initialize();
+      } finally {
+        BundleCache.delete(unpacked);
+      }
+    } catch (Exception unusableOrInUse) {
+      // The first connection reports a missing library. Windows cannot delete a loaded one.
+    }
   }
 
   /**

@@ -32,9 +32,12 @@ public final class RandomText {
 
   /** The SHA-256 digest in hexadecimal. */
   public static String digest(String text) {
+    return digest(text.getBytes(UTF_8));
+  }
+
+  public static String digest(byte[] bytes) {
     try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException unsupported) {
       throw new IllegalStateException(unsupported);
     }

@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,9 @@ import java.util.stream.Stream;
  * heartbeats, another one starts its jobs again within 30 seconds, so a job must be repeatable.
  */
 public final class Jobs implements AutoCloseable {
+  /** How long {@link #close} waits for the runs that are being executed. */
+  public static final Duration LONGEST_STOP = Duration.ofMinutes(15);
+
   private static final Duration HEARTBEAT = Duration.ofSeconds(4);
   private static final int MISSED_HEARTBEATS = 5;
   private static final Duration RETRY = Duration.ofSeconds(30);
@@ -38,6 +43,9 @@ public final class Jobs implements AutoCloseable {
   private final Map<Job.Lane, Scheduler> schedulers = new EnumMap<>(Job.Lane.class);
   private final Map<Job, Worker> workers = new ConcurrentHashMap<>();
   private volatile boolean isClosing;
+
+  /** Each run that is being executed holds one permit. */
+  private final Semaphore executions = new Semaphore(Job.Lane.RUNS.threads);
 
   /** Does one job. */
   @FunctionalInterface
@@ -64,7 +72,7 @@ public final class Jobs implements AutoCloseable {
               .heartbeatInterval(HEARTBEAT)
               .missedHeartbeatsLimit(MISSED_HEARTBEATS)
               .enableImmediateExecution()
-              // Runs get time to finish their current steps. Checks are simply repeated.
+              // A job that is interrupted is repeated.
               .shutdownMaxWait(Duration.ofMillis(lane == Job.Lane.RUNS ? 5000 : 200))
               .build());
     }
@@ -83,8 +91,12 @@ public final class Jobs implements AutoCloseable {
   }
 
   private Optional<Instant> attempt(Job job, String id) {
+    int permits = job == Job.EXECUTE ? 1 : 0;
+    executions.acquireUninterruptibly(permits);
     try {
-      return Objects.requireNonNull(workers.get(job)).run(id);
+      return isClosing
+          ? Optional.of(clock.instant())
+          : Objects.requireNonNull(workers.get(job)).run(id);
     } catch (InterruptedException stopped) {
       return Optional.of(clock.instant());
     } catch (RuntimeException failed) {
@@ -93,6 +105,8 @@ public final class Jobs implements AutoCloseable {
       }
       log.unexpected("The job " + Words.of(job) + " " + id, failed);
       return Optional.of(clock.instant().plus(RETRY));
+    } finally {
+      executions.release(permits);
     }
   }
 
@@ -141,9 +155,30 @@ public final class Jobs implements AutoCloseable {
   public void close() {
     isClosing = true;
     if (!workers.isEmpty()) {
+      // A paused scheduler still sends heartbeats, so no other instance takes the runs over.
+      schedulers.values().forEach(Scheduler::pause);
+      awaitExecutions();
       try (ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor()) {
         schedulers.values().forEach(scheduler -> stopping.execute(scheduler::stop));
       }
+    }
+  }
+
+  private void awaitExecutions() {
+    int all = Job.Lane.RUNS.threads;
+    try {
+      if (!executions.tryAcquire(all, 5, TimeUnit.SECONDS)) {
+        log.line(
+            "Waiting up to "
+                + LONGEST_STOP.toMinutes()
+                + " minutes for the runs that are changing clusters.");
+        if (!executions.tryAcquire(all, LONGEST_STOP.toSeconds(), TimeUnit.SECONDS)) {
+          return;
+        }
+      }
+      executions.release(all);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
     }
   }
 }

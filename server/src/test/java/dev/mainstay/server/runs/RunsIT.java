@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.server.Engine;
 import dev.mainstay.server.MovableClock;
+import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Vault;
@@ -42,11 +43,14 @@ final class RunsIT {
 
   private Clusters clusters(Database database) {
     database.update("INSERT INTO clusters VALUES ('demo', 1, 0, 1)");
+    database.update(
+        "INSERT INTO revisions VALUES ('demo', 2, 'ann', '', 1, '', 'sealed', '[]'), ('demo', 3,"
+            + " 'ann', '', 1, '', 'sealed', '[]')");
     return new Clusters(database, Vault.open(directory.resolve("key"), database), clock);
   }
 
   private static Run awaiting(Runs runs, long revision) {
-    Run run = runs.create("demo", APPLY, Optional.of(revision), "ann");
+    Run run = runs.create("demo", APPLY, Optional.of(revision), new Origin("ann"));
     runs.move(run, RunState.AWAITING_APPROVAL, "");
     return runs.get("demo", run.number());
   }
@@ -64,7 +68,7 @@ final class RunsIT {
   @Tag("postgres")
   void runsGetDistinctNumbersOneApprovalAndTheirTurn(Engine engine) throws InterruptedException {
     try (Database database = engine.open(directory)) {
-      Runs runs = new Runs(database, clusters(database), clock);
+      Runs runs = new Runs(database, clusters(database), new AuditLog(database, clock), clock);
       List<Run> all = inParallel(() -> awaiting(runs, 1));
       assertThat(all).extracting(Run::number).doesNotHaveDuplicates();
       Run first = runs.get("demo", 5);
@@ -99,7 +103,7 @@ final class RunsIT {
   void aRunThatChangesTheFilesMakesOtherPlansLapse(Engine engine) {
     try (Database database = engine.open(directory)) {
       Clusters clusters = clusters(database);
-      Runs runs = new Runs(database, clusters, clock);
+      Runs runs = new Runs(database, clusters, new AuditLog(database, clock), clock);
       Run winner = awaiting(runs, 2);
       Run loser = awaiting(runs, 3);
       runs.approve(winner, "bob");

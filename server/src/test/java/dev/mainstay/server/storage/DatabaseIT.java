@@ -59,4 +59,13 @@ final class DatabaseIT {
       assertThatThrownBy(() -> Vault.open(other, database)).hasMessageContaining("a different key");
     }
   }
+
+  @Test
+  void noCopyOfTheDriversLibraryStaysInTheDataDirectory() throws IOException {
+    Files.createFile(directory.resolve("sqlite-3.54.1.0-1234-libsqlitejdbc.so"));
+    DataDirectory.create(directory).lock().close();
+    Engine.SQLITE.open(directory).close();
+    assertThat(directory.toFile().list())
+        .containsExactlyInAnyOrder("lock", "workspaces", "mainstay.db");
+  }
 }

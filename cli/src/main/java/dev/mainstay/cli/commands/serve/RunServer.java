@@ -19,11 +19,13 @@ import dev.mainstay.server.accounts.Oidc;
 import dev.mainstay.server.clusters.Allowances;
 import dev.mainstay.server.clusters.ImportCluster;
 import dev.mainstay.server.http.Exposure;
+import dev.mainstay.server.work.Jobs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,11 +58,12 @@ final class RunServer {
             session.clock(),
             line -> terminal.err().println(session.clock().instant() + " " + line));
     List<Path> named = namedFiles(options);
-    try (UntilStopped signal = new UntilStopped(terminal, Thread.currentThread());
+    try (UntilStopped signal =
+            new UntilStopped(terminal, Thread.currentThread(), Jobs.LONGEST_STOP.plusSeconds(30));
         Server server = new Server(settings)) {
-      named.forEach(file -> importCluster(server, file));
+      named.forEach(file -> importCluster(server, file, options.importsDeleted));
       if (named.isEmpty() && Files.isRegularFile(USUAL_FILE)) {
-        importUnnamed(server);
+        importUnnamed(server, options.importsDeleted);
       }
       server.start();
       signal.serve();
@@ -95,16 +98,16 @@ final class RunServer {
   }
 
   /** A cluster.yaml that the user did not name may belong to another tool. */
-  private void importUnnamed(Server server) {
+  private void importUnnamed(Server server, boolean importsDeleted) {
     try {
-      importCluster(server, USUAL_FILE);
+      importCluster(server, USUAL_FILE, importsDeleted);
     } catch (Failure.InvalidFile invalid) {
       terminal.tell(invalid.report());
     }
   }
 
-  private void importCluster(Server server, Path file) {
-    ImportCluster.Result result = server.importCluster(file, session.home());
+  private void importCluster(Server server, Path file, boolean importsDeleted) {
+    ImportCluster.Result result = server.importCluster(file, session.home(), importsDeleted);
     result
         .revision()
         .ifPresent(number ->
@@ -199,6 +202,11 @@ final class RunServer {
 
   private Optional<Oidc.Settings> oidc(ServeCommand options) {
     if (options.issuer == null && options.clientId == null) {
+      if (options.nameClaim != null || options.groupsClaim != null) {
+        throw Usage.requires(
+            options.nameClaim != null ? "--oidc-name-claim" : "--oidc-groups-claim",
+            "--oidc-issuer");
+      }
       return Optional.empty();
     }
     if (options.issuer == null || options.clientId == null) {
@@ -209,6 +217,12 @@ final class RunServer {
     Optional<String> secret =
         Optional.ofNullable(session.environment().get("MAINSTAY_OIDC_CLIENT_SECRET"))
             .filter(text -> !text.isEmpty());
-    return Optional.of(new Oidc.Settings(options.issuer, options.clientId, secret));
+    return Optional.of(
+        new Oidc.Settings(
+            options.issuer,
+            options.clientId,
+            secret,
+            Optional.ofNullable(options.nameClaim),
+            Objects.requireNonNullElse(options.groupsClaim, "groups")));
   }
 }

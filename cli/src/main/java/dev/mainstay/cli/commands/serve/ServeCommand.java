@@ -30,6 +30,13 @@ public final class ServeCommand implements Callable<Integer> {
   @Nullable String playground;
 
   @Option(
+      names = "--import-deleted",
+      description =
+          "Also import the clusters, secrets and host keys that an admin has deleted from the"
+              + " server.")
+  boolean importsDeleted;
+
+  @Option(
       names = "--listen",
       paramLabel = "ADDRESS:PORT",
       defaultValue = "127.0.0.1:8440",
@@ -75,6 +82,19 @@ public final class ServeCommand implements Callable<Integer> {
       paramLabel = "ID",
       description = "The client ID. Set the client secret in MAINSTAY_OIDC_CLIENT_SECRET.")
   @Nullable String clientId;
+
+  @Option(
+      names = "--oidc-name-claim",
+      paramLabel = "CLAIM",
+      description =
+          "The claim with the user's name (default: email, if the provider has verified it).")
+  @Nullable String nameClaim;
+
+  @Option(
+      names = "--oidc-groups-claim",
+      paramLabel = "CLAIM",
+      description = "The claim with the user's groups (default: groups).")
+  @Nullable String groupsClaim;
 
   @Mixin StorageOptions storage = new StorageOptions();
 

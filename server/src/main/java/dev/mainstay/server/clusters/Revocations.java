@@ -1,0 +1,37 @@
+package dev.mainstay.server.clusters;
+
+import dev.mainstay.server.storage.Database;
+
+/** What admins have deleted. An import does not bring it back. */
+public final class Revocations {
+  private final Database database;
+
+  /** The names are a stored format. */
+  enum Kind {
+    CLUSTER,
+    SECRET,
+    HOST_KEY
+  }
+
+  public Revocations(Database database) {
+    this.database = database;
+  }
+
+  /** Runs {@code deletion}, and records it in the same transaction. */
+  void revoke(String cluster, Kind kind, String name, Runnable deletion) {
+    database.transaction(() -> {
+      deletion.run();
+      database.update(
+          "INSERT INTO revocations VALUES (?, ?, ?) ON CONFLICT DO NOTHING", cluster, kind, name);
+    });
+  }
+
+  boolean has(String cluster, Kind kind, String name) {
+    return database.number(
+            "SELECT COUNT(*) AS n FROM revocations WHERE cluster = ? AND kind = ? AND name = ?",
+            cluster,
+            kind,
+            name)
+        > 0;
+  }
+}

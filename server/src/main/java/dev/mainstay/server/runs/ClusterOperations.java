@@ -1,0 +1,69 @@
+package dev.mainstay.server.runs;
+
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.operations.ApplyOperation;
+import dev.mainstay.operations.ApplyRequest;
+import dev.mainstay.operations.DefragOperation;
+import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.RecoverOperation;
+import dev.mainstay.operations.RenewOperation;
+import dev.mainstay.operations.ResetOperation;
+import dev.mainstay.operations.RestoreOperation;
+import dev.mainstay.operations.UndoOperation;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import dev.mainstay.server.clusters.Workspace;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Maps each request to the operation that the command line also uses. */
+public record ClusterOperations(Backups backups) implements RunOperations {
+  @Override
+  public ApplyOperation.PlanWithDiff plan(
+      RunRequest request, Workspace workspace, ManagedCluster cluster) throws InterruptedException {
+    Operation operation = operation(request, workspace, cluster, List.of());
+    return operation instanceof ApplyOperation apply
+        ? apply.planWithDiff()
+        : new ApplyOperation.PlanWithDiff(operation.plan());
+  }
+
+  @Override
+  public Operation operation(
+      RunRequest request, Workspace workspace, ManagedCluster cluster, List<String> removable)
+      throws InterruptedException {
+    return switch (request.kind()) {
+      case APPLY -> apply(request, cluster, removable);
+      case RENEW_CERTIFICATES ->
+          request.all()
+              ? RenewOperation.all(cluster)
+              : RenewOperation.due(cluster, Optional.empty());
+      case DEFRAGMENT -> new DefragOperation(cluster);
+      case RESTORE ->
+          new RestoreOperation(
+              cluster,
+              backups.locate(cluster, request.backup().orElseThrow()),
+              workspace.ageIdentity(),
+              names(request.replace()));
+      case RECOVER -> new RecoverOperation(cluster, names(request.lost()));
+      case UNDO -> new UndoOperation(cluster, names(request.lost()));
+      case RESET -> new ResetOperation(cluster);
+      case BACKUP, DRILL -> throw new IllegalStateException(request.kind() + " has no plan");
+    };
+  }
+
+  private static ApplyOperation apply(
+      RunRequest request, ManagedCluster cluster, List<String> removable) {
+    PlanChanges.Wishes wishes =
+        new PlanChanges.Wishes(
+            names(request.replace()),
+            PlanChanges.Wishes.NONE.drainTimeout(),
+            names(request.reboot()));
+    return new ApplyOperation(cluster, new ApplyRequest(wishes, names(removable), List.of()));
+  }
+
+  private static Set<NodeName> names(List<String> names) {
+    return NodeOptions.parse("node", names);
+  }
+}
