@@ -115,6 +115,7 @@ final class MigrationIT {
     api.fails("request-conflict", "DELETE", "/clusters/demo/revisions/1?confirm=demo");
     api.call("DELETE", "/clusters/demo/revisions/3?confirm=demo");
     api.fails("resource-not-found", "GET", "/clusters/demo/revisions/3");
+    api.fails("resource-not-found", "GET", "/clusters/demo/revisions/3/diff");
     assertThat(
             FormClient.of(running.storage.signInLink("admin", running.clock))
                 .get("/clusters/demo/runs/4")

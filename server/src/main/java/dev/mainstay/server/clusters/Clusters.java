@@ -8,20 +8,28 @@ import dev.mainstay.server.storage.Vault;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The clusters that the server knows, and the revisions of their files. A revision never changes.
+ * Mutable: the clusters that the server knows, and the revisions of their files. A revision never
+ * changes.
  */
 public final class Clusters {
   private static final String REVISIONS =
-      "SELECT number, author, authors, message, created_at FROM revisions WHERE cluster = ? AND"
-          + " files <> '' AND ";
+      "SELECT number, author, authors, message, created_at, digest FROM revisions WHERE cluster = ?"
+          + " AND files <> '' AND ";
 
   private final Database database;
   private final Vault vault;
   private final Clock clock;
+
+  /**
+   * The last comparison, by the digests of both revisions. A run's page is reloaded at each stage,
+   * and large revisions are slow to decrypt.
+   */
+  private volatile Map<List<String>, List<RevisionDiff.ChangedFile>> compared = Map.of();
 
   /**
    * One cluster.
@@ -250,10 +258,20 @@ public final class Clusters {
 
   /** Revision 0 has no files. */
   public RevisionDiff diff(String name, long from, long to) {
-    return new RevisionDiff(
-        from,
-        to,
-        RevisionDiff.between(from == 0 ? FileSet.EMPTY : files(name, from), files(name, to)));
+    List<String> digests = List.of(from == 0 ? "" : digest(name, from), digest(name, to));
+    List<RevisionDiff.ChangedFile> changed = compared.get(digests);
+    if (changed == null) {
+      changed =
+          RevisionDiff.between(from == 0 ? FileSet.EMPTY : files(name, from), files(name, to));
+      compared = Map.of(digests, changed);
+    }
+    return new RevisionDiff(from, to, changed);
+  }
+
+  private String digest(String name, long number) {
+    return database
+        .first(REVISIONS + "number = ?", row -> row.text("digest"), name, number)
+        .orElseThrow(() -> Rejected.notFound("revision " + number));
   }
 
   private static String purpose(String name, long number) {
