@@ -229,15 +229,6 @@ final class ChangeRelease {
           }
         });
     requirePlanned(plan.changes());
-    requireNone(
-        plan.changes().stream()
-            .filter(change ->
-                !change.fields().isEmpty()
-                    && planned.stream()
-                        .noneMatch(shown ->
-                            shown.id().equals(change.id())
-                                && shown.paths().containsAll(change.paths())))
-            .toList());
     apply(cluster.served(), plan.objects());
     List<KubeObject> workloads =
         plan.objects().stream()
@@ -247,7 +238,8 @@ final class ChangeRelease {
     await(
         wanted.addon().timeout(),
         () ->
-            queries.find(cluster.served(), workloads).byId().values().stream()
+            workloads.stream()
+                .map(queries.find(cluster.served(), workloads)::find)
                 .flatMap(Optional::stream)
                 .flatMap(live ->
                     ChartHealth.unfinishedRollout(live).map(what -> live + " " + what).stream())
@@ -303,10 +295,7 @@ final class ChangeRelease {
   }
 
   private void requirePlanned(List<ObjectChange> actual) {
-    requireNone(ObjectChange.unplanned(actual, planned));
-  }
-
-  private void requireNone(List<ObjectChange> unplanned) {
+    List<ObjectChange> unplanned = ObjectChange.unplanned(actual, planned);
     if (!unplanned.isEmpty()) {
       throw ChartSteps.outdated(
           name,

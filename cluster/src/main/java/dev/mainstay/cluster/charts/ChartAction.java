@@ -23,6 +23,11 @@ public abstract sealed class ChartAction implements Action.OfCharts {
     return diff;
   }
 
+  @Override
+  public final List<String> signature() {
+    return changes.stream().map(ObjectChange::signature).sorted().toList();
+  }
+
   /** Installs or upgrades a release. */
   static final class Install extends ChartAction {
     final WantedRelease wanted;

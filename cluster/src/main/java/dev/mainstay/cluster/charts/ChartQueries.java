@@ -95,10 +95,12 @@ final class ChartQueries {
    */
   LiveObjects find(ApiKinds served, Collection<KubeObject> manifests) throws InterruptedException {
     Map<ObjectId, Optional<KubeObject>> found = new HashMap<>();
+    Map<ObjectId, Failure> unknown = new HashMap<>();
     Map<ObjectId, ApiKind> unread = new LinkedHashMap<>();
     for (KubeObject manifest : manifests) {
       if (served.isUnavailable(manifest.id().group())) {
-        throw failed("the API " + manifest.apiVersion() + " is unavailable");
+        unknown.put(manifest.id(), failed("the API " + manifest.apiVersion() + " is unavailable"));
+        continue;
       }
       served
           .inAnyVersion(manifest)
@@ -118,9 +120,15 @@ final class ChartQueries {
                 .toList())
             .iterator();
     for (ObjectId id : unread.keySet()) {
-      found.put(id, object(responses.next()));
+      ApiResponse response = responses.next();
+      if (response.isSuccess() || response.isNotFound()) {
+        found.put(
+            id, Optional.of(response.body()).filter(_ -> response.isSuccess()).map(KubeObject::of));
+      } else {
+        unknown.put(id, failed(response + " " + response.message()));
+      }
     }
-    return new LiveObjects(found);
+    return new LiveObjects(found, unknown);
   }
 
   /** Only a shortcut: the objects that these lists do not return are then read one by one. */
@@ -166,11 +174,6 @@ final class ChartQueries {
 
   JsonNode get(ApiRequest request) throws InterruptedException {
     return body(read(List.of(request)).getFirst());
-  }
-
-  /** The result of a query for one object. Empty only if the object does not exist. */
-  Optional<KubeObject> object(ApiResponse response) {
-    return response.isNotFound() ? Optional.empty() : Optional.of(KubeObject.of(body(response)));
   }
 
   /** The result of a query that must succeed. */

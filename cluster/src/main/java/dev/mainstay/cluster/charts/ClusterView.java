@@ -150,18 +150,19 @@ final class ClusterView {
     Map<ObjectId, Optional<KubeObject>> found = new HashMap<>();
     manifests.forEach(manifest ->
         found.put(manifest.id(), planned.getOrDefault(manifest.id(), Optional.empty())));
-    if (queries.isPresent()) {
-      found.putAll(
-          queries
-              .get()
-              .find(
-                  served,
-                  manifests.stream()
-                      .filter(manifest -> !planned.containsKey(manifest.id()))
-                      .toList())
-              .byId());
+    if (queries.isEmpty()) {
+      return new LiveObjects(found, Map.of());
     }
-    return new LiveObjects(found);
+    LiveObjects live =
+        queries
+            .get()
+            .find(
+                served,
+                manifests.stream()
+                    .filter(manifest -> !planned.containsKey(manifest.id()))
+                    .toList());
+    found.putAll(live.byId());
+    return new LiveObjects(found, live.unknown());
   }
 
   /** The stored release, whoever installed it. */

@@ -4,7 +4,6 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.LiveObjects;
-import dev.mainstay.cluster.objects.ObjectChange;
 import dev.mainstay.cluster.observe.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
@@ -24,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Mutable: compares the add-ons of a cluster file with the releases in the cluster. Changes
@@ -134,15 +132,10 @@ public final class FindChartChanges {
         installs.add(install(cluster, one));
       }
     }
-    Stream<String> changes =
-        Stream.concat(removals.stream(), installs.stream())
-            .flatMap(step -> ((ChartAction) step.action()).changes.stream())
-            .map(ObjectChange::signature)
-            .sorted();
     return new PlanCharts(
         removals,
         installs,
-        Stream.concat(wanted.values().stream().map(WantedRelease::contentDigest), changes).toList(),
+        wanted.values().stream().map(WantedRelease::contentDigest).toList(),
         warnings,
         true);
   }
@@ -162,7 +155,9 @@ public final class FindChartChanges {
                     + wanted.addon().name()
                     + " that were changed outside of Mainstay",
                 new ChartAction.Restore(
-                    wanted, plan.changes(), wanted.diffText(Optional.of(release), List.of()))));
+                    wanted,
+                    plan.changes(),
+                    wanted.diffText(Optional.of(release), Optional.empty()))));
   }
 
   private Step<Action> install(ClusterView cluster, WantedRelease wanted)
@@ -182,7 +177,7 @@ public final class FindChartChanges {
             renderer,
             rendered,
             plan.changes(),
-            wanted.diffText(installed, rendered.context().secrets()));
+            wanted.diffText(installed, Optional.of(rendered.context())));
     return PlanCharts.installStep(
         wanted,
         installed

@@ -57,7 +57,8 @@ record Hooks(List<ObjectChange> changes, Set<ObjectId> skipped) {
                 Effect.RECREATE,
                 hook.id(),
                 note + "; replaces the existing object",
-                Drift.estimated(hook, hook, found.get())));
+                Drift.estimated(hook, hook, found.get()),
+                false));
       }
     }
     return new Hooks(

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  *
  * @param removals in the reverse order of installation
  * @param installs in the order of the cluster file
- * @param contents the digests of the charts and values that the steps use, and the objects that
- *     they change
+ * @param contents the digests of the charts and values that the steps use
  * @param isComplete false if the plan leaves releases that may differ from the cluster file
  */
 public record PlanCharts(

@@ -41,9 +41,19 @@ record PlanInstall(
         before.values().stream().filter(object -> !after.containsKey(object.id())).toList();
     LiveObjects live =
         cluster.find(Stream.concat(after.values().stream(), leaving.stream()).toList());
+    // A failed revision may not have applied its values.
+    Map<ObjectId, KubeObject> deployed =
+        cluster
+            .kinds()
+            .byId(
+                installed
+                    .map(Release::base)
+                    .filter(base -> base.status().equals(Revision.DEPLOYED))
+                    .map(Revision::objects)
+                    .orElse(List.of()));
     Applier applier = Applier.ofRelease(name, wanted.addon().serverSideApply());
     List<Preview> objects =
-        Preview.of(cluster, wanted.addon(), applier, after.values(), before, live);
+        Preview.of(cluster, wanted.addon(), applier, after.values(), deployed, live);
     for (Preview object : objects) {
       refuseForeign(cluster, wanted, object);
     }
@@ -55,7 +65,7 @@ record PlanInstall(
     cluster.planApply(
         objects.stream()
             .filter(object -> object.change().isPresent())
-            .map(object -> applier.labelled(object.applied()))
+            .map(Preview::outcome)
             .toList());
     cluster.planRelease(name, after.keySet(), deletions.deleted());
     return new PlanInstall(prerequisites, hooks, objects, deletions, warnings);

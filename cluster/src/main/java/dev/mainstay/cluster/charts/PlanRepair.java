@@ -8,6 +8,7 @@ import dev.mainstay.cluster.objects.LiveObjects;
 import dev.mainstay.cluster.objects.ObjectChange;
 import dev.mainstay.cluster.objects.ObjectId;
 import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +33,11 @@ record PlanRepair(List<Preview> objects, Map<ObjectId, String> obstacles) {
     List<KubeObject> suspects = new ArrayList<>();
     ApiKinds kinds = cluster.kinds().with(declared.values());
     for (KubeObject object : declared.values()) {
+      Failure unknown = live.unknown().get(object.id());
+      if (unknown != null) {
+        obstacles.put(object.id(), String.valueOf(unknown.getMessage()));
+        continue;
+      }
       Optional<KubeObject> found = live.find(object);
       if (found.isPresent() ? !Drift.mayDiffer(object, found.get()) : deletesItself(object)) {
         continue;
@@ -69,8 +75,7 @@ record PlanRepair(List<Preview> objects, Map<ObjectId, String> obstacles) {
         }
       }
     }
-    cluster.planApply(
-        drifted.stream().map(object -> applier.labelled(kinds.scoped(object.applied()))).toList());
+    cluster.planApply(drifted.stream().map(object -> kinds.scoped(object.outcome())).toList());
     return new PlanRepair(drifted, obstacles);
   }
 
@@ -99,7 +104,8 @@ record PlanRepair(List<Preview> objects, Map<ObjectId, String> obstacles) {
                 change.effect() == ObjectChange.Effect.CREATE
                     ? "was deleted"
                     : change.note().isEmpty() ? "was changed" : change.note(),
-                change.fields()))
+                change.fields(),
+                true))
         .toList();
   }
 

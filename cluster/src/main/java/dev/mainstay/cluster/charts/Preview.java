@@ -160,24 +160,31 @@ record Preview(
             .toList();
   }
 
+  /** The object after the change, as far as it is known. */
+  KubeObject outcome() {
+    return result().filter(_ -> live.isPresent()).orElseGet(() -> applier.labelled(applied));
+  }
+
   /** Empty if the object stays as it is. */
   Optional<ObjectChange> change() {
     if (live.isEmpty()) {
       return Optional.of(new ObjectChange(ObjectChange.Effect.CREATE, id(), ""));
     }
+    boolean isExact = result().isPresent() && dropped().isEmpty();
     boolean isOwned =
         applier
             .owner()
             .map(release -> release.owns(live.get()))
             .orElseGet(() -> id().isNamespace() || applier.manages(live.get()));
     return isOwned
-        ? Optional.of(new ObjectChange(ObjectChange.Effect.CHANGE, id(), "", fields()))
+        ? Optional.of(new ObjectChange(ObjectChange.Effect.CHANGE, id(), "", fields(), isExact))
             .filter(change -> !change.fields().isEmpty())
         : Optional.of(
             new ObjectChange(
                 ObjectChange.Effect.TAKE_OVER,
                 id(),
                 "exists already, and is taken over",
-                fields()));
+                fields(),
+                isExact));
   }
 }

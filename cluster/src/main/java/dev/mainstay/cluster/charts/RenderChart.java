@@ -79,8 +79,8 @@ record RenderChart(Path helm, KubernetesVersion kubernetes, boolean trustsCharts
           throw api.failure().orElseThrow();
         }
         if (api.hasMasked()) {
-          // The template may parse the value, for example as a certificate.
-          return render(wanted, cluster, SecretAccess.ABSENT);
+          // The template may parse a certificate, and then generates one if it finds none.
+          return render(wanted, cluster, SecretAccess.MASKED_WITHOUT_PEM);
         }
         throw cannotRender(
             wanted,
@@ -172,7 +172,11 @@ record RenderChart(Path helm, KubernetesVersion kubernetes, boolean trustsCharts
             .flatMap(part ->
                 Manifests.parse(part.path("manifest").asString(""), name.namespace()).stream())
             .toList();
-    Set<ObjectId> templated = all.stream().map(KubeObject::id).collect(Collectors.toSet());
+    Set<ObjectId> templated =
+        all.stream()
+            .filter(object -> object.annotation(Hooks.ANNOTATION).isEmpty())
+            .map(KubeObject::id)
+            .collect(Collectors.toSet());
     return new RenderedChart(
         release,
         all,

@@ -40,7 +40,7 @@ final class TemplateApi implements AutoCloseable {
   enum SecretAccess {
     READABLE,
     MASKED,
-    ABSENT
+    MASKED_WITHOUT_PEM
   }
 
   private static final Pattern RESOURCE =
@@ -105,7 +105,7 @@ final class TemplateApi implements AutoCloseable {
         Set.copyOf(cluster.kinds().all()),
         !lookups.isEmpty(),
         List.copyOf(secrets),
-        hasMasked() || access == SecretAccess.ABSENT);
+        hasMasked() || access == SecretAccess.MASKED_WITHOUT_PEM);
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -202,15 +202,14 @@ final class TemplateApi implements AutoCloseable {
             .filter(
                 kind -> kind.root().equals(path.group(1)) && kind.plural().equals(path.group(3)))
             .findFirst();
-    if (known.isEmpty()
-        || (access == SecretAccess.ABSENT && known.get().equals(Revision.SECRETS))) {
+    if (known.isEmpty()) {
       return Optional.empty();
     }
     ApiKind kind = known.get();
     String namespace = Objects.requireNonNullElse(path.group(2), "");
     if (path.group(4) != null) {
       KubeObject wanted = kind.named(namespace, path.group(4));
-      return cluster.find(List.of(wanted)).find(wanted).map(this::reveal);
+      return cluster.find(List.of(wanted)).find(wanted).filter(this::isVisible).map(this::reveal);
     }
     ObjectNode list =
         JsonMapper.shared()
@@ -223,6 +222,17 @@ final class TemplateApi implements AutoCloseable {
           .forEach(item -> items.add(reveal(item)));
     }
     return Optional.of(list);
+  }
+
+  private boolean isVisible(KubeObject object) {
+    return access != SecretAccess.MASKED_WITHOUT_PEM
+        || !object.id().is("", "Secret")
+        || object
+            .tree()
+            .path("data")
+            .valueStream()
+            .flatMap(value -> decode(value.asString("")))
+            .noneMatch(line -> line.startsWith("-----BEGIN"));
   }
 
   private JsonNode reveal(KubeObject object) {

@@ -149,13 +149,16 @@ record WantedRelease(
   }
 
   /** Describes changes without the {@link #hidden} values. */
-  DiffText diffText(Optional<Release> installed, List<String> others) {
+  DiffText diffText(Optional<Release> installed, Optional<RenderedChart.Context> context) {
     boolean hadOtherSecrets =
         installed.stream()
             .flatMap(release -> release.revisions().stream())
             .map(Revision::secretPaths)
             .anyMatch(paths -> !paths.isEmpty() && !paths.equals(secretPaths()));
-    return new DiffText(addon.namespace(), hidden(installed, others), hadOtherSecrets);
+    return new DiffText(
+        addon.namespace(),
+        hidden(installed, context.map(RenderedChart.Context::secrets).orElse(List.of())),
+        hadOtherSecrets || context.filter(RenderedChart.Context::isMasked).isPresent());
   }
 
   @Override

@@ -5,8 +5,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a plan does to one object. {@code note} and {@code fields} may be empty. */
-public record ObjectChange(Effect effect, ObjectId id, String note, List<FieldChange> fields) {
+/**
+ * What a plan does to one object. {@code note} and {@code fields} may be empty.
+ *
+ * @param isExact whether no other field may change; false for an estimate
+ */
+public record ObjectChange(
+    Effect effect, ObjectId id, String note, List<FieldChange> fields, boolean isExact) {
   /** What happens to the object. */
   public enum Effect {
     CREATE('+'),
@@ -24,14 +29,18 @@ public record ObjectChange(Effect effect, ObjectId id, String note, List<FieldCh
   }
 
   public ObjectChange(Effect effect, ObjectId id, String note) {
-    this(effect, id, note, List.of());
+    this(effect, id, note, List.of(), false);
   }
 
   /**
    * Identifies this change in a plan's digest. Charts may generate values and new names at random.
    */
   public String signature() {
-    return effect + " " + (effect == Effect.CREATE ? id.kind() : id + " " + paths());
+    return effect == Effect.CREATE ? shape() : effect + " " + id + " " + paths();
+  }
+
+  private String shape() {
+    return effect + " " + id.kind() + " " + id.namespace() + " " + id.name().length();
   }
 
   public List<String> paths() {
@@ -40,7 +49,7 @@ public record ObjectChange(Effect effect, ObjectId id, String note, List<FieldCh
 
   /**
    * Those of {@code actual} that go beyond {@code planned}. A new object may take the place of a
-   * planned one of the same kind, because its name may be random.
+   * planned one of the same kind and namespace, because its name may be random.
    */
   public static List<ObjectChange> unplanned(
       List<ObjectChange> actual, List<ObjectChange> planned) {
@@ -48,18 +57,23 @@ public record ObjectChange(Effect effect, ObjectId id, String note, List<FieldCh
     List<String> unused =
         planned.stream()
             .filter(change -> change.effect == Effect.CREATE && !ids.contains(change.id))
-            .map(ObjectChange::signature)
+            .map(ObjectChange::shape)
             .collect(Collectors.toCollection(ArrayList::new));
     return actual.stream()
         .filter(change ->
             change.effect != Effect.KEEP
                 && planned.stream().noneMatch(change::isCoveredBy)
-                && !unused.remove(change.signature()))
+                && !unused.remove(change.shape()))
         .toList();
   }
 
   private boolean isCoveredBy(ObjectChange planned) {
-    if (!id.equals(planned.id)) {
+    if (effect == Effect.CREATE && planned.effect == effect && id.equals(planned.id.in(""))) {
+      // The plan did not know yet that this kind has no namespace.
+      return true;
+    }
+    if (!id.equals(planned.id)
+        || (planned.isExact && !Set.copyOf(planned.paths()).containsAll(paths()))) {
       return false;
     }
     return effect == planned.effect

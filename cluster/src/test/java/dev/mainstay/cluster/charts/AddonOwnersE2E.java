@@ -197,9 +197,14 @@ final class AddonOwnersE2E extends AddonsOnApiServer {
     shell("kubectl scale deployment scaled --replicas 2");
     PlanCharts repair = plan();
     shell("kubectl set image deployment/scaled app=hotfix");
-    assertThat(plan().contents()).as("the approval lapses").isNotEqualTo(repair.contents());
+    assertThat(signatures(plan())).as("the approval lapses").isNotEqualTo(signatures(repair));
     assertThatThrownBy(() -> run(repair)).hasMessageContaining("Deployment default/scaled");
     assertThat(get("deployment scaled", "..image")).isEqualTo("hotfix");
+
+    shell("echo >> hpa/app.yaml");
+    PlanCharts upgrade = plan();
+    shell("kubectl patch deployment scaled -p 'spec: {template: {spec: {nodeSelector: {a: b}}}}'");
+    assertThatThrownBy(() -> run(upgrade)).hasMessageContaining("Deployment default/scaled");
   }
 
   @Test
@@ -255,5 +260,19 @@ final class AddonOwnersE2E extends AddonsOnApiServer {
       }
     }
     assertThat(failing).isGreaterThan(25);
+  }
+
+  @Test
+  void aRetriedUpgradeStillOverridesAController() throws Exception {
+    writeChart("app", configMap("c", "a: {{ .Values.a }}"));
+    apply("chart: app, values: {a: one}");
+    shell("kubectl patch configmap c --field-manager operator -p 'data: {a: other}'");
+    write(
+        "app/templates/hook.yaml",
+        configMap("INVALID, annotations: {helm.sh/hook: pre-upgrade}", ""));
+    assertThatThrownBy(() -> apply("chart: app, values: {a: two}"))
+        .hasMessageContaining("pre-upgrade");
+    shell("rm app/templates/hook.yaml");
+    assertThat(apply()).contains("~ ConfigMap c");
   }
 }

@@ -35,9 +35,9 @@ final class AddonSourcesE2E extends AddonsOnApiServer {
     addons.put("rounds", "chart: is-upgrade");
     apply("chart: hook-only");
     addons.put("rounds", "chart: is-upgrade, values: {round: 2}");
-    assertThat(plan().contents())
+    assertThat(signatures(plan()))
         .as("a random name does not change the digest")
-        .isEqualTo(plan().contents());
+        .isEqualTo(signatures(plan()));
     assertThat(apply("chart: hook-only, values: {sql: drop table}"))
         .contains(
             "data.sql: \"select 1\" -> \"drop table\"",
@@ -64,7 +64,7 @@ final class AddonSourcesE2E extends AddonsOnApiServer {
     apply("chart: app");
     assertThat(
             String.join("\n", apply("chart: app, values: {copy: true, leak: " + !isTrusted + "}")))
-        .doesNotContainIgnoringCase("-> \"first-secret");
+        .doesNotContainIgnoringCase("first-secret");
     assertThat(get("configmap copy", ".data")).contains("\"b\":\"true\"", "\"d\":\"first-secret\"");
     write("app/values.schema.json", "{\"required\": [\"missing\"]}");
     assertThatThrownBy(this::apply).hasMessageContaining("specifications of the schema");
@@ -255,5 +255,22 @@ final class AddonSourcesE2E extends AddonsOnApiServer {
             + " status=pending-upgrade");
     assertThat(apply("chart: app, values: {name: third}"))
         .containsExactly("+ ConfigMap third", "- ConfigMap second");
+  }
+
+  @Test
+  void anUntrustedChartKeepsTheCaThatItLooksUp() throws Exception {
+    supply = ApiServer.SUPPLY.untrusted(new BundleCache(directory));
+    writeChart(
+        "app",
+        """
+        {{ $ca := genCA "ca" 1 }}
+        {{ with lookup "v1" "Secret" "default" "ca" }}{{ $ca = buildCustomCert .data.crt .data.key }}{{ end }}
+        {apiVersion: v1, kind: Secret, metadata: {name: ca}, data: {crt: {{ b64enc $ca.Cert }}, key: {{ b64enc $ca.Key }} }}
+        """);
+    apply("chart: app");
+    String ca = get("secret ca", ".data");
+    addons.put("app", "chart: app, values: {a: b}");
+    run(plan());
+    assertThat(get("secret ca", ".data")).isEqualTo(ca);
   }
 }

@@ -160,6 +160,10 @@ abstract class AddonsOnApiServer {
         .toList();
   }
 
+  static List<List<String>> signatures(PlanCharts plan) {
+    return actions(plan).stream().map(ChartAction::signature).toList();
+  }
+
   static List<String> lines(PlanCharts plan) {
     return actions(plan).stream()
         .flatMap(action -> action.diff().stream())

@@ -50,7 +50,7 @@ final class ControllerFirstTest {
                 new RenderedChart.Context(
                     KubernetesVersion.DEFAULT, 0, false, Set.of(), false, List.of(), false)),
             List.of(),
-            wanted.diffText(Optional.empty(), List.of())));
+            wanted.diffText(Optional.empty(), Optional.empty())));
   }
 
   private static List<String> order(List<Step<Action>> installs) {
