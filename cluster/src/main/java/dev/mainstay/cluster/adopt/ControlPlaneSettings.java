@@ -122,7 +122,7 @@ record ControlPlaneSettings(
                 "%s mounts %s, which Mainstay does not copy"
                     .formatted(component, volume.hostPath()),
                 "Create it on each new master before it joins, for example with `host.files`."));
-    Map<String, Object> additions = PodAdditions.of(master, component, volumes);
+    Map<String, Object> additions = PodAdditions.of(master, component, volumes, findings);
     if (additions.containsKey("env")) {
       findings.note(
           "masters",

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.adopt;
 
 import dev.mainstay.model.HostVolume;
+import dev.mainstay.model.PodSettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,8 @@ final class PodAdditions {
   private PodAdditions() {}
 
   /** The component's entry in {@code staticPods}, with the volumes that are {@code mounted}. */
-  static Map<String, Object> of(KubeadmHost master, String component, List<HostVolume> mounted) {
+  static Map<String, Object> of(
+      KubeadmHost master, String component, List<HostVolume> mounted, Findings findings) {
     PodManifest actual = master.manifest(component);
     JsonNode defaults = master.defaultManifest(component).container();
     ObjectNode pod = JsonMapper.shared().createObjectNode();
@@ -26,7 +28,19 @@ final class PodAdditions {
         .filter(variable ->
             !component.equals(PodManifest.ETCD)
                 || !variable.path("name").asString("").equals("NODE_NAME"))
-        .forEach(variable -> pod.withArrayProperty("env").add(variable));
+        .forEach(variable -> {
+          String name = variable.path("name").asString("");
+          if (PodSettings.isSecret(name, variable.path("value").asString(""))) {
+            findings.refuse(
+                "masters",
+                "the variable %s of %s looks like a secret, which the cluster file must not contain"
+                    .formatted(name, component),
+                "Remove the variable from the manifest on each master. Put the secret in a file,"
+                    + " and mount that file.");
+          } else {
+            pod.withArrayProperty("env").add(variable);
+          }
+        });
     JsonNode resources = actual.container().path("resources");
     if (!Documents.areSame(resources, defaults.path("resources"))) {
       ObjectNode own = pod.putObject("resources");

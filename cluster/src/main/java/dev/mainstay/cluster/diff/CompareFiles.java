@@ -6,6 +6,7 @@ import dev.mainstay.model.NodeName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Compares two versions of a file. A pure function. */
@@ -45,7 +46,12 @@ final class CompareFiles {
 
   /** Lines are masked after the comparison, so that a line whose secret changes is listed. */
   private static List<String> hunks(String before, String after) {
+    Set<String> secret = FileSecrets.variableLines(before + "\n" + after);
     return LineDiff.hunks(before, after).stream()
+        .map(line ->
+            secret.contains(line.substring(1))
+                ? line.replaceFirst("(. *(?:value: |mainstay[.]dev/additions: )?).*", "$1***")
+                : line)
         .map(FileSecrets::mask)
         .map(LineDiff::printable)
         .toList();

@@ -1,7 +1,10 @@
 package dev.mainstay.cluster.diff;
 
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.PodSettings;
 import dev.mainstay.model.components.ApiServerFlags;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Decides which parts of files a diff must not show. */
@@ -17,6 +20,11 @@ final class FileSecrets {
               + "|(?:api|access|secret|private|preshared)[-_]?key)[\"']?\\s*+[=:]\\s*+"
               + "|\\b(?:auth_pass|password|bearer|basic)\\s++)(?!(?:true|false)$).+",
           Pattern.DOTALL);
+
+  private static final Pattern VARIABLE =
+      Pattern.compile("name: [\"']?([\\w.-]++)[\"']?\\R(( ++)value:(.*+(?:\\R++\\3 .*+)*+))");
+  private static final Pattern ADDITIONS =
+      Pattern.compile("(?m)^( ++)mainstay[.]dev/additions:.*+(?:\\R\\1 .*+)*+");
 
   private FileSecrets() {}
 
@@ -42,5 +50,19 @@ final class FileSecrets {
    */
   static String mask(String line) {
     return NAMED_SECRET.matcher(LOGIN_IN_URL.matcher(line).replaceAll("***")).replaceFirst("$1***");
+  }
+
+  /** The lines of a manifest that have the value of a secret variable, or may repeat it. */
+  static Set<String> variableLines(String text) {
+    Set<String> lines = new HashSet<>();
+    VARIABLE
+        .matcher(text)
+        .results()
+        .filter(match -> PodSettings.isSecret(match.group(1), match.group(4).strip()))
+        .forEach(match -> match.group(2).lines().forEach(lines::add));
+    if (!lines.isEmpty()) {
+      ADDITIONS.matcher(text).results().forEach(match -> match.group().lines().forEach(lines::add));
+    }
+    return lines;
   }
 }

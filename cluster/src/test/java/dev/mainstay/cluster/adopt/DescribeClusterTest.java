@@ -198,6 +198,13 @@ final class DescribeClusterTest {
         refusal(
             "HTTPS_PROXY conflicts",
             host -> host.edit("etcd", "command:", "env: [{name: HTTPS_PROXY}]\n    command:")),
+        refusal(
+            "HTTPS_PROXY of kube-apiserver looks like a secret",
+            host ->
+                host.edit(
+                    API,
+                    "command:",
+                    "env: [{name: HTTPS_PROXY, value: 'http://u:p@proxy'}]\n    command:")),
         refusal("cannot be compared", host -> host.texts.remove("default-kube-scheduler")),
         refusal(
             "set the flag to http://0.0.0.0:2381",

@@ -128,4 +128,18 @@ final class CompareFilesTest {
         .extracting(diff -> diff.nodes().toString())
         .containsExactly("[m1, w1]", "[m2]");
   }
+
+  @Test
+  void masksSecretVariablesAndTheirAnnotation() {
+    String manifest =
+        "  mainstay.dev/additions: 'a\n"
+            + "    hunter2'\n"
+            + "- name: AWS_SECRET_ACCESS_KEY\n"
+            + "  value: hunter2\n"
+            + "- name: GOGC\n"
+            + "  value: 50\n";
+    assertThat(diff(file(manifest), file("")).lines())
+        .contains("-  value: ***", "-  value: 50")
+        .noneMatch(line -> line.contains("hunter2"));
+  }
 }

@@ -102,6 +102,12 @@ final class StaticPodReader {
             item,
             id + " is listed twice",
             "Remove one of the entries.");
+      } else if (PodSettings.isSecret(id, String.valueOf(fields.getOrDefault("value", "")))) {
+        yaml.error(
+            ClusterFileError.INVALID_VALUE,
+            item,
+            id + " looks like a secret, which the cluster file must not contain",
+            "Remove the variable. Put the secret in a file on each master, and mount that file.");
       } else if (isReserved.test(id)) {
         yaml.error(
             ClusterFileError.MANAGED_SETTING,

@@ -6,6 +6,7 @@ import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.Problem;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,5 +59,18 @@ final class CommonSettingsTest {
           assertThat(problem.isError()).isEqualTo(isError);
           assertThat(problem.what() + problem.advice()).contains(text).doesNotContain("hunter2");
         });
+  }
+
+  @Test
+  void aSecretVariableIsRefusedWithoutQuotingIt() {
+    String text =
+        "name: demo\n"
+            + "kubernetes: 1.36.3\n"
+            + "masters: {m1: 192.0.2.11}\n"
+            + "staticPods: {etcd: {env: [{name: AWS_SECRET_ACCESS_KEY, value: hunter2}]}}";
+    assertThat(
+            ClusterFile.decode(text, Path.of("cluster.yaml"), Path.of("/")).problems().toString())
+        .contains("looks like a secret")
+        .doesNotContain("hunter2");
   }
 }
