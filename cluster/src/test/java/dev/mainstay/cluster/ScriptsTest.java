@@ -82,6 +82,7 @@ final class ScriptsTest {
           "status/backends",
           "status/health",
           "lock/lock", // is a lock itself, held for the length of a run
+          "lock/joined",
           "lock/members",
           "nodes/master-healthy",
           "certificates/master-serves",

@@ -53,4 +53,9 @@ public final class ResetOperation extends SinglePlanOperation {
             wording);
     return PreparedPlan.of(proposal, (listeners, stop) -> reset.run(planned, listeners, stop));
   }
+
+  @Override
+  protected boolean needsMajority() {
+    return false;
+  }
 }

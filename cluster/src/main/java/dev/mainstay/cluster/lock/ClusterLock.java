@@ -108,6 +108,7 @@ public final class ClusterLock implements Relock, AutoCloseable {
    * @throws Failure.Unreachable if too few masters are reachable
    */
   public synchronized void requireMajority() throws InterruptedException {
+    excludeNewMasters();
     int size = voters.size();
     if (holding().size() <= size / 2) {
       ensureHeld();
@@ -134,6 +135,22 @@ public final class ClusterLock implements Relock, AutoCloseable {
       size = members.size();
     }
     needed = size - size / 2;
+  }
+
+  /** Another operator's file may lack the masters that have not joined, so they do not count. */
+  private void excludeNewMasters() throws InterruptedException {
+    List<NodeSpec> reached = holding();
+    List<NodeSpec> joined = new ArrayList<>(voters);
+    for (NodeSpec master : reached) {
+      Output output = new RemoteScripts(hosts).look(master, "lock/joined", List.of(), PROOF);
+      if (output.stdout().strip().equals("no")) {
+        joined.remove(master);
+      }
+    }
+    // A sole member already holds the lock, and needs the new masters to keep it while it reboots.
+    if (joined.size() > 1 && reached.stream().anyMatch(joined::contains)) {
+      voters = joined;
+    }
   }
 
   private List<NodeSpec> holding() {

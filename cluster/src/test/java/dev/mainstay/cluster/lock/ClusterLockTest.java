@@ -65,6 +65,7 @@ final class ClusterLockTest {
     final Map<NodeName, String> taken = new ConcurrentHashMap<>();
     final Map<NodeName, RuntimeException> broken = new ConcurrentHashMap<>();
 
+    String fresh = "";
     Output members = new Output(1, "", "no quorum");
 
     void all(ClusterSpec spec, After what) {
@@ -86,7 +87,7 @@ final class ClusterLockTest {
 
         @Override
         public Output run(RemoteCommand command) {
-          return members;
+          return fresh.contains(node.name().value()) ? new Output(0, "no\n", "") : members;
         }
 
         @Override
@@ -320,6 +321,28 @@ final class ClusterLockTest {
       masters.after.put(new NodeName("m2"), After.LETS_GO);
       clock.move(ASLEEP);
       assertThat(lock.lost()).isPresent();
+    }
+  }
+
+  @Test
+  void newMastersMakeNoMajority() throws Exception {
+    masters.fresh = "m4 m5";
+    for (String name : List.of("m1", "m2")) {
+      masters.broken.put(
+          new NodeName(name), new Failure.Unreachable(FakeError.HOST_DOWN, "gone", "", true));
+    }
+    try (ClusterLock lock = ClusterLock.take(Fixture.spec(5, 0), masters, "ann", clock)) {
+      assertThatThrownBy(lock::requireMajority).hasMessageContaining("majority of the 3 masters");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"m1 m2 m3", "m2 m3", "m3"})
+  void newMastersDoNotPreventCreationGrowthOrReplacement(String fresh) throws Exception {
+    masters.fresh = fresh;
+    try (ClusterLock lock = take()) {
+      lock.requireMajority();
+      assertThat(lock.lost()).isEmpty();
     }
   }
 }
