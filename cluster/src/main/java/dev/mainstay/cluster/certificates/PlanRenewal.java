@@ -340,6 +340,7 @@ public final class PlanRenewal {
                     ? ", so that the API server certificate includes "
                         + String.join(", ", spec.certSANs())
                     : "")
+                + adminClients(names.stream().map(KubeadmCertificate::word).toList())
                 + (quorumWithout
                     ? ""
                     : "; expired certificates have already broken the etcd quorum, so Mainstay"
@@ -426,5 +427,13 @@ public final class PlanRenewal {
             one -> one.where().equals(problem.where()) && one.what().equals(problem.what()))) {
       problems.add(problem);
     }
+  }
+
+  /** What else a step does if admin.conf is among the {@code reissued} files. */
+  static String adminClients(List<String> reissued) {
+    return reissued.stream().anyMatch(name -> name.endsWith("admin.conf"))
+        ? "; update copied credentials in /root/.kube/config and restart static pods that mount"
+            + " admin.conf"
+        : "";
   }
 }

@@ -118,8 +118,9 @@ final class PlanRepairs {
             node.name().value(),
             StepReason.CERTIFICATE_DAMAGED,
             "%s, and restart the kubelet (%s)"
-                .formatted(
-                    String.join(", ", parts), damage.describe(file -> file.startsWith("/etc/"))),
+                    .formatted(
+                        String.join(", ", parts), damage.describe(file -> file.startsWith("/etc/")))
+                + PlanRenewal.adminClients(reissued),
             Disruption.NODE,
             Set.of(),
             new CertificateAction.Repair(node, shared, reissued)));

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
 
 /**
  * Compares every certificate and key of the existing nodes before and after a run. Only a renewal
@@ -52,6 +53,19 @@ public final class ProveCertificates {
    */
   public record Fingerprint(
       String node, String file, String before, String after, boolean expected) {
+    private Fingerprint followedBy(Fingerprint next) {
+      return new Fingerprint(
+          node,
+          file,
+          before,
+          next.after,
+          (expected || next.expected) && !isViolation() && !next.isViolation());
+    }
+
+    private boolean isViolation() {
+      return !isUnchanged() && !expected;
+    }
+
     public boolean isUnchanged() {
       return before.equals(after);
     }
@@ -68,9 +82,20 @@ public final class ProveCertificates {
       silent = List.copyOf(silent);
     }
 
+    /** The comparison from before this plan to after the {@code next} one. */
+    public Proof followedBy(Proof next) {
+      Map<String, Fingerprint> merged = new TreeMap<>();
+      Stream.concat(fingerprints.stream(), next.fingerprints.stream())
+          .forEach(
+              one -> merged.merge(one.node() + " " + one.file(), one, Fingerprint::followedBy));
+      return new Proof(
+          List.copyOf(merged.values()),
+          Stream.concat(silent.stream(), next.silent.stream()).distinct().sorted().toList());
+    }
+
     /** The files that changed though nothing should have changed them. */
     public List<Fingerprint> violations() {
-      return fingerprints.stream().filter(one -> !one.isUnchanged() && !one.expected()).toList();
+      return fingerprints.stream().filter(Fingerprint::isViolation).toList();
     }
   }
 

@@ -1,7 +1,7 @@
 # Passes a new admin.conf on to its other users on a master, whose credentials would otherwise expire unnoticed.
 # Updates root's kubeconfig if it has the credentials of an earlier admin.conf. Its server, contexts and other users stay as they are.
 update_root_kubeconfig() {
-  local own=/root/.kube/config admin=/etc/kubernetes/admin.conf file earlier=() updated
+  local own=/root/.kube/config admin=/etc/kubernetes/admin.conf file earlier=() updated target
   [ -f $own ] && [ ! $own -ef $admin ] || return 0
   for file in /var/lib/mainstay/backup/{certificates-*,damaged-*,before-adoption*/etc/kubernetes}/admin.conf; do
     [ ! -f "$file" ] || earlier+=("$file")
@@ -13,7 +13,11 @@ update_root_kubeconfig() {
     is_data && ($2 in old) && ($1 in current) {if ($1 ~ /^client/) is_copy = 1; sub(/data: .*/, "data: " current[$1])}
     {print}
     END {exit !is_copy}' $admin "${earlier[@]}" $own) || return 0
-  printf '%s\n' "$updated" > $own
+  target=$(readlink -f $own)
+  cp -p "$target" "$target.mainstay-new"
+  printf '%s\n' "$updated" > "$target.mainstay-new"
+  sync "$target.mainstay-new"
+  mv -f "$target.mainstay-new" "$target"
 }
 # Restarts the containers of the owner's static pods that mount admin.conf, such as kube-vip. They keep seeing the file that was replaced.
 restart_admin_clients() {

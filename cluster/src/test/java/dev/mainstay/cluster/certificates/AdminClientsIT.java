@@ -58,4 +58,14 @@ final class AdminClientsIT extends ScriptSandbox {
         """;
     assertThat(afterRenewal(pods, "cat /run/calls")).isEqualTo("stop -t 10 kube-vip");
   }
+
+  @Test
+  void theTargetOfALinkIsReplacedAtomicallyAndKeepsItsMode() throws Exception {
+    assertThat(
+            afterRenewal(
+                "cd /root; config old 1 > real; chmod 640 real; ln real earlier; ln -s ../real"
+                    + " .kube/config",
+                "cd /root; grep -l k3 real earlier; stat -c %a real"))
+        .isEqualTo("real\n640");
+  }
 }

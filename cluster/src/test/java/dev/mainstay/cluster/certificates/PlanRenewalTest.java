@@ -86,7 +86,10 @@ final class PlanRenewalTest {
     assertThat(renewal(due, "m2").share()).isEqualTo(RenewCertificates.Share.SOME);
     Step<Action> step = steps(due).getFirst();
     assertThat(step.reason()).isEqualTo(StepReason.CERTIFICATE_DUE);
-    assertThat(step.what()).isEqualTo("renew apiserver, admin.conf");
+    assertThat(step.what())
+        .isEqualTo(
+            "renew apiserver, admin.conf; update copied credentials in /root/.kube/config and"
+                + " restart static pods that mount admin.conf");
     assertThat(gate(due, "m2")).containsExactly("m1", "m3");
   }
 
@@ -135,8 +138,8 @@ final class PlanRenewalTest {
     assertThat(steps.get(0).after()).isEmpty();
     assertThat(steps.get(1).after()).containsExactly("certificates/renew/m1");
     assertThat(steps.get(2).after()).containsExactly("certificates/renew/m2");
-    assertThat(steps.get(0).what()).isEqualTo("renew all 11 certificates");
-    assertThat(steps.get(1).what()).isEqualTo("renew all 10 certificates");
+    assertThat(steps.get(0).what()).startsWith("renew all 11 certificates");
+    assertThat(steps.get(1).what()).startsWith("renew all 10 certificates");
     for (NodeSpec master : SPEC.masters()) {
       assertThat(renewal(all, master.name().value()).gate()).hasSize(2).doesNotContain(master);
       assertThat(renewal(all, master.name().value()).share())

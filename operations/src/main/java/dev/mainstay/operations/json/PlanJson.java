@@ -99,17 +99,19 @@ public record PlanJson(
         null);
   }
 
-  /** The steps of all plans of a run, and its last comparison of certificates. */
+  /** The steps of all plans of a run, and its certificates before and after all of them. */
   public static PlanJson of(List<PlanResult> results) {
     int changes = 0;
     List<PhaseJson> phases = new ArrayList<>();
-    Certificates certificates = null;
+    Certificates certificates =
+        results.stream()
+            .flatMap(result -> result.certificates().stream())
+            .reduce(ProveCertificates.Proof::followedBy)
+            .map(PlanJson::certificates)
+            .orElse(null);
     for (PlanResult result : results) {
       changes += result.proposal().plan().steps().size();
       phases.addAll(phases(result.proposal().plan(), Map.of(), result.steps()));
-      if (result.certificates().isPresent()) {
-        certificates = certificates(result.certificates().get());
-      }
     }
     return new PlanJson(changes, phases, null, certificates);
   }

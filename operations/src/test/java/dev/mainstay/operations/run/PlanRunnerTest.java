@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.changes.ProveCertificates;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Apply;
@@ -21,6 +22,7 @@ import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.operations.json.PlanJson;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
 import java.nio.file.Path;
@@ -281,5 +283,25 @@ final class PlanRunnerTest {
             Optional.empty(),
             Duration.ZERO)
         .exitCode();
+  }
+
+  @Test
+  void theCertificateProofCoversAllPlans() {
+    assertThat(PlanJson.of(List.of(proved("a", "b", true), proved("b", "b", false))).certificates())
+        .isEqualTo(
+            new PlanJson.Certificates(
+                1, 1, 0, List.of(), List.of(new PlanJson.Fingerprint("m1", "f", "a", "b"))));
+  }
+
+  private static PlanResult proved(String before, String after, boolean expected) {
+    return new PlanResult(
+        proposal(FILE, ""),
+        PlanResult.Outcome.DONE,
+        Map.of(),
+        Optional.of(
+            new ProveCertificates.Proof(
+                List.of(new ProveCertificates.Fingerprint("m1", "f", before, after, expected)),
+                List.of())),
+        Duration.ZERO);
   }
 }
