@@ -400,7 +400,7 @@ final class MainTest {
   void theStateIsUnknownIfNoHostIsReachable() throws Exception {
     unreachable();
     JsonNode document = json(run(12, "status", "-f", file, "-o", "json"));
-    assertThat(document.path("state").asString("")).isEqualTo("unknown");
+    assertThat(document.path("state").asString("")).isEqualTo("down");
     assertThat(document.path("nodes").get(0).path("reachable").asBoolean(true)).isFalse();
     assertThat(document.path("problems").get(0).path("what").asString(""))
         .contains("the connection to 127.0.0.1:");

@@ -232,7 +232,7 @@ final class AdoptE2E {
     Cluster.changedNothing(CLUSTER.mainstay("release", "--yes", "-o", "json"));
     assertThat(CLUSTER.mainstay("reset", "--yes").exit()).isEqualTo(6);
     assertThat(CLUSTER.mainstay("etcd", "restore", "latest", "--yes").err())
-        .contains("[cluster-released]");
+        .contains("[adoption-pending]");
 
     String adopting = Files.readString(PLAIN.file());
     CLUSTER.set("adopt", "");

@@ -47,9 +47,8 @@ public final class StatusCommand implements Callable<Integer> {
     ClusterStatus status = watch ? operation.watch(new Watch()) : show(operation.show());
     return switch (status.state()) {
       case HEALTHY -> ExitCode.DONE;
-      case DEGRADED -> ExitCode.DEGRADED;
+      case DEGRADED, UNKNOWN -> ExitCode.DEGRADED;
       case DOWN -> ExitCode.DOWN;
-      case UNKNOWN -> status.isUnreachable() ? ExitCode.DOWN : ExitCode.DEGRADED;
     };
   }
 

@@ -102,19 +102,33 @@ public record ClusterFacts(
 
   /**
    * Throws {@link Failure.Failed} if the cluster was released, or if no node is adopted yet.
-   * Callers would otherwise treat its masters as lost.
+   * Callers would otherwise treat its masters as lost. If both apply, the release is the cause of
+   * the failure.
    */
   public void requireManaged(ClusterSpec spec) {
-    spec.nodes().stream()
-        .filter(node -> host(node.name()).filter(host -> host.traces().isReleased()).isPresent())
-        .findFirst()
-        .map(ClusterFacts::released)
-        .or(() -> pendingAdoption(spec))
-        .filter(_ -> !clusterExists())
-        .ifPresent(problem -> {
-          throw new Failure.Failed(
-              problem.code(), problem.where(), problem.what(), problem.remedy());
+    if (clusterExists()) {
+      return;
+    }
+    Optional<Failure> released =
+        spec.nodes().stream()
+            .filter(
+                node -> host(node.name()).filter(host -> host.traces().isReleased()).isPresent())
+            .findFirst()
+            .map(ClusterFacts::released)
+            .map(ClusterFacts::failure);
+    pendingAdoption(spec)
+        .map(ClusterFacts::failure)
+        .ifPresent(pending -> {
+          released.ifPresent(pending::initCause);
+          throw pending;
         });
+    if (released.isPresent()) {
+      throw released.get();
+    }
+  }
+
+  private static Failure failure(Problem problem) {
+    return new Failure.Failed(problem.code(), problem.where(), problem.what(), problem.remedy());
   }
 
   /** The error for a node of a released cluster. */

@@ -162,14 +162,18 @@ public final class AssessStatus {
     if (facts.api().isEmpty()) {
       problems.add(ApiOutage.explain(spec, facts, healths));
     }
-    return new ClusterStatus(
-        spec,
-        facts.api().isEmpty() && !ApiOutage.isConfirmed(spec, facts, healths)
-            ? State.UNKNOWN
-            : state(facts, problems, blind),
-        facts.api().map(api -> etcd(spec, api, peers)).orElse(new Etcd(0, 0, "", 0)),
-        nodes,
-        problems);
+    ClusterStatus status =
+        new ClusterStatus(
+            spec,
+            facts.api().isEmpty() && !ApiOutage.isConfirmed(spec, facts, healths)
+                ? State.UNKNOWN
+                : state(facts, problems, blind),
+            facts.api().map(api -> etcd(spec, api, peers)).orElse(new Etcd(0, 0, "", 0)),
+            nodes,
+            problems);
+    return status.state() == State.UNKNOWN && status.isUnreachable()
+        ? new ClusterStatus(spec, State.DOWN, status.etcd(), nodes, problems)
+        : status;
   }
 
   /**

@@ -26,6 +26,7 @@ import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -218,10 +219,13 @@ final class PlanAdoptionTest {
   }
 
   @Test
-  void aReleasedClusterIsReportedAsReleasedAlthoughItsFileAllowsAnAdoption() {
+  void aReleaseIsTheCauseOfAPendingAdoption() {
     FakeHost released = plain("m1");
     released.traces.add("/etc/mainstay/unmanaged");
     assertThatThrownBy(() -> facts(released).requireManaged(spec))
+        .isInstanceOfSatisfying(
+            Failure.class, failure -> assertThat(failure.code().id()).isEqualTo("adoption-pending"))
+        .cause()
         .hasMessageContaining("a released cluster");
   }
 }

@@ -163,7 +163,7 @@ final class HostHealthTest {
     assertThat(status.nodes().getFirst().reachable()).isFalse();
     assertThat(status.nodes().getFirst().hostsBlock()).isEqualTo("unknown");
     assertThat(status.isUnreachable()).isTrue();
-    assertThat(status.state()).isEqualTo(ClusterStatus.State.UNKNOWN);
+    assertThat(status.state()).isEqualTo(ClusterStatus.State.DOWN);
   }
 
   @Test

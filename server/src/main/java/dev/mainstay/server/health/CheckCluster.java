@@ -77,9 +77,8 @@ public final class CheckCluster implements Jobs.Worker {
       }
     }
     boolean isChanging = runs.wasRunningSince(name, start);
-    // A run restarts nodes one at a time, which explains a degraded cluster but not an outage.
     Reported reported =
-        isChanging && check.health() == Health.DEGRADED
+        isChanging && check.health().isExpectedDuringRun()
             ? observations.reported(name)
             : report(name, check, observations.reported(name));
     observations.store(name, check, status, reported);

@@ -18,7 +18,8 @@ public enum Health {
   /** The state of a cluster whose status check ended with {@code failure}. */
   static Health of(Failure failure) {
     return switch (failure.code().id()) {
-      case "adoption-pending" -> ADOPTION_PENDING;
+      case "adoption-pending" ->
+          failure.getCause() instanceof Failure cause ? of(cause) : ADOPTION_PENDING;
       case "cluster-released" -> RELEASED;
       default -> UNREACHABLE;
     };
@@ -27,5 +28,10 @@ public enum Health {
   /** Whether a check with this result calls for an alert. */
   boolean isProblem() {
     return compareTo(UNKNOWN) <= 0;
+  }
+
+  /** A run restarts nodes one at a time and slows hosts down, but does not explain an outage. */
+  boolean isExpectedDuringRun() {
+    return this == DEGRADED || this == UNKNOWN;
   }
 }

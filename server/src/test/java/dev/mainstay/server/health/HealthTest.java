@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.model.Failure;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,5 +20,19 @@ final class HealthTest {
     Health health = Health.of(new Failure.Failed(code, "no status", ""));
     assertThat(health).isEqualTo(expected);
     assertThat(health.isProblem()).isEqualTo(alerts);
+  }
+
+  @Test
+  void aRunExplainsNoOutage() {
+    assertThat(Health.values())
+        .filteredOn(Health::isExpectedDuringRun)
+        .containsExactly(Health.DEGRADED, Health.UNKNOWN);
+  }
+
+  @Test
+  void aReleasedClusterThatCouldBeAdoptedIsReleased() {
+    Failure pending = new Failure.Failed(ObservationError.ADOPTION_PENDING, "pending", "");
+    pending.initCause(new Failure.Failed(ObservationError.CLUSTER_RELEASED, "released", ""));
+    assertThat(Health.of(pending)).isEqualTo(Health.RELEASED);
   }
 }
