@@ -235,7 +235,8 @@ public final class ApplyOperation implements Operation {
                 nothingToDo(changes, request.only()),
                 success(changes, request.only()),
                 request.command()))
-        .using(changes.contents());
+        .using(changes.contents())
+        .replacing(changes.replacedDigest(cluster.spec()));
   }
 
   private static Message nothingToDo(Changes changes, List<String> only) {

@@ -17,7 +17,9 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.QueryError;
+import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -216,16 +218,24 @@ public final class Changes {
 
   /**
    * The content that the steps install, apart from the text of the cluster file: the digest of the
-   * bundle, the network manifests, the charts and the API server's files. It also has the stored
-   * configuration that they replace, because a step can revert another apply without a change in
-   * its description.
+   * bundle, the network manifests, the charts and the API server's files.
    */
   public List<String> contents() {
     List<String> contents = new ArrayList<>(List.of(bundle.digest()));
     contents.addAll(inputs);
-    facts.api().map(ClusterApi::description).ifPresent(contents::add);
     contents.addAll(new TreeMap<>(spec.settings().apiServerFiles()).values());
     return contents;
+  }
+
+  /**
+   * Identifies the stored configuration; empty if it is already {@code file} at this plan's
+   * version. A step can revert another apply without a change in its description.
+   */
+  public String replacedDigest(ClusterSpec file) {
+    String stored = facts.api().map(ClusterApi::description).orElse("");
+    return ClusterDescription.hasFile(stored, file.with(spec.kubernetes()))
+        ? ""
+        : HostFile.sha256(stored);
   }
 
   public Plan<Action> plan() {

@@ -33,7 +33,6 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.policies.PolicyHealth;
-import dev.mainstay.cluster.preparation.PlanPreparation;
 import dev.mainstay.cluster.provision.CheckAddressPool;
 import dev.mainstay.cluster.provision.CheckDirectRoutes;
 import dev.mainstay.cluster.provision.CheckMtu;
@@ -427,10 +426,7 @@ public final class PlanChanges {
             .rebooting(file.equals(wanted) ? reboots.nodes() : Set.of())
             .plan();
     warnings.addAll(new ReviewPlan(hosts, spec, facts, plan).warnings());
-    List<String> contents =
-        Stream.of(manifests.stream(), charts.contents().stream(), PlanPreparation.contents(plan))
-            .flatMap(digests -> digests)
-            .toList();
+    List<String> contents = Stream.concat(manifests.stream(), charts.contents().stream()).toList();
     return new Changes(spec, facts, bundle, contents, plan, warnings);
   }
 

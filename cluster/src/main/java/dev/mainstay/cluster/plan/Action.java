@@ -42,6 +42,11 @@ public sealed interface Action {
     return List.of();
   }
 
+  /** Identifies what {@link #diff} shows, without generated values. */
+  default List<String> signature() {
+    return diff();
+  }
+
   /**
    * The configuration files that it writes or deletes on the step's host. They may contain secrets.
    */

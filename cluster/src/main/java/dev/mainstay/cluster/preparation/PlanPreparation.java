@@ -2,18 +2,14 @@ package dev.mainstay.cluster.preparation;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
-import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Plans one step for each host that differs from its {@code host} settings. */
 public final class PlanPreparation {
@@ -70,16 +66,5 @@ public final class PlanPreparation {
         .anyMatch(removal ->
             removal.cause() == NodeRemoval.Cause.REBUILT
                 && removal.node().name().equals(node.name()));
-  }
-
-  /** The digests of the files and scripts in {@code plan}, which its text does not show. */
-  public static Stream<String> contents(Plan<Action> plan) {
-    return plan.steps().stream()
-        .flatMap(step ->
-            step.action() instanceof PreparationAction.Prepare prepare
-                ? Stream.concat(prepare.files().stream(), prepare.script().stream())
-                : Stream.empty())
-        .distinct()
-        .map(HostFile::sha256);
   }
 }

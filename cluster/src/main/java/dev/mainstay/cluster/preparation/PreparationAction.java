@@ -5,6 +5,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The actions that apply the {@code host} key. */
 public sealed interface PreparationAction extends Action.OfPreparation {
@@ -24,6 +25,11 @@ public sealed interface PreparationAction extends Action.OfPreparation {
     @Override
     public List<HostFile> writtenFiles() {
       return files;
+    }
+
+    @Override
+    public List<String> signature() {
+      return Stream.concat(files.stream(), script.stream()).map(HostFile::sha256).toList();
     }
 
     @Override

@@ -219,4 +219,9 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
       return JSON.createObjectNode();
     }
   }
+
+  /** Whether {@code stored}, the ConfigMap's content, was written for {@code file}. */
+  public static boolean hasFile(String stored, ClusterSpec file) {
+    return tree(stored).path("file").asString("").equals(ClusterFileText.of(file));
+  }
 }

@@ -149,11 +149,13 @@ final class ReviewPlanTest extends PlannerCase {
   }
 
   @Test
-  void theContentsOfAPlanIncludeTheStoredConfigurationThatItReplaces() {
+  void theStoredConfigurationCountsOnlyIfItIsNotTheTarget() {
     ClusterApi api = Fixture.api(SPEC, bundle);
     Changes changes =
         new Changes(
             SPEC, facts(Optional.of(api)), bundle, List.of(), new Plan<>(List.of()), List.of());
-    assertThat(changes.contents()).contains(api.description());
+    assertThat(changes.contents()).doesNotContain(api.description());
+    assertThat(changes.replacedDigest(SPEC)).isEmpty();
+    assertThat(changes.replacedDigest(Fixture.spec(5, 4))).isNotEmpty();
   }
 }

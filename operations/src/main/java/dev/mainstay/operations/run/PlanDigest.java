@@ -19,6 +19,7 @@ final class PlanDigest {
 
   static String of(Proposal proposal) {
     List<Object> parts = new ArrayList<>(inputs(proposal));
+    parts.add(proposal.replacedDigest());
     // the text of a problem may contain a measurement, which is different every time
     parts.add(
         Stream.concat(
@@ -35,6 +36,7 @@ final class PlanDigest {
               step.reason().name(),
               what,
               step.disrupts().word(),
+              step.action().signature(),
               new TreeSet<>(step.after())));
     }
     return sha256(parts);

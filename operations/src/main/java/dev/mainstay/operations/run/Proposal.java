@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  *     then
  * @param contentDigest identifies data that the steps use but do not describe, such as a backup;
  *     may be empty
+ * @param replacedDigest identifies the stored configuration that the plan replaces; empty if the
+ *     cluster already stores the desired one
  */
 public record Proposal(
     ClusterSpec spec,
@@ -32,7 +34,8 @@ public record Proposal(
     List<Message> notes,
     Optional<String> danger,
     Wording wording,
-    String contentDigest) {
+    String contentDigest,
+    String replacedDigest) {
   /**
    * How an operation describes its outcomes.
    *
@@ -53,6 +56,19 @@ public record Proposal(
     notes = List.copyOf(notes);
   }
 
+  /** A proposal that replaces no stored configuration. */
+  public Proposal(
+      ClusterSpec spec,
+      Plan<Action> plan,
+      List<Problem> warnings,
+      List<Failure> unreachable,
+      List<Message> notes,
+      Optional<String> danger,
+      Wording wording,
+      String contentDigest) {
+    this(spec, plan, warnings, unreachable, notes, danger, wording, contentDigest, "");
+  }
+
   /** A proposal whose steps use no other data. */
   public Proposal(
       ClusterSpec spec,
@@ -68,7 +84,15 @@ public record Proposal(
   /** This proposal, whose steps use {@code contents}. */
   public Proposal using(List<String> contents) {
     return new Proposal(
-        spec, plan, warnings, unreachable, notes, danger, wording, PlanDigest.sha256(contents));
+        spec,
+        plan,
+        warnings,
+        unreachable,
+        notes,
+        danger,
+        wording,
+        PlanDigest.sha256(contents),
+        replacedDigest);
   }
 
   /** A proposal that needs no explanation and destroys no data. */
@@ -94,14 +118,20 @@ public record Proposal(
   }
 
   /**
-   * The lines of the diff of {@code step}, and one line that identifies each file that it writes.
-   * No digest covers them, because they can contain generated values.
+   * The signature of {@code step}, and one line that identifies each file that it writes. No digest
+   * covers the files, because they can contain generated values.
    */
   public static List<String> details(Step<Action> step) {
     return Stream.concat(
-            step.action().diff().stream(),
+            step.action().signature().stream(),
             step.action().writtenFiles().stream()
                 .map(file -> file.path() + " " + file.mode() + " " + file.sha256()))
         .toList();
+  }
+
+  /** This proposal with another {@link #replacedDigest}. */
+  public Proposal replacing(String digest) {
+    return new Proposal(
+        spec, plan, warnings, unreachable, notes, danger, wording, contentDigest, digest);
   }
 }

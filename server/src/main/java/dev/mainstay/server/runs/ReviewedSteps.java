@@ -18,17 +18,18 @@ import java.util.stream.IntStream;
  * the cluster's secrets, so they reveal no secret, and match nothing after a secret has changed.
  *
  * @param planDigest the {@linkplain Proposal#digest digest} of the whole plan
+ * @param replacedDigest the {@linkplain Proposal#replacedDigest stored configuration} at the review
  * @param steps by the digest of each step
  */
-record ReviewedSteps(String planDigest, Map<String, Details> steps) {
+record ReviewedSteps(String planDigest, String replacedDigest, Map<String, Details> steps) {
   /** For a run that an earlier version has planned. */
-  static final ReviewedSteps NONE = new ReviewedSteps("", Map.of());
+  static final ReviewedSteps NONE = new ReviewedSteps("", "", Map.of());
 
   /**
    * The {@linkplain Proposal#details details} of one step.
    *
-   * @param generated the positions of the lines that differ in every plan, such as a chart's random
-   *     values or the ID of a new cluster
+   * @param generated the positions of the lines that differ in every plan, such as the ID of a new
+   *     cluster
    * @param digest of the other lines
    */
   record Details(List<Integer> generated, String digest) {
@@ -57,15 +58,18 @@ record ReviewedSteps(String planDigest, Map<String, Details> steps) {
                   .toList();
           steps.put(step, Details.of(lines, generated, secrets));
         });
-    return new ReviewedSteps(shown.digest(), steps);
+    return new ReviewedSteps(shown.digest(), shown.replacedDigest(), steps);
   }
 
   /** Whether every step of {@code next} that changes something is one of these. */
   boolean cover(Proposal next, String secrets) {
+    boolean isExpected =
+        next.replacedDigest().isEmpty() || next.replacedDigest().equals(replacedDigest);
     return changes(next, secrets).entrySet().stream()
         .allMatch(step -> {
           Details seen = steps.get(step.getKey());
-          return seen != null
+          return isExpected
+              && seen != null
               && seen.equals(Details.of(step.getValue(), seen.generated(), secrets));
         });
   }

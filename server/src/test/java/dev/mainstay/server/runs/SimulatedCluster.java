@@ -67,9 +67,16 @@ final class SimulatedCluster implements RunOperations {
     }
 
     @Override
+    public List<String> signature() {
+      return diff().stream().limit(1).toList();
+    }
+
+    @Override
     public List<HostFile> writtenFiles() {
       return change.key().equals(IN_FILE)
-          ? List.of(new HostFile("/etc/merged", "644", change.from()))
+          ? List.of(
+              new HostFile("/etc/merged", "644", change.from()),
+              new HostFile("/etc/id", "644", "id " + generated))
           : List.of();
     }
   }
@@ -86,7 +93,7 @@ final class SimulatedCluster implements RunOperations {
         .toList();
   }
 
-  private Proposal propose(ClusterSpec spec) {
+  Proposal propose(ClusterSpec spec) {
     plans++;
     List<Step<Action>> steps = new ArrayList<>();
     for (Change change : changes(spec)) {
