@@ -28,12 +28,9 @@ final class ScriptsTest {
           "diff/kubelet-config",
           "diff/read-files",
           "drill/follow",
-          "charts/dry-run",
           "charts/local-volumes",
-          "charts/objects",
+          "charts/read",
           "charts/releases",
-          "charts/survey",
-          "charts/trouble",
 
           // it must come through, whatever holds the lock
           "drill/heal",

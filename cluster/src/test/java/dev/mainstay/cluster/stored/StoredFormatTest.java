@@ -32,7 +32,8 @@ final class StoredFormatTest {
     String released = STORED.replace(",\"format\":3", "");
 
     assertThat(released).isNotEqualTo(STORED);
-    for (String stored : List.of(STORED, released, STORED.replace("\"format\":3", "\"format\":2"))) {
+    for (String stored :
+        List.of(STORED, released, STORED.replace("\"format\":3", "\"format\":2"))) {
       assertThat(StoredFormat.problem(stored)).isEmpty();
       assertThat(DESCRIPTION.isStoredIn(stored, "id")).isEqualTo(stored.equals(STORED));
       assertThat(ClusterApi.recordedIn(stored)).isPresent();

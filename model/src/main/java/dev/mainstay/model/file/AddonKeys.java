@@ -205,8 +205,7 @@ final class AddonKeys {
                   "Fields that Mainstay sets only when it creates an object. Repairs and upgrades"
                       + " keep their live values. Each key is `KIND` or `KIND/NAME`. Write each"
                       + " path as a plan shows it.")
-              .example(
-                  example(REMOTE + ", ignoreFields: {Deployment/web: [spec.replicas]}"))
+              .example(example(REMOTE + ", ignoreFields: {Deployment/web: [spec.replicas]}"))
               .onChange("The change takes effect immediately.")
               .storedAs(AddonSpec::ignoreFields),
           key(
