@@ -2,7 +2,6 @@ package dev.mainstay.cluster.charts;
 
 import static dev.mainstay.cluster.charts.HelmOnMaster.base64;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
-import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.cluster.objects.ApiKind;
 import dev.mainstay.cluster.objects.ApiKinds;
