@@ -51,9 +51,11 @@ sealed interface Chart {
       files.put("Chart.yaml", "apiVersion: v2\nname: manifests\nversion: 0.0.0\n");
       files.put(
           "templates/objects.yaml",
-          "{{- range $path, $_ := .Files.Glob \"objects/*\" }}\n"
-              + "{{ $.Files.Get $path }}\n"
-              + "{{- end }}\n");
+          """
+          {{- range $path, $_ := .Files.Glob "objects/*" }}
+          {{ $.Files.Get $path }}
+          {{- end }}
+          """);
       for (KubeObject object : objects) {
         // That chart lost this text, so its releases need an upgrade.
         files.put(
