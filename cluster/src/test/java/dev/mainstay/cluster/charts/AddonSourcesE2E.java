@@ -273,4 +273,24 @@ final class AddonSourcesE2E extends AddonsOnApiServer {
     run(plan());
     assertThat(get("secret ca", ".data")).isEqualTo(ca);
   }
+
+  /** The digests are those that Mainstay 4f7c929d stored for these files. */
+  @ParameterizedTest
+  @CsvSource({
+    "chart: generated, generated, 9cbe38231dc52364ef4fced327cc7803de64cb1877cb3c94476bf67c1b11e430",
+    "manifests: claim-deleted/v1.yaml, wrapped,"
+        + " cb18862af137019e7e0cc8419be0b9a128b0a2b16a6592cfb4ce54ef029f02aa"
+  })
+  void aReleaseOfAnEarlierVersionIsNotUpgraded(String keys, String chart, String digest)
+      throws Exception {
+    write("generated/a.swp", "x");
+    writeChart("wrapped", shell("sed '1,/^---/d' claim-deleted/v1.yaml"));
+    write("wrapped/crds/crd.yaml", shell("sed '/^---/q' claim-deleted/v1.yaml"));
+    shell("helm install --labels mainstay.dev/addon=true app " + chart);
+    shell("kubectl annotate secret -l owner=helm mainstay.dev/inputs=" + digest);
+    addons.put("app", keys);
+    assertThat(actions(plan())).isEmpty();
+    addons.clear();
+    assertThat(apply()).anyMatch(line -> line.startsWith("- "));
+  }
 }
