@@ -19,11 +19,38 @@ import tools.jackson.databind.node.ObjectNode;
  * run.
  */
 public final class Drift {
+  private static final Set<String> ZERO_VALUES = Set.of("false", "0", "\"\"");
+
   private Drift() {}
 
   /** False only if applying {@code manifest} would not change {@code live}. */
   public static boolean mayDiffer(KubeObject manifest, KubeObject live) {
-    return !contains(live.tree(), declared(manifest));
+    JsonNode declared = declared(manifest);
+    if (contains(live.tree(), declared)) {
+      return false;
+    }
+    ManagedFields.of(live)
+        .filter(entry -> ManagedFields.manager(entry).equals("helm"))
+        .forEach(entry -> removeOmitted(declared, live.tree(), entry.path("fieldsV1")));
+    return !contains(live.tree(), declared);
+  }
+
+  /**
+   * The API server omits many zero values. If Helm still manages such a field, nobody has deleted
+   * it.
+   */
+  private static void removeOmitted(JsonNode wanted, JsonNode live, JsonNode managed) {
+    managed.forEachEntry((key, below) -> {
+      JsonNode value = ManagedFields.child(wanted, key);
+      JsonNode actual = ManagedFields.child(live, key);
+      if (value.isContainer()) {
+        removeOmitted(value, actual, below);
+      } else if (wanted instanceof ObjectNode object
+          && actual.isMissingNode()
+          && ZERO_VALUES.contains(value.toString())) {
+        object.putNull(key.substring(2));
+      }
+    });
   }
 
   /**

@@ -61,4 +61,17 @@ final class DriftTest {
         .extracting(FieldChange::path)
         .containsExactly("spec.replicas", "spec.ports[0].port");
   }
+
+  @Test
+  void aMissingZeroValueNeedsADryRunOnlyIfHelmNoLongerManagesIt() {
+    KubeObject manifest = object("Pod", "spec: {hostNetwork: false}");
+    String live =
+        "{apiVersion: v1, kind: Pod, metadata: {name: web, managedFields: [{manager: helm,"
+            + " fieldsV1: {'f:spec': {'f:hostNetwork': {}}}}]}, spec: {a: b}}";
+    assertThat(Drift.mayDiffer(manifest, Manifests.parse(live, "").getFirst())).isFalse();
+    assertThat(
+            Drift.mayDiffer(
+                manifest, Manifests.parse(live.replace("hostNetwork", "a"), "").getFirst()))
+        .isTrue();
+  }
 }
