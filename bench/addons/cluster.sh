@@ -1,4 +1,4 @@
-# Sourced by the benchmarks of add-ons: creates three masters and two workers, and measures commands on them.
+# Sourced by the benchmarks of add-ons: creates a playground with the options in $size, and measures commands on it.
 mainstay=$(cd "$(dirname "$0")/../.." && pwd)/mainstay
 name=addons-bench
 file=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name/cluster.yaml
@@ -15,4 +15,4 @@ measure() {
 row() { sort -n "$out/$1" | awk -v title="$2" '{all[NR] = $1} END {printf "| %s | %.1f s | %.1f s |\n", title, all[int((NR + 1) / 2)], all[NR]}'; }
 
 run playground down --name $name
-run playground up --name $name
+run playground up --name $name "${size[@]}"

@@ -2,8 +2,10 @@
 # Compares an empty plan with 504 objects in eight add-ons to one without add-ons.
 # Usage: bench/addons/plan.sh [ROUNDS]; prints the table that bench/addons/RESULTS.md keeps.
 set -euo pipefail
-rounds=${1:-7}
+rounds=${1:-7} size=(--masters 1 --workers 0)
 . "$(dirname "$0")/cluster.sh"
+# A new cluster is busy at first, which would slow down the baseline.
+for _ in 1 2 3 4 5; do measure warm-up plan; done
 for _ in $(seq "$rounds"); do measure without plan; done
 cp -r "$(dirname "$0")/chart" "$out"
 echo addons: >> "$file"
