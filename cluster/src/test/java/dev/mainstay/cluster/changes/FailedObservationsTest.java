@@ -72,7 +72,7 @@ final class FailedObservationsTest {
           });
 
   /** Each has a step that its plan contains if all queries succeed. */
-  private enum Scenario {
+  enum Scenario {
     UNCHANGED(""),
     REMOVAL("nodes/reset/w2"),
     REPLACEMENT("nodes/delete/w2"),
