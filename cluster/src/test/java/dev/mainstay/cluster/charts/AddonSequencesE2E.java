@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -33,7 +34,7 @@ final class AddonSequencesE2E extends AddonsOnApiServer {
   private final Map<String, String> manifests = new TreeMap<>();
 
   private final List<String> history = new ArrayList<>();
-  private Random random;
+  private final Random random = new Random(0);
   private boolean hasSharedCrd;
 
   @ParameterizedTest
@@ -50,7 +51,7 @@ final class AddonSequencesE2E extends AddonsOnApiServer {
   }
 
   private void runSteps(long seed, int steps) throws Exception {
-    random = new Random(seed * 0x9e3779b97f4a7c15L);
+    random.setSeed(seed * 0x9e3779b97f4a7c15L);
     write("foreign.yaml", crd("Foreign", FIELDS));
     createCrd("foreign.yaml");
     toggleSharedCrd();
@@ -83,7 +84,9 @@ final class AddonSequencesE2E extends AddonsOnApiServer {
     assertThat(after).containsAllEntriesOf(untouchable);
     for (KubeObject wanted : Manifests.parse(String.join("", manifests.values()), "default")) {
       assertThat(after).containsKey(wanted.id());
-      assertThat(FieldChange.between(wanted.tree(), after.get(wanted.id()).tree()))
+      assertThat(
+              FieldChange.between(
+                  wanted.tree(), Objects.requireNonNull(after.get(wanted.id())).tree()))
           .as("the differences of %s from its manifest", wanted)
           .noneMatch(change -> change.path().matches("(data|spec)\\.[abc]|.*env\\[[abc]].*"));
     }

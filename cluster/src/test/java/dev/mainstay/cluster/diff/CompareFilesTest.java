@@ -132,12 +132,14 @@ final class CompareFilesTest {
   @Test
   void masksSecretVariablesAndTheirAnnotation() {
     String manifest =
-        "  mainstay.dev/additions: 'a\n"
-            + "    hunter2'\n"
-            + "- name: AWS_SECRET_ACCESS_KEY\n"
-            + "  value: hunter2\n"
-            + "- name: GOGC\n"
-            + "  value: 50\n";
+        """
+          mainstay.dev/additions: 'a
+            hunter2'
+        - name: AWS_SECRET_ACCESS_KEY
+          value: hunter2
+        - name: GOGC
+          value: 50
+        """;
     assertThat(diff(file(manifest), file("")).lines())
         .contains("-  value: ***", "-  value: 50")
         .noneMatch(line -> line.contains("hunter2"));

@@ -64,10 +64,12 @@ final class CommonSettingsTest {
   @Test
   void aSecretVariableIsRefusedWithoutQuotingIt() {
     String text =
-        "name: demo\n"
-            + "kubernetes: 1.36.3\n"
-            + "masters: {m1: 192.0.2.11}\n"
-            + "staticPods: {etcd: {env: [{name: AWS_SECRET_ACCESS_KEY, value: hunter2}]}}";
+        """
+        name: demo
+        kubernetes: 1.36.3
+        masters: {m1: 192.0.2.11}
+        staticPods: {etcd: {env: [{name: AWS_SECRET_ACCESS_KEY, value: hunter2}]}}\
+        """;
     assertThat(
             ClusterFile.decode(text, Path.of("cluster.yaml"), Path.of("/")).problems().toString())
         .contains("looks like a secret")

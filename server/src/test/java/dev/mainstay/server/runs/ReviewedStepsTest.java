@@ -12,10 +12,12 @@ final class ReviewedStepsTest {
   private final SimulatedCluster cluster = new SimulatedCluster();
   private final ClusterSpec spec =
       ClusterFile.decode(
-              "name: demo\n"
-                  + "kubernetes: 1.36.3\n"
-                  + "masters: {m1: 192.0.2.11}\n"
-                  + "kubelet: {maxPods: 50, podsPerCore: 5}",
+              """
+              name: demo
+              kubernetes: 1.36.3
+              masters: {m1: 192.0.2.11}
+              kubelet: {maxPods: 50, podsPerCore: 5}\
+              """,
               Path.of("cluster.yaml"),
               Path.of("/"))
           .spec()
