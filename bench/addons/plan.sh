@@ -2,16 +2,22 @@
 # Compares an empty plan with 504 objects in eight add-ons to one without add-ons.
 # Usage: bench/addons/plan.sh [ROUNDS]; prints the table that bench/addons/RESULTS.md keeps.
 set -euo pipefail
-rounds=${1:-7} size=(--masters 1 --workers 0)
+rounds=${1:-2} size=(--masters 1 --workers 0)
 . "$(dirname "$0")/cluster.sh"
-# A new cluster is busy at first, which would slow down the baseline.
-for _ in 1 2 3 4 5; do measure warm-up plan; done
-for _ in $(seq "$rounds"); do measure without plan; done
 cp -r "$(dirname "$0")/chart" "$out"
-echo addons: >> "$file"
-for addon in app{1..8}; do echo "  $addon: {chart: $out/chart, namespace: $addon}"; done >> "$file"
-run apply --yes --playground "$name"
-for _ in $(seq "$rounds"); do measure with plan; done
+cp "$file" "$out/without.yaml"
+# The cluster is busy right after a change.
+plans() { for series in warm-up warm-up "$1" "$1" "$1"; do measure "$series" plan; done; }
+
+for _ in $(seq "$rounds"); do
+  echo addons: >> "$file"
+  for addon in app{1..8}; do echo "  $addon: {chart: $out/chart, namespace: $addon}"; done >> "$file"
+  run apply --yes --playground "$name"
+  plans with
+  cp "$out/without.yaml" "$file"
+  run apply --yes --playground "$name" --remove=app{1..8}
+  plans without
+done
 echo '| Measurement | Median | Worst |'
 echo '|---|---|---|'
 row with 'an empty `plan` with 504 objects in eight add-ons'
