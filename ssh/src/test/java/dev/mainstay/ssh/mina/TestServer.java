@@ -1,5 +1,6 @@
 package dev.mainstay.ssh.mina;
 
+import java.security.KeyPairGenerator;
 import dev.mainstay.ssh.Shell;
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,7 +106,13 @@ final class TestServer implements AutoCloseable {
   }
 
   static KeyPair key(String type) throws GeneralSecurityException {
-    return KeyUtils.generateKeyPair(type, type.startsWith("ssh-rsa") ? 3072 : 256);
+    if (!type.equals("ssh-rsa")) {
+      return KeyUtils.generateKeyPair(type, 256);
+    }
+    // The search for primes takes a random time. For a longer key, that can be minutes on a busy machine.
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA", "SunRsaSign");
+    generator.initialize(2048);
+    return generator.generateKeyPair();
   }
 
   int port() {
