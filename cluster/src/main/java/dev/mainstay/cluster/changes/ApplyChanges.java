@@ -207,7 +207,7 @@ public final class ApplyChanges {
               mainstay(
                   removed.stream()
                       .map(name -> "--remove " + name)
-                      .collect(Collectors.joining(" ", "apply ", "")))));
+                      .collect(Collectors.joining(" ", "apply ", " --yes")))));
     }
   }
 

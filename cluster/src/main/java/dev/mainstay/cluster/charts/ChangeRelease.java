@@ -11,6 +11,7 @@ import dev.mainstay.cluster.objects.HiddenValues;
 import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.Manifests;
 import dev.mainstay.cluster.objects.ObjectChange;
+import dev.mainstay.cluster.objects.ObjectId;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -40,14 +41,14 @@ final class ChangeRelease {
   private final HelmOnMaster helm;
   private final ChartQueries queries;
   private final ReleaseName name;
-  private final List<ObjectChange> planned;
+  private final ChartAction planned;
   private HiddenValues hidden = new HiddenValues(List.of());
 
   ChangeRelease(HelmOnMaster helm, ReleaseName name, ChartAction action) {
     this.helm = helm;
     this.queries = helm.queries();
     this.name = name;
-    this.planned = action.changes;
+    this.planned = action;
   }
 
   boolean install(ChartAction.Install install) throws InterruptedException {
@@ -200,7 +201,7 @@ final class ChangeRelease {
                 wanted.inputs(),
                 rendered.prerequisites().stream()
                     .map(KubeObject::id)
-                    .filter(id -> id.isCrd() || id.isNamespace())
+                    .filter(ObjectId::isPrerequisite)
                     .map(Revision::prerequisite)
                     .toList())));
     rendered.unchecked().ifPresent(archive -> files.put("unchecked.tgz", archive));
@@ -223,7 +224,7 @@ final class ChangeRelease {
             cluster.find(cluster.served().byId(release.objects()).values()));
     plan.obstacles()
         .forEach((id, why) -> {
-          if (planned.stream().anyMatch(change -> change.id().equals(id))) {
+          if (planned.changes.stream().anyMatch(change -> change.id().equals(id))) {
             throw failed(id.shown("") + ": " + why);
           }
         });
@@ -294,7 +295,8 @@ final class ChangeRelease {
   }
 
   private void requirePlanned(List<ObjectChange> actual) {
-    List<ObjectChange> unplanned = ObjectChange.unplanned(actual, planned);
+    List<ObjectChange> unplanned =
+        ObjectChange.unplanned(actual, planned.changes, planned.generatesNames());
     if (!unplanned.isEmpty()) {
       throw ChartSteps.outdated(
           name,
@@ -310,7 +312,7 @@ final class ChangeRelease {
   /** Applies CRDs and namespaces first, because the other objects may need them. */
   private void apply(ApiKinds served, List<Preview> objects) throws InterruptedException {
     ApiKinds kinds = served.with(objects.stream().map(Preview::applied).toList());
-    Predicate<Preview> isFirst = object -> object.id().isCrd() || object.id().isNamespace();
+    Predicate<Preview> isFirst = object -> object.id().isPrerequisite();
     write(objects.stream().filter(isFirst).map(object -> object.request(kinds)).toList());
     List<ApiKind> defined =
         objects.stream()

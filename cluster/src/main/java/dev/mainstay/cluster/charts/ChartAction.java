@@ -25,7 +25,12 @@ public abstract sealed class ChartAction implements Action.OfCharts {
 
   @Override
   public final List<String> signature() {
-    return changes.stream().map(ObjectChange::signature).sorted().toList();
+    return changes.stream().map(change -> change.signature(generatesNames())).sorted().toList();
+  }
+
+  /** Only the templates of a user's chart can give a new object a random name. */
+  final boolean generatesNames() {
+    return this instanceof Install install && install.wanted.chart() instanceof Chart.OnDisk;
   }
 
   /** Installs or upgrades a release. */

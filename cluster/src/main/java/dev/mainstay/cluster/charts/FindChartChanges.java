@@ -145,6 +145,7 @@ public final class FindChartChanges {
       throws InterruptedException {
     PlanRepair plan = PlanRepair.of(cluster, wanted, release, live);
     warnings.addAll(plan.warnings(wanted.addon()));
+    warnings.addAll(wanted.unmatchedIgnores(release.objects()));
     return plan.objects().isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -16,6 +16,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,6 +70,11 @@ final class LoadAddons {
                 Chart.OnDisk.read(supply.contents(Pack.CILIUM, architecture).chart().orElseThrow()),
                 List.of(Cilium.values(spec)),
                 "");
+        case AddonSource.LocalChart(Path path) when Files.isDirectory(path) && !isChart(path) ->
+            throw invalid(
+                addon,
+                path + " has no Chart.yaml",
+                "If the directory contains plain manifests, use `manifests` instead of `chart`.");
         case AddonSource.LocalChart(Path path) ->
             release(addon, Chart.OnDisk.read(path), List.of(), "");
         case AddonSource.RemoteChart chart ->
@@ -133,8 +139,7 @@ final class LoadAddons {
             "Add manifests, or delete the add-on from the cluster file.");
       }
     }
-    Predicate<KubeObject> isPrerequisite =
-        object -> object.id().isCrd() || object.id().isNamespace();
+    Predicate<KubeObject> isPrerequisite = object -> object.id().isPrerequisite();
     return release(
         addon,
         new Chart.Plain(objects.values().stream().filter(isPrerequisite.negate()).toList()),
@@ -148,6 +153,9 @@ final class LoadAddons {
     if (kustomization.isPresent()) {
       return Map.of(
           root, Kustomize.of(bundle, supply.trustsCharts()).build(addon, kustomization.get()));
+    }
+    if (isChart(root)) {
+      throw invalid(addon, root + " is a Helm chart", "Use `chart` instead of `manifests`.");
     }
     Map<Path, String> texts = new LinkedHashMap<>();
     for (Path file : SourceFiles.in(root)) {
@@ -163,6 +171,10 @@ final class LoadAddons {
       }
     }
     return texts;
+  }
+
+  private static boolean isChart(Path directory) {
+    return Files.exists(directory.resolve("Chart.yaml"));
   }
 
   private static List<KubeObject> parse(AddonSpec addon, Path file, String text) {

@@ -61,6 +61,7 @@ record PlanInstall(
 
     List<Problem> warnings = new ArrayList<>(prerequisites.warnings());
     warnings.addAll(deletions.warnings());
+    warnings.addAll(wanted.unmatchedIgnores(rendered.all()));
     verify(cluster, wanted, rendered, prerequisites, objects).ifPresent(warnings::add);
     cluster.planApply(
         objects.stream()
@@ -168,9 +169,11 @@ record PlanInstall(
                       .map(release -> "belongs to the Helm release " + release)
                       .orElse("was not created by Helm")),
           "The release was not changed. Change the add-on so that it does not contain the object"
-              + (KeptObjects.includes(found)
-                  ? ". Deleting the object may delete data."
-                  : ", or delete the object."));
+              + (owner.isPresent()
+                  ? ", or first remove the object from the other release."
+                  : KeptObjects.includes(found)
+                      ? ". Deleting the object may delete data."
+                      : ", or delete the object."));
     }
   }
 

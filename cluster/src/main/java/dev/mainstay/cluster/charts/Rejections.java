@@ -24,6 +24,8 @@ final class Rejections {
       Pattern.compile(
           "typed patch object|strict decoding error|cannot be handled as|illegal base64|failed to"
               + " convert new object");
+  private static final Pattern TOLERATED_BY_CLIENTS =
+      Pattern.compile("not declared in schema|unknown field|duplicate");
   private static final Pattern IMMUTABLE =
       Pattern.compile(
           "immutable|cannot change|may not change|updates to .* are forbidden|less than"
@@ -67,8 +69,9 @@ final class Rejections {
             add(
                 preview.id(),
                 why,
-                "Correct the field. If it is unknown or listed twice, you can also set"
-                    + " `serverSideApply: false` for the add-on.",
+                TOLERATED_BY_CLIENTS.matcher(message).find()
+                    ? "Correct the field, or set `serverSideApply: false` for the add-on."
+                    : "Correct the field.",
                 isCertain);
           } else if (preview.live().isPresent() && IMMUTABLE.matcher(message).find()) {
             add(

@@ -1,11 +1,14 @@
 package dev.mainstay.cluster.charts;
 
 import dev.mainstay.cluster.objects.DiffText;
+import dev.mainstay.cluster.objects.FieldChange;
 import dev.mainstay.cluster.objects.HiddenValues;
+import dev.mainstay.cluster.objects.KubeObject;
 import dev.mainstay.cluster.objects.Manifests;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ChartValues;
+import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +73,35 @@ record WantedRelease(
   /** Whether it consists of plain manifests, which may describe objects that already exist. */
   boolean isManifests() {
     return chart instanceof Chart.Plain;
+  }
+
+  /** A warning for each entry of {@code ignoreFields} that names no field of {@code objects}. */
+  List<Problem> unmatchedIgnores(List<KubeObject> objects) {
+    List<Problem> warnings = new ArrayList<>();
+    addon
+        .ignoreFields()
+        .forEach((key, paths) ->
+            paths.stream()
+                // A release does not store its prerequisites.
+                .filter(_ -> !key.matches("(Namespace|CustomResourceDefinition)(/.*)?"))
+                .filter(path ->
+                    objects.stream()
+                        .filter(object ->
+                            List.of(
+                                    object.id().kind(),
+                                    object.id().kind() + "/" + object.id().name())
+                                .contains(key))
+                        .noneMatch(object -> FieldChange.exists(path, object.tree())))
+                .forEach(path ->
+                    warnings.add(
+                        Problem.warning(
+                            ChartError.ADDON_INVALID,
+                            addon.key() + ".ignoreFields",
+                            "the add-on has no %s with the field %s, so this entry has no effect"
+                                .formatted(key, path),
+                            "Write the object and the field as a plan shows them, or delete the"
+                                + " entry."))));
+    return warnings;
   }
 
   /** The secrets as a values document. */

@@ -65,6 +65,18 @@ public record FieldChange(String path, JsonNode before, JsonNode after) {
             .collect(Collectors.joining(", ")));
   }
 
+  /** Whether {@code object} has a field at {@code path}. */
+  public static boolean exists(String path, JsonNode object) {
+    return exists(path, "", object);
+  }
+
+  private static boolean exists(String path, String prefix, JsonNode node) {
+    return path.equals(prefix)
+        || (path.startsWith(prefix)
+            && children(prefix, node, hasNamedItems(node)).entrySet().stream()
+                .anyMatch(child -> exists(path, child.getKey(), child.getValue())));
+  }
+
   static boolean isUnset(JsonNode node) {
     return node.isMissingNode() || node.isNull();
   }

@@ -33,14 +33,14 @@ public record ObjectChange(
   }
 
   /**
-   * Identifies this change in a plan's digest. Charts may generate values and new names at random.
+   * Identifies this change in a plan's digest, without its values, which a chart may generate.
+   *
+   * @param generatesNames whether a template may also give a new object a random name
    */
-  public String signature() {
-    return effect == Effect.CREATE ? shape() : effect + " " + id + " " + paths();
-  }
-
-  private String shape() {
-    return effect + " " + id.kind() + " " + id.namespace() + " " + id.name().length();
+  public String signature(boolean generatesNames) {
+    return generatesNames && effect == Effect.CREATE && !id.isPrerequisite()
+        ? effect + " " + id.kind() + " " + id.namespace() + " " + id.name().length()
+        : effect + " " + id + " " + paths();
   }
 
   public List<String> paths() {
@@ -49,21 +49,21 @@ public record ObjectChange(
 
   /**
    * Those of {@code actual} that go beyond {@code planned}. A new object may take the place of a
-   * planned one of the same kind and namespace, because its name may be random.
+   * planned one that has the same {@link #signature}.
    */
   public static List<ObjectChange> unplanned(
-      List<ObjectChange> actual, List<ObjectChange> planned) {
+      List<ObjectChange> actual, List<ObjectChange> planned, boolean generatesNames) {
     Set<ObjectId> ids = actual.stream().map(ObjectChange::id).collect(Collectors.toSet());
     List<String> unused =
         planned.stream()
             .filter(change -> change.effect == Effect.CREATE && !ids.contains(change.id))
-            .map(ObjectChange::shape)
+            .map(change -> change.signature(generatesNames))
             .collect(Collectors.toCollection(ArrayList::new));
     return actual.stream()
         .filter(change ->
             change.effect != Effect.KEEP
                 && planned.stream().noneMatch(change::isCoveredBy)
-                && !unused.remove(change.shape()))
+                && !unused.remove(change.signature(generatesNames)))
         .toList();
   }
 

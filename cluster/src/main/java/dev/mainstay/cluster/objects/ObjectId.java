@@ -17,6 +17,11 @@ public record ObjectId(String group, String kind, String namespace, String name)
     return is("apiextensions.k8s.io", "CustomResourceDefinition");
   }
 
+  /** Whether it has to exist before the objects that use it. */
+  public boolean isPrerequisite() {
+    return isCrd() || isNamespace();
+  }
+
   public boolean is(String otherGroup, String otherKind) {
     return group.equals(otherGroup) && kind.equals(otherKind);
   }

@@ -116,6 +116,21 @@ final class AddonOwnersE2E extends AddonsOnApiServer {
                 "manifests: hpa, ignoreFields: {Deployment/scaled:"
                     + " ['spec.template.spec.containers[app].image']}"))
         .containsExactly("~ Deployment scaled (was changed)", "spec.replicas: 2 -> 1");
+    assertThat(plan().warnings()).isEmpty();
+
+    apply(
+        "manifests: hpa, ignoreFields: {Deployment/other: [spec.replicas], Deployment:"
+            + " [spec.replica]}");
+    assertThat(plan().warnings())
+        .hasSize(2)
+        .allMatch(warning -> warning.what().endsWith("has no effect"));
+  }
+
+  @Test
+  void aDirectoryUnderTheWrongKeyNamesTheRightOne() {
+    assertThatThrownBy(() -> apply("chart: hpa")).hasMessageContaining("has no Chart.yaml");
+    assertThatThrownBy(() -> apply("manifests: new-kind-blinds/chart"))
+        .hasMessageContaining("is a Helm chart");
   }
 
   @ParameterizedTest
