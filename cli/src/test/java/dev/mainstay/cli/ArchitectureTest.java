@@ -1,28 +1,32 @@
 package dev.mainstay.cli;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.adoption.release.ReleaseCluster;
 import dev.mainstay.cluster.certificates.RenewCertificates;
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.changes.Planner;
 import dev.mainstay.cluster.drill.RunDrill;
+import dev.mainstay.cluster.encryption.RotateKey;
 import dev.mainstay.cluster.etcd.DefragmentEtcd;
 import dev.mainstay.cluster.etcd.RecoverEtcd;
 import dev.mainstay.cluster.etcd.RestoreEtcd;
 import dev.mainstay.cluster.etcd.UndoEtcd;
-import dev.mainstay.cluster.nodes.ResetCluster;
-import dev.mainstay.cluster.release.ReleaseCluster;
+import dev.mainstay.cluster.nodes.remove.ResetCluster;
+import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.rotation.RotateCas;
-import dev.mainstay.cluster.secrets.RotateKey;
+import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.Phase;
@@ -34,9 +38,16 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.ssh.Hosts;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -120,147 +131,6 @@ final class ArchitectureTest {
         .check(CLASSES);
   }
 
-  /**
-   * What each package of {@code cluster} may know of the others, from the ground up: a new arrow is
-   * a decision.
-   */
-  private static final Map<String, List<String>> FEATURES =
-      Map.ofEntries(
-          Map.entry("remote", List.of()),
-          Map.entry("hosts", List.of("remote")),
-          Map.entry("kubeadm", List.of("remote")),
-          Map.entry("lock", List.of("remote")),
-          Map.entry("observe", List.of("hosts", "remote")),
-          Map.entry("proxy", List.of("hosts", "remote")),
-          Map.entry("upkeep", List.of("hosts", "remote")),
-          Map.entry("plan", List.of("observe", "hosts", "remote")),
-          Map.entry("containerd", List.of("plan", "observe", "hosts", "remote")),
-          Map.entry("preparation", List.of("nodes", "plan", "observe", "hosts", "remote")),
-          Map.entry("objects", List.of("remote")),
-          Map.entry("builtin", List.of("observe")),
-          Map.entry("charts", List.of("builtin", "objects", "plan", "observe", "hosts", "remote")),
-          Map.entry("bucket", List.of("remote")),
-          Map.entry("etcd", List.of("bucket", "plan", "observe", "hosts", "remote")),
-          Map.entry("stored", List.of("observe", "hosts", "remote")),
-          Map.entry("addons", List.of("stored", "plan", "observe", "hosts", "kubeadm", "remote")),
-          Map.entry(
-              "certificates", List.of("etcd", "plan", "observe", "hosts", "kubeadm", "remote")),
-          Map.entry(
-              "provision",
-              List.of(
-                  "virtualip",
-                  "containerd",
-                  "upkeep",
-                  "bucket",
-                  "etcd",
-                  "plan",
-                  "observe",
-                  "proxy",
-                  "hosts",
-                  "kubeadm",
-                  "remote")),
-          Map.entry(
-              "nodes",
-              List.of("stored", "etcd", "plan", "observe", "proxy", "hosts", "kubeadm", "remote")),
-          Map.entry(
-              "upgrade", List.of("nodes", "plan", "lock", "observe", "hosts", "kubeadm", "remote")),
-          Map.entry("rotation", List.of("certificates", "plan", "observe", "kubeadm", "remote")),
-          Map.entry("secrets", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
-          Map.entry("policies", List.of("plan", "observe", "hosts", "remote")),
-          Map.entry("virtualip", List.of("plan", "observe", "hosts", "remote")),
-          Map.entry(
-              "diff",
-              List.of(
-                  "proxy", "upgrade", "nodes", "plan", "observe", "hosts", "kubeadm", "remote")),
-          Map.entry(
-              "adopt",
-              List.of(
-                  "provision",
-                  "nodes",
-                  "certificates",
-                  "stored",
-                  "plan",
-                  "observe",
-                  "proxy",
-                  "hosts",
-                  "kubeadm",
-                  "remote")),
-          Map.entry("release", List.of("nodes", "stored", "plan", "observe", "hosts", "remote")),
-          Map.entry("access", List.of("certificates", "remote")),
-          Map.entry(
-              "changes",
-              List.of(
-                  "adopt",
-                  "virtualip",
-                  "diff",
-                  "containerd",
-                  "preparation",
-                  "policies",
-                  "charts",
-                  "secrets",
-                  "upgrade",
-                  "nodes",
-                  "provision",
-                  "certificates",
-                  "addons",
-                  "stored",
-                  "etcd",
-                  "plan",
-                  "lock",
-                  "observe",
-                  "hosts",
-                  "remote")),
-          Map.entry(
-              "status",
-              List.of(
-                  "virtualip",
-                  "containerd",
-                  "preparation",
-                  "policies",
-                  "charts",
-                  "upkeep",
-                  "secrets",
-                  "access",
-                  "stored",
-                  "upgrade",
-                  "nodes",
-                  "provision",
-                  "certificates",
-                  "etcd",
-                  "observe",
-                  "proxy",
-                  "hosts",
-                  "remote")),
-          Map.entry(
-              "drill", List.of("status", "access", "etcd", "plan", "observe", "hosts", "remote")));
-
-  @Test
-  void arrowsBetweenFeaturesRunOnlyDownward() {
-    FEATURES.forEach((from, known) -> {
-      String[] unknown =
-          FEATURES.keySet().stream()
-              .filter(to -> !to.equals(from) && !known.contains(to))
-              .map(to -> "dev.mainstay.cluster." + to)
-              .toArray(String[]::new);
-      noClasses()
-          .that()
-          .resideInAPackage("dev.mainstay.cluster." + from)
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(unknown)
-          .check(CLASSES);
-    });
-    classes()
-        .that()
-        .resideInAPackage("dev.mainstay.cluster..")
-        .should()
-        .resideInAnyPackage(
-            FEATURES.keySet().stream()
-                .map(name -> "dev.mainstay.cluster." + name)
-                .toArray(String[]::new))
-        .check(CLASSES);
-  }
-
   @Test
   void whatABundleIsKnowsNotHowItIsMade() {
     noClasses()
@@ -285,7 +155,7 @@ final class ArchitectureTest {
             "dev.mainstay.cluster.hosts",
             "dev.mainstay.cluster.kubeadm",
             "dev.mainstay.cluster.observe",
-            "dev.mainstay.cluster.proxy")
+            "dev.mainstay.cluster.network.proxy")
         .check(CLASSES);
   }
 
@@ -371,22 +241,96 @@ final class ArchitectureTest {
   }
 
   @Test
-  void plansArePure() {
+  void theSharedPackagesKnowNoFeature() {
+    String[] shared =
+        Stream.of(
+                "remote",
+                "hosts",
+                "observe",
+                "kubeadm",
+                "lock",
+                "plan",
+                "health",
+                "steps",
+                "pipeline",
+                "nodes.cloud.state")
+            .map("dev.mainstay.cluster."::concat)
+            .toArray(String[]::new);
     noClasses()
         .that()
-        .haveNameMatching(
-            "dev\\.mainstay\\.cluster\\.\\w+\\.(Planner|ChangeGuard|UpgradePath|Preflight|ClusterHealth|Assess(Status|Node)|ApiOutage|NodeDriftProblems"
-                + "|Plan(Adoption|Install|Charts|Hosts|Upgrade|Joins|Removals|Amendments|Addons|Dns|Policies|VirtualIp|Renewal|Rotation|Restore|Recovery|Encryption))")
+        .resideInAnyPackage(shared)
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("dev.mainstay.ssh..", "java.net..", "java.time.chrono..")
-        .orShould()
-        .dependOnClassesThat()
-        .haveFullyQualifiedName("java.nio.file.Files")
-        .orShould()
-        .dependOnClassesThat()
-        .haveSimpleName("RemoteScripts")
+        .dependOnClassesThat(
+            JavaClass.Predicates.resideInAPackage("dev.mainstay.cluster..")
+                .and(JavaClass.Predicates.resideOutsideOfPackages(shared)))
         .check(CLASSES);
+  }
+
+  @Test
+  void everyFeatureIsInTheList() {
+    assertThat(Features.ALL.stream().map(feature -> feature.getClass().getName()))
+        .containsExactlyInAnyOrderElementsOf(
+            CLASSES.get(Feature.class).getAllSubclasses().stream()
+                .map(JavaClass::getName)
+                .toList());
+  }
+
+  @Test
+  void planningAndAssessingUseNeitherSshNorTheEnvironment() {
+    Stream<JavaAccess<?>> pure =
+        CLASSES.stream()
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(ArchitectureTest::isInPureCode);
+    assertThat(effects(pure)).isEmpty();
+  }
+
+  @Test
+  void indirectEffectsAreFound() {
+    assertThat(effects(CLASSES.get(ShowStatus.class).getAccessesFromSelf().stream()))
+        .anyMatch(effect -> effect.contains("RemoteScripts"));
+  }
+
+  private static boolean isInPureCode(JavaAccess<?> access) {
+    JavaClass type = access.getOriginOwner();
+    String method = access.getOrigin().getName();
+    return type.isAssignableTo(Feature.class)
+        ? method.matches("paths|validate|warnings|tasks|assess")
+            || (method.equals("files") && access.isDeclaredInLambda())
+        : type.getSimpleName()
+            .matches(
+                "Planner|ChangeGuard|UpgradePath|Preflight|AssessStatus|Plan(Adoption|Charts|Drill|Encryption|Recovery|Renewal|Restore|Rotation)");
+  }
+
+  /**
+   * Follows {@code calls} through the module cluster, and describes those that leave the process.
+   */
+  private static Set<String> effects(Stream<JavaAccess<?>> calls) {
+    Pattern effect =
+        Pattern.compile(
+            String.join(
+                "|",
+                "^dev.mainstay.ssh.Hosts?[.]",
+                "^java.lang.(System|Process)",
+                "^java.nio.file.Files",
+                "^java.net.(http|Socket)",
+                "^java.time.(Clock|\\w+.now)",
+                "AddonSupply[.]",
+                "SecretSource.reveal",
+                "YamlText.read"));
+    Set<String> found = new TreeSet<>();
+    Set<JavaCodeUnit> visited = new HashSet<>();
+    Deque<JavaAccess<?>> open = calls.collect(Collectors.toCollection(ArrayDeque::new));
+    while (!open.isEmpty()) {
+      JavaAccess<?> call = open.pop();
+      if (effect.matcher(call.getTarget().getFullName()).find()) {
+        found.add(call.getDescription());
+      } else if (call.getTargetOwner().getName().startsWith("dev.mainstay.cluster.")
+          && call.getTarget().resolveMember().orElse(null) instanceof JavaCodeUnit target
+          && visited.add(target)) {
+        open.addAll(target.getAccessesFromSelf());
+      }
+    }
+    return found;
   }
 
   @Test

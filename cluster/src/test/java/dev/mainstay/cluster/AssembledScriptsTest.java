@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.fixture.FakeHosts;
+import dev.mainstay.cluster.fixture.Golden;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.EtcdBackupSpec;
@@ -83,13 +84,15 @@ final class AssembledScriptsTest {
               "(changes|observe|status|stored)/.*",
               "access/admin-conf",
               "diff/read-files",
-              "addons/(dns-could-move|edits|initialized-nodes)",
-              "certificates/(certificates|cloud-names|master-serves|serving-requests|shared-files)",
+              "network/dns/could-move",
+              "certificates/(certificates|master-serves|shared-files)",
+              "certificates/serving/(kubelets|reported-names|requests)",
               "etcd/(authorities|backups|look|others|read-backup)",
-              "nodes/master-healthy",
-              "plan/(answers|budgets|lone-pods|members-healthy|ready)",
-              "secrets/(export-keys|own-configuration|state|usage)",
-              "upgrade/(rebooted|removed-apis)"));
+              "nodes/(master-healthy|settings/edits|cloud/initialized-nodes)",
+              "nodes/drain/(budgets|lone-pods)",
+              "steps/(answers|members-healthy|ready)",
+              "encryption/(export-keys|own-configuration|state|usage)",
+              "nodes/upgrade/(rebooted|removed-apis)"));
 
   @Test
   void everySharedFunctionThatAScriptUsesIsDefined() throws IOException {
@@ -129,6 +132,25 @@ final class AssembledScriptsTest {
             assertThat(changing.keySet())
                 .as(name)
                 .noneMatch(prelude -> Scripts.script(name).contains(changing.get(prelude))));
+  }
+
+  /**
+   * After a change to one of these, the next apply rewrites it on every cluster and may restart its
+   * service.
+   */
+  @Test
+  void installedScriptsChangeOnlyOnPurpose() throws IOException {
+    Golden.check(
+        "installed-scripts.sha256",
+        assembled().keySet().stream()
+            .filter(name -> name.contains("/host/"))
+            .map(name ->
+                name.replaceFirst(".*/", "")
+                    + " "
+                    + HostFile.sha256(Scripts.onHost(name.replace("/host/", "/")))
+                    + "\n")
+            .sorted()
+            .collect(Collectors.joining()));
   }
 
   @Test

@@ -28,45 +28,45 @@ final class ScriptsTest {
           "diff/kubelet-config",
           "diff/read-files",
           "drill/follow",
-          "charts/local-volumes",
-          "charts/read",
-          "charts/releases",
+          "addons/local-volumes",
+          "addons/releases/read",
+          "addons/releases/list",
 
           // it must come through, whatever holds the lock
           "drill/heal",
           "access/admin-conf",
-          "plan/answers",
-          "addons/apply-manifest", // what it changes is the cluster
+          "steps/answers",
+          "steps/apply-manifest", // what it changes is the cluster
           "certificates/certificates",
           "observe/cluster",
           "observe/deleted-nodes",
-          "nodes/credentials",
+          "nodes/join/credentials",
           "etcd/authorities",
           "rotation/backup", // the backup script takes the lock itself
-          "plan/lone-pods",
-          "plan/connect-peers", // closes connections and changes no file
-          "plan/delete-nodes", // what it changes is the cluster, as the next ones do
+          "nodes/drain/lone-pods",
+          "steps/connect-peers", // closes connections and changes no file
+          "steps/delete-nodes", // what it changes is the cluster, as the next ones do
           "stored/description",
-          "plan/drain",
-          "addons/dns-could-move",
-          "addons/dns-corefile",
-          "addons/dns-configure", // changes the cluster, not the host
-          "policies/pods",
-          "virtualip/look",
-          "virtualip/probe",
-          "policies/remove", // changes the cluster, not the host
-          "provision/routed",
-          "containerd/runtime-classes", // changes the cluster, not the host
-          "addons/mark-nodes", // what it changes is the cluster
-          "upgrade/removed-apis",
-          "upgrade/rebooted",
-          "addons/upload-config", // likewise
-          "addons/configure-kube-proxy", // likewise
-          "addons/dns-spread", // what it changes is the cluster
-          "addons/dns-with-forwarding", // likewise
-          "addons/dns-without-forwarding", // likewise
-          "provision/share", // has a folder of its own
-          "provision/stop-sharing", // likewise
+          "nodes/drain/drain",
+          "network/dns/could-move",
+          "network/dns/corefile",
+          "network/dns/configure", // changes the cluster, not the host
+          "network/policies/pods",
+          "network/virtualip/look",
+          "network/virtualip/probe",
+          "network/policies/remove", // changes the cluster, not the host
+          "hosts/preflight/routed",
+          "hosts/containerd/runtime-classes", // changes the cluster, not the host
+          "nodes/labels/change", // what it changes is the cluster
+          "nodes/upgrade/removed-apis",
+          "nodes/upgrade/rebooted",
+          "nodes/settings/upload-config", // likewise
+          "nodes/settings/configure-kube-proxy", // likewise
+          "network/dns/spread", // what it changes is the cluster
+          "network/dns/with-forwarding", // likewise
+          "network/dns/without-forwarding", // likewise
+          "hosts/delivery/share", // has a folder of its own
+          "hosts/delivery/stop-sharing", // likewise
           "etcd/compact", // what it changes is the cluster
           "etcd/disarm", // likewise
           "etcd/backups",
@@ -83,25 +83,25 @@ final class ScriptsTest {
           "lock/members",
           "nodes/master-healthy",
           "certificates/master-serves",
-          "plan/members-healthy",
+          "steps/members-healthy",
           "observe/observe", // waits for the step lock, and takes it shared
-          "plan/ready",
-          "plan/remove-member", // what it changes is the cluster, as the next ones do
-          "nodes/remove-members",
-          "provision/listen", // changes no file, as the next ones do
-          "provision/reach",
-          "provision/stop-listening",
-          "provision/sync-time", // writes into a file of its own, and takes it away
-          "adopt/await-api",
-          "adopt/inspect",
-          "adopt/read-files",
+          "steps/ready",
+          "steps/remove-member", // what it changes is the cluster, as the next ones do
+          "nodes/remove/remove-members",
+          "hosts/preflight/listen", // changes no file, as the next ones do
+          "hosts/preflight/reach",
+          "hosts/preflight/stop-listening",
+          "hosts/preflight/sync-time", // writes into a file of its own, and takes it away
+          "adoption/await-api",
+          "adoption/inspect",
+          "adoption/read-files",
           "access/sign-user",
-          "addons/edits",
-          "addons/initialized-nodes",
-          "certificates/cloud-names",
-          "certificates/approve-requests", // changes the cluster, not the host
+          "nodes/settings/edits",
+          "nodes/cloud/initialized-nodes",
+          "certificates/serving/reported-names",
+          "certificates/serving/approve", // changes the cluster, not the host
           "certificates/recovery-tokens",
-          "certificates/serving-requests",
+          "certificates/serving/requests",
           "certificates/shared-files",
           "rotation/files",
           "rotation/look",
@@ -109,16 +109,16 @@ final class ScriptsTest {
           "rotation/reissue-tokens",
           "rotation/sign-server",
           "changes/admission",
-          "plan/budgets",
-          "provision/path-mtu",
-          "secrets/export-keys",
-          "secrets/own-configuration",
-          "secrets/rewrite", // changes the cluster, not the host
-          "secrets/state",
-          "secrets/usage",
-          "status/kubelets",
+          "nodes/drain/budgets",
+          "hosts/preflight/path-mtu",
+          "encryption/export-keys",
+          "encryption/own-configuration",
+          "encryption/rewrite", // changes the cluster, not the host
+          "encryption/state",
+          "encryption/usage",
+          "certificates/serving/kubelets",
           "status/tunnel-mtu",
-          "plan/undrain");
+          "nodes/drain/undrain");
 
   private static String own(String name) throws IOException {
     return Files.readString(FOLDER.resolve(name + ".sh"));
@@ -176,12 +176,12 @@ final class ScriptsTest {
     }
     for (String name :
         List.of(
-            "provision/configure",
-            "nodes/init",
-            "nodes/join",
-            "nodes/serve",
-            "nodes/reset",
-            "addons/apply-manifest")) {
+            "hosts/files/configure",
+            "nodes/join/init",
+            "nodes/join/join",
+            "nodes/join/serve",
+            "nodes/remove/reset",
+            "steps/apply-manifest")) {
       assertThat(own(name)).describedAs(name).contains("take_input \"$1\"");
     }
   }

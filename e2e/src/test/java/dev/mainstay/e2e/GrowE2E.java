@@ -61,7 +61,7 @@ final class GrowE2E {
   private static String network(String image) throws IOException {
     try (var in =
         dev.mainstay.cluster.changes.PlanChanges.class.getResourceAsStream(
-            "/dev/mainstay/cluster/addons/flannel.yaml")) {
+            "/dev/mainstay/cluster/network/pods/flannel.yaml")) {
       assertThat(in).isNotNull();
       return new String(
               java.util.Objects.requireNonNull(in).readAllBytes(),

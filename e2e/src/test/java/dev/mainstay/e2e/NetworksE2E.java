@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
-import dev.mainstay.cluster.addons.NetworkManifests;
+import dev.mainstay.cluster.network.pods.NetworkManifests;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Architecture;

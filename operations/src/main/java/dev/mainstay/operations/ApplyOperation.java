@@ -5,7 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.diff.FileDiff;
-import dev.mainstay.cluster.provision.CheckBucket;
+import dev.mainstay.cluster.etcd.bucket.CheckBucket;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;

@@ -1,6 +1,6 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.cluster.provision.CheckHosts;
+import dev.mainstay.cluster.changes.CheckHosts;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;

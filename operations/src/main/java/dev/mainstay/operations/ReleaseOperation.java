@@ -2,9 +2,9 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.adoption.release.ReleaseCluster;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.release.ReleaseCluster;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.run.ManagedCluster;

@@ -2,7 +2,7 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.nodes.ResetCluster;
+import dev.mainstay.cluster.nodes.remove.ResetCluster;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;

@@ -2,7 +2,7 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.secrets.RotateKey;
+import dev.mainstay.cluster.encryption.RotateKey;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PreparedPlan;

@@ -1,6 +1,6 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.cluster.plan.CommonSteps;
+import dev.mainstay.cluster.steps.CommonSteps;
 import java.time.Clock;
 import java.util.UUID;
 

@@ -10,7 +10,7 @@ import dev.mainstay.cli.text.DrillPage;
 import dev.mainstay.cli.text.DrillText;
 import dev.mainstay.cluster.drill.Drill;
 import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.plan.CommonSteps;
+import dev.mainstay.cluster.steps.CommonSteps;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.operations.DrillOperation;
 import dev.mainstay.operations.DrillRequest;

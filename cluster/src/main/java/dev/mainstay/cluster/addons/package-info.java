@@ -1,6 +1,5 @@
 /**
- * Changes that go through the Kubernetes API: the pod network, DNS, node labels and uploading the
- * stored configuration. It does not know about files on hosts.
+ * The {@code addons} key: charts, manifests and built-in add-ons, each installed as a Helm release.
  */
 @NullMarked
 package dev.mainstay.cluster.addons;

@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.certificates;
 
-import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The actions that renew and repair certificates. */
-public sealed interface CertificateAction extends Action.OfCertificates {
+public sealed interface CertificateAction extends RunnableAction {
   /**
    * Renews certificates of a master and makes its components load them.
    *
@@ -78,19 +80,6 @@ public sealed interface CertificateAction extends Action.OfCertificates {
   }
 
   /**
-   * Approves the requests of the cluster's own kubelets for serving certificates.
-   *
-   * @param requests decides which requests are genuine
-   * @param awaited the nodes that must have a certificate for their address afterwards
-   */
-  record ApproveRequests(ServingRequests requests, List<NodeSpec> awaited)
-      implements CertificateAction {
-    public ApproveRequests {
-      awaited = List.copyOf(awaited);
-    }
-  }
-
-  /**
    * Gives workers the tokens with which they replace an expired kubelet certificate.
    *
    * @param machineIds the machine ID of each worker's host
@@ -116,5 +105,13 @@ public sealed interface CertificateAction extends Action.OfCertificates {
     public boolean renewsCertificates() {
       return true;
     }
+  }
+
+  @Override
+  default boolean run(StepContext context, Progress progress) throws InterruptedException {
+    return context
+        .shared(
+            CertificateSteps.class, () -> new CertificateSteps(context.spec(), context.remote()))
+        .run(this, progress);
   }
 }

@@ -59,7 +59,7 @@ public record HostCertificates(
   }
 
   /** The kubelet's serving certificate, if the cluster has signed one. */
-  Optional<Certificate> signedKubeletServer() {
+  public Optional<Certificate> signedKubeletServer() {
     return Optional.ofNullable(onDisk.get(KUBELET_SIGNED_SERVER));
   }
 

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.certificates;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -102,10 +102,10 @@ public final class RenewCertificates {
       throws InterruptedException {
     ClusterSpec spec = renewal.spec();
     RemoteScripts remote = new RemoteScripts(hosts, stop);
-    CertificateSteps certificates = new CertificateSteps(spec, remote, clock);
+    CertificateSteps certificates = new CertificateSteps(spec, remote);
     return new Apply<Action>(
             (step, progress) ->
-                step.action() instanceof Action.OfCertificates action
+                step.action() instanceof CertificateAction action
                     ? certificates.run(action, progress)
                     : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress),
             listeners,

@@ -1,12 +1,13 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.adopt.AdoptionGuard;
-import dev.mainstay.cluster.adopt.PlanAdoption;
-import dev.mainstay.cluster.containerd.RegistryCredentials;
+import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.adoption.AdoptionGuard;
+import dev.mainstay.cluster.adoption.PlanAdoption;
+import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
+import dev.mainstay.cluster.hosts.preflight.CheckPorts;
+import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.provision.CheckPorts;
-import dev.mainstay.cluster.provision.Preflight;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -30,14 +31,20 @@ final class AdoptionChanges {
     facts.requireAllReachable("adopt a cluster");
     List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
     problems.addAll(new CheckPorts(hosts).check(spec, facts));
-    PlanChanges.requireNoErrors(problems);
+    CheckHosts.requireNoErrors(problems);
     RegistryCredentials.requireAll(spec, System.getenv());
     // A bundle can take minutes to get, so a file with the wrong version is refused first.
     AdoptionGuard.Inspection inspection = new AdoptionGuard(hosts, clock).check(spec, facts);
     Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
     AdoptionGuard.refuseDowngrade(inspection, bundle);
     problems.addAll(inspection.warnings());
-    return Changes.ofAdoption(
-        spec, facts, bundle, new PlanAdoption(spec, facts, bundle, inspection).plan(), problems);
+    return new Changes(
+            spec,
+            facts,
+            bundle,
+            List.of(),
+            new PlanAdoption(spec, facts, bundle, Features.files(spec), inspection).plan(),
+            problems)
+        .limitedTo("the first part of the adoption");
   }
 }

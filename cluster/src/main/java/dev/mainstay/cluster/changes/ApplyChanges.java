@@ -3,15 +3,17 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.charts.PlanCharts;
+import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.lock.ClusterLock;
-import dev.mainstay.cluster.nodes.KnownLogins;
+import dev.mainstay.cluster.nodes.remove.KnownLogins;
+import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.upgrade.UpgradePath;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.RunListener;
@@ -281,14 +283,15 @@ public final class ApplyChanges {
      */
     public Result carryOut(List<RunListener<Action>> listeners) throws InterruptedException {
       lock.ensureHeld();
-      ChangeSteps steps =
-          new ChangeSteps(
+      StepContext steps =
+          new StepContext(
               changes.spec(),
               changes.facts(),
               changes.bundle(),
               new RemoteScripts(hosts, stop),
               new Observe(hosts, clock),
-              lock);
+              lock,
+              ControlPlane.PATIENCE);
       Map<Step<Action>, StepResult> results =
           new Apply<>(steps, listeners, stop, WINDOW, System::nanoTime).run(changes.plan());
       if (!changes.isPreparatory()) {

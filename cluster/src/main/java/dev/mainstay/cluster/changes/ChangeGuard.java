@@ -6,22 +6,21 @@ import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.etcd.PlanRestore;
+import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
-import dev.mainstay.cluster.nodes.PlanJoins;
-import dev.mainstay.cluster.observe.CloudNodes;
+import dev.mainstay.cluster.nodes.join.PlanJoins;
+import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.NodeFaults;
-import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.provision.ProvisionError;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.stored.ClusterDescription;
-import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -29,7 +28,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.NodeSpec;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +48,11 @@ final class ChangeGuard {
   private final ClusterDescription description;
   private final String clusterId;
 
-  ChangeGuard(
-      ClusterSpec spec, ClusterFacts facts, ClusterDescription description, String clusterId) {
-    this.spec = spec;
-    this.facts = facts;
-    this.description = description;
-    this.clusterId = clusterId;
+  ChangeGuard(PlanInput input) {
+    this.spec = input.spec();
+    this.facts = input.facts();
+    this.description = input.get(ClusterDescription.class);
+    this.clusterId = input.clusterId();
   }
 
   /**
@@ -91,7 +88,6 @@ final class ChangeGuard {
     LastingSettings.refuseSuddenEncryption(spec, facts);
     facts.api().ifPresent(this::refuseOtherMachines);
     refuseDoubled();
-    CloudNodes.refuseOtherProviderIds(spec, facts);
     refuseLostMasters();
   }
 
@@ -195,33 +191,6 @@ final class ChangeGuard {
     }
   }
 
-  /**
-   * Refuses where nodes would be led to another etcd than the one that this plan follows from.
-   *
-   * @throws Failure.Refused with the masters that have it
-   */
-  void refuseEstranged() {
-    List<NodeName> estranged = new ArrayList<>(facts.estranged(spec));
-    // what is to be made anew may be what was recovered, as those see it that came back
-    facts.removals().stream()
-        .map(NodeRemoval::node)
-        .filter(node ->
-            facts.api().isPresent()
-                && facts.api().get().strangers().contains(spec.kubernetesName(node).value()))
-        .forEach(node -> estranged.add(node.name()));
-    if (!estranged.isEmpty()) {
-      boolean newer = estranged.stream().anyMatch(name -> facts.isNewer(spec, name));
-      throw new Failure.Refused(
-          newer ? ObservationError.API_HAS_STALE_DATA : ObservationError.ETCD_SPLIT_BRAIN,
-          estranged.stream().map(NodeName::value).collect(Collectors.joining(", "))
-              + ": "
-              + (newer ? ClusterFacts.NEWER : ClusterFacts.ESTRANGED),
-          Message.of(
-              "Nothing was changed. %s",
-              newer ? ClusterFacts.NEWER_ADVICE : ClusterFacts.ESTRANGED_ADVICE));
-    }
-  }
-
   /** Each look would find what the other machine reported, and put it right for some seconds. */
   private void refuseDoubled() {
     for (NodeSpec node : spec.nodes()) {
@@ -259,10 +228,21 @@ final class ChangeGuard {
     }
   }
 
-  // before there is anything to plan from
+  /** Refuses hosts from whose state no plan can be made. */
+  static void refuseUnusableHosts(ClusterSpec spec, ClusterFacts facts, Set<NodeName> replaced) {
+    for (HostFacts host : facts.hosts().values()) {
+      if (host.traces().isInDrill()) {
+        throw host.inDrill();
+      }
+    }
+    refuseInRestore(facts, replaced);
+    refuseWithoutData(spec, facts, replaced);
+    refuseCorruptData(spec, facts, replaced);
+    refuseUnreachable(spec, facts);
+  }
 
   /** Whoever is to be made anew may be in the middle of anything. */
-  static void refuseInRestore(ClusterFacts facts, Set<NodeName> replaced) {
+  private static void refuseInRestore(ClusterFacts facts, Set<NodeName> replaced) {
     String names =
         facts.hosts().values().stream()
             .filter(host -> host.isProvisioned() && host.traces().isInRestore())
@@ -282,7 +262,8 @@ final class ChangeGuard {
   }
 
   /** Its end would be waited for in vain. */
-  static void refuseWithoutData(ClusterSpec spec, ClusterFacts facts, Set<NodeName> replaced) {
+  private static void refuseWithoutData(
+      ClusterSpec spec, ClusterFacts facts, Set<NodeName> replaced) {
     spec.masters().stream()
         .map(NodeSpec::name)
         .filter(name -> !replaced.contains(name))
@@ -297,7 +278,8 @@ final class ChangeGuard {
   }
 
   /** A member with corrupt data never starts, so a run would wait for it in vain. */
-  static void refuseCorruptData(ClusterSpec spec, ClusterFacts facts, Set<NodeName> replaced) {
+  private static void refuseCorruptData(
+      ClusterSpec spec, ClusterFacts facts, Set<NodeName> replaced) {
     spec.masters().stream()
         .filter(
             master -> !replaced.contains(master.name()) && NodeFaults.hasCorruptData(facts, master))
@@ -314,7 +296,7 @@ final class ChangeGuard {
         });
   }
 
-  static void refuseUnreachable(ClusterSpec spec, ClusterFacts facts) {
+  private static void refuseUnreachable(ClusterSpec spec, ClusterFacts facts) {
     boolean exists = facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned);
     boolean anyMaster =
         spec.masters().stream().map(NodeSpec::name).anyMatch(facts.hosts()::containsKey);

@@ -3,22 +3,23 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.charts.PlanCharts;
+import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.NodeAction;
-import dev.mainstay.cluster.nodes.NodeDrift;
+import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
+import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.QueryError;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -81,39 +82,15 @@ public final class Changes {
     this.problems = List.copyOf(problems);
   }
 
-  /** Changes that only repair what keeps nodes from running, and leave the rest to another plan. */
-  static Changes ofRepairs(
-      ClusterSpec spec,
-      ClusterFacts facts,
-      Bundle bundle,
-      List<String> inputs,
-      Plan<Action> plan,
-      List<Problem> problems) {
-    return new Changes(
-        spec,
-        facts,
-        bundle,
-        inputs,
-        plan,
-        problems,
-        Optional.of("the repairs that the nodes need to start"));
+  static Changes of(PlanInput input, Plan<Action> plan, List<Problem> warnings) {
+    List<String> inputs = new ArrayList<>(input.get(ClusterDescription.class).networkManifests());
+    input.find(PlanCharts.class).ifPresent(charts -> inputs.addAll(charts.contents()));
+    return new Changes(input.spec(), input.facts(), input.bundle(), inputs, plan, warnings);
   }
 
-  /** Changes that only adopt the running nodes, and leave the rest to another plan. */
-  static Changes ofAdoption(
-      ClusterSpec spec,
-      ClusterFacts facts,
-      Bundle bundle,
-      Plan<Action> plan,
-      List<Problem> problems) {
-    return new Changes(
-        spec,
-        facts,
-        bundle,
-        List.of(),
-        plan,
-        problems,
-        Optional.of("the first part of the adoption"));
+  /** Marks a plan that contains only {@code part}, and leaves the rest to another plan. */
+  Changes limitedTo(String part) {
+    return new Changes(spec, facts, bundle, inputs, plan, problems, Optional.of(part));
   }
 
   /**
@@ -147,7 +124,8 @@ public final class Changes {
   private boolean postponesAdoptedMasters() {
     return !plan.isEmpty()
         && facts.hosts().values().stream().anyMatch(NodeDrift::awaitsFirstRestart)
-        && plan.steps().stream().noneMatch(step -> step.action() instanceof NodeAction.AmendMaster);
+        && plan.steps().stream()
+            .noneMatch(step -> step.action() instanceof ReconfigureAction.RestartMaster);
   }
 
   /** Whether the plan only prepares the nodes for another plan. It removes and replaces none. */
@@ -156,12 +134,7 @@ public final class Changes {
   }
 
   private boolean isApiDown() {
-    return isApiDown(spec, facts);
-  }
-
-  static boolean isApiDown(ClusterSpec spec, ClusterFacts facts) {
-    return facts.api().isEmpty()
-        && spec.masters().stream().anyMatch(master -> facts.stage(master) == Stage.PROVISIONED);
+    return new ClusterState(spec, spec, facts).isApiDown();
   }
 
   /**

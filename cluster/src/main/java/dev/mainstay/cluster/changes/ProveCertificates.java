@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.certificates.ServingRequests;
+import dev.mainstay.cluster.certificates.serving.ServingRequests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
@@ -154,7 +154,7 @@ public final class ProveCertificates {
             .orElse(false)
         && changes.plan().steps().stream()
             .noneMatch(step ->
-                step.action() instanceof NodeAction.CleanUp(NodeSpec anew)
+                step.action() instanceof JoinAction.CleanUp(NodeSpec anew)
                     && anew.name().equals(node));
   }
 

@@ -1,23 +1,23 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.addons.AddonAction;
-import dev.mainstay.cluster.addons.FindLostEdits;
-import dev.mainstay.cluster.charts.FindLocalVolumes;
+import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.hosts.HostError;
-import dev.mainstay.cluster.nodes.NodeAction;
-import dev.mainstay.cluster.nodes.NodeSteps;
-import dev.mainstay.cluster.nodes.PlanJoins;
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.network.pods.PodNetworkFeature;
+import dev.mainstay.cluster.nodes.join.PlanJoins;
+import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
+import dev.mainstay.cluster.nodes.settings.FindLostEdits;
+import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.ClusterHealth;
-import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.FindBlockingBudgets;
-import dev.mainstay.cluster.plan.FindLonePods;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.remote.Queries;
-import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -43,9 +43,8 @@ import java.util.stream.Collectors;
  * 1. refuse if a second manifest would override a static pod that the plan replaces
  * 2. refuse upgrades and reboots while no node can become Ready
  * 3. refuse if admission control rejects pods that the plan replaces
- * 4. warn of drains that cannot finish
- * 5. warn of volumes on nodes that leave
- * 6. warn of hand edits of the add-ons that will be lost
+ * 4. collect the warnings of the features
+ * 5. warn of hand edits of the add-ons that will be lost
  * </pre>
  */
 final class ReviewPlan {
@@ -57,14 +56,16 @@ final class ReviewPlan {
           + " validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicybindings`.";
 
   private final Hosts hosts;
+  private final ClusterState cluster;
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final Plan<Action> plan;
 
-  ReviewPlan(Hosts hosts, ClusterSpec spec, ClusterFacts facts, Plan<Action> plan) {
+  ReviewPlan(Hosts hosts, ClusterState cluster, Plan<Action> plan) {
     this.hosts = hosts;
-    this.spec = spec;
-    this.facts = facts;
+    this.cluster = cluster;
+    this.spec = cluster.spec();
+    this.facts = cluster.facts();
     this.plan = plan;
   }
 
@@ -78,11 +79,12 @@ final class ReviewPlan {
     refuseDuplicateManifests();
     refuseWithoutNetwork();
     List<Problem> warnings = new ArrayList<>(checkAdmission());
-    warnings.addAll(new FindLonePods(hosts).find(spec, facts, plan));
-    warnings.addAll(new FindLocalVolumes(hosts).find(spec, facts));
-    warnings.addAll(new FindBlockingBudgets(hosts).find(spec, facts, plan));
+    for (Feature feature : Features.ALL) {
+      warnings.addAll(feature.review(hosts, cluster, plan));
+    }
     warnings.addAll(
-        new FindLostEdits(hosts).find(spec, facts, NodeSteps.traits(facts), overwrittenAddons()));
+        new FindLostEdits(hosts)
+            .find(spec, facts, KubeadmConfig.HostTraits.of(facts), overwrittenAddons()));
     return warnings;
   }
 
@@ -120,7 +122,8 @@ final class ReviewPlan {
             .ifPresent(host -> replaced.addAll(host.bindings().manifests().keySet()));
       }
       for (Step<Action> step : plan.steps()) {
-        if (step.action() instanceof NodeAction.AmendMaster amend && amend.node().equals(master)) {
+        if (step.action() instanceof ReconfigureAction.RestartMaster amend
+            && amend.node().equals(master)) {
           replaced.addAll(amend.containers());
         }
       }
@@ -146,8 +149,7 @@ final class ReviewPlan {
       replaced.add(CONTROL_PLANE);
     }
     if (spec.network().plugin() == NetworkSpec.Plugin.FLANNEL
-        && plan.steps().stream()
-            .anyMatch(step -> step.action() instanceof AddonAction.ApplyNetwork)) {
+        && plan.steps().stream().anyMatch(step -> step.id().equals(PodNetworkFeature.STEP))) {
       replaced.add("flannel");
     }
     Set<String> subjects = new TreeSet<>(replaced);

@@ -1,11 +1,12 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.nodes.NodeAction;
-import dev.mainstay.cluster.nodes.PlanAmendments;
-import dev.mainstay.cluster.nodes.PlanRemovals;
+import dev.mainstay.cluster.encryption.PlanEncryption;
+import dev.mainstay.cluster.nodes.join.JoinAction;
+import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
+import dev.mainstay.cluster.nodes.reconfigure.PlanReconfiguration;
+import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.VerifyCluster;
-import dev.mainstay.cluster.secrets.PlanEncryption;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -23,9 +24,9 @@ final class StepsWithoutApi {
       List.of(
           "hosts",
           "certificates",
-          FeaturePlans.FOLLOW,
-          PlanAmendments.MASTERS,
-          PlanAmendments.WORKERS,
+          NodeLifecycle.FOLLOW,
+          PlanReconfiguration.MASTERS,
+          PlanReconfiguration.WORKERS,
           PlanEncryption.KEYS,
           PlanRemovals.RETURN,
           VerifyCluster.ID);
@@ -38,7 +39,7 @@ final class StepsWithoutApi {
     for (Phase<Action> phase : plan.phases()) {
       for (Step<Action> step : phase.steps()) {
         if ((PHASES.stream().anyMatch(phase::isIn)
-                || step.action() instanceof NodeAction.FinishMaster)
+                || step.action() instanceof JoinAction.FinishMaster)
             && safe.keySet().containsAll(step.after())) {
           safe.put(step.id(), step);
         }

@@ -7,7 +7,6 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
-import dev.mainstay.cluster.nodes.NodeSteps;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
@@ -164,7 +163,7 @@ public final class FindFileDiffs {
             new HostFile(
                     "kubeadm.yaml",
                     "600",
-                    KubeadmConfig.ofKubelet(spec, node, NodeSteps.traits(facts)))
+                    KubeadmConfig.ofKubelet(spec, node, KubeadmConfig.HostTraits.of(facts)))
                 .line());
     Optional.ofNullable(written.get(KubeadmConfig.KUBELET_PATCH))
         .ifPresent(patch ->

@@ -6,15 +6,15 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.kubeadm.StaticPod;
-import dev.mainstay.cluster.nodes.NodeAction;
-import dev.mainstay.cluster.nodes.NodeDrift;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.nodes.join.JoinAction;
+import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
+import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
-import dev.mainstay.cluster.proxy.ProxyConfig;
-import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.cluster.upgrade.PlanUpgrade;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
@@ -66,9 +66,9 @@ record PlannedFiles(
         steps.stream()
             .map(Step::action)
             .anyMatch(action ->
-                action instanceof NodeAction.Initialise
-                    || action instanceof NodeAction.JoinMaster
-                    || action instanceof NodeAction.JoinWorker);
+                action instanceof JoinAction.Initialise
+                    || action instanceof JoinAction.JoinMaster
+                    || action instanceof JoinAction.JoinWorker);
     if (joins) {
       generated.add(KUBELET_CONFIG);
       COMPONENTS.stream().filter(_ -> node.isMaster()).map(StaticPod::path).forEach(generated::add);

@@ -3,10 +3,10 @@ package dev.mainstay.cluster.etcd;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ObservationError;
-import dev.mainstay.cluster.plan.CommonSteps;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.cluster.steps.CommonSteps;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;

@@ -2,8 +2,8 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.bucket.Bucket;
 import dev.mainstay.cluster.etcd.ListBackups.Backup;
+import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterHome;

@@ -5,7 +5,7 @@ import dev.mainstay.model.NodeSpec;
 import java.util.List;
 
 /** The actions that restore, recover and defragment etcd. */
-sealed interface EtcdAction extends Action.OfEtcd {
+sealed interface EtcdAction extends Action {
   /** Saves a verified snapshot of the current data on the master. */
   record Keep(NodeSpec node, String id) implements EtcdAction {}
 

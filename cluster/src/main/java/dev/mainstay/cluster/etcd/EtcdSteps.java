@@ -4,9 +4,9 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.CommonSteps;
-import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.CommonSteps;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
@@ -147,10 +147,10 @@ final class EtcdSteps implements StepRunner<Action> {
               STARTING);
       case EtcdAction.Rebuild rebuild -> rebuild(rebuild);
       case EtcdAction.ForgetNodes(NodeSpec on, List<String> names) ->
-          did(on, "deleting Node objects", "plan/delete-nodes", names, STOPPING);
+          did(on, "deleting Node objects", "steps/delete-nodes", names, STOPPING);
       case EtcdAction.SetAside(NodeSpec node, String id) -> {
         did(node, "moving the old etcd data away", "etcd/set-aside", List.of(id), SENDING);
-        yield did(node, "running kubeadm reset", "plan/kubeadm-reset", List.of("aside"), CLEANING);
+        yield did(node, "running kubeadm reset", "steps/kubeadm-reset", List.of("aside"), CLEANING);
       }
       case EtcdAction.Compact(NodeSpec node) ->
           did(node, "compacting etcd", "etcd/compact", List.of(), STOPPING);
@@ -172,7 +172,7 @@ final class EtcdSteps implements StepRunner<Action> {
   /** Beside the old data itself, which is kept in any case: what is broken must not stay so. */
   private boolean keep(NodeSpec node, String id) throws InterruptedException {
     try {
-      return did(node, "saving a snapshot", "plan/keep-snapshot", List.of(id), SENDING);
+      return did(node, "saving a snapshot", "steps/keep-snapshot", List.of(id), SENDING);
     } catch (Failure.Failed unverified) {
       warned.accept(
           "warning: could not take a verified snapshot before the restore, so the old data is kept"
@@ -256,7 +256,7 @@ final class EtcdSteps implements StepRunner<Action> {
   }
 
   private boolean awaitAnswer(NodeSpec node) throws InterruptedException {
-    Output output = remote.until(node, "plan/answers", ANSWER, PAUSE, _ -> {});
+    Output output = remote.until(node, "steps/answers", ANSWER, PAUSE, _ -> {});
     if (output.isSuccess()) {
       return false;
     }

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.cluster.bucket.Bucket;
+import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;

@@ -7,7 +7,7 @@ import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.plan.VerifyCluster;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;

@@ -101,7 +101,7 @@ public final class RecoverEtcd {
 
   private static Worker look(NodeSpec worker, Hosts hosts) {
     try {
-      Output output = hosts.login(worker).query(RemoteCommand.of(Scripts.script("plan/answers")));
+      Output output = hosts.login(worker).query(RemoteCommand.of(Scripts.script("steps/answers")));
       if (!output.isSuccess() && output.exit() != NO_API) {
         throw RemoteScripts.failure(worker, "checking whether the API responds", output);
       }

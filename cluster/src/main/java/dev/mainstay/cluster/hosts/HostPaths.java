@@ -35,15 +35,6 @@ public final class HostPaths {
   /** Tells the scripts on a node that Nodes are named without the domain. */
   public static final String SHORT_NAMES = "/etc/mainstay/short-names";
 
-  /** The settings of the virtual IP on a master. */
-  public static final String VIRTUAL_IP_SETTINGS = "/etc/mainstay/virtual-ip.conf";
-
-  /** The script that runs keepalived. */
-  public static final String VIRTUAL_IP_SCRIPT = "/etc/mainstay/virtual-ip.sh";
-
-  /** The unit that runs that script. */
-  public static final String VIRTUAL_IP_SERVICE = "/etc/systemd/system/mainstay-virtual-ip.service";
-
   /** Every path that a node of any role may have, so that an observation can ask for all. */
   public static final List<String> ALL =
       Stream.concat(
@@ -68,7 +59,6 @@ public final class HostPaths {
                   "/etc/crictl.yaml",
                   "/etc/mainstay/heal-hosts.sh",
                   "/etc/mainstay/ipv6.sh",
-                  "/etc/mainstay/node-ip.sh",
                   "/etc/mainstay/mtu.sh",
                   "/etc/systemd/system/mainstay-mtu.service",
                   // the last name of its folder wins
@@ -86,9 +76,6 @@ public final class HostPaths {
                   "/etc/mainstay/watch-apiserver.sh",
                   "/etc/systemd/system/mainstay-apiserver-watch.service",
                   "/etc/mainstay/watch-etcd.sh",
-                  VIRTUAL_IP_SETTINGS,
-                  VIRTUAL_IP_SCRIPT,
-                  VIRTUAL_IP_SERVICE,
                   "/etc/systemd/system/mainstay-etcd-watch.service",
                   "/etc/mainstay/etcd-backup.sh",
                   "/etc/mainstay/etcd-bucket.conf",

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.kubeadm;
 
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
@@ -40,7 +41,14 @@ public final class KubeadmConfig {
    * @param cgroupV1 whether any host has the old cgroup hierarchy
    * @param conntrackWritable whether every host lets kube-proxy size the connection table
    */
-  public record HostTraits(boolean cgroupV1, boolean conntrackWritable) {}
+  public record HostTraits(boolean cgroupV1, boolean conntrackWritable) {
+    /** What the hosts have in common that kubeadm must know. */
+    public static HostTraits of(ClusterFacts facts) {
+      return new HostTraits(
+          facts.hosts().values().stream().anyMatch(host -> host.os().cgroup() == 1),
+          facts.hosts().values().stream().allMatch(host -> host.os().conntrackWritable()));
+    }
+  }
 
   /** The documents for {@code kubeadm init} on {@code node}. */
   public static String init(ClusterSpec spec, NodeSpec node, HostTraits traits) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public final class LastingSettings {
   private static final String ISSUER = "service-account-issuer";
-  static final String ENCRYPTION = EncryptionFile.FLAG;
+  public static final String ENCRYPTION = EncryptionFile.FLAG;
 
   /** A provider that is no plain text comes first. */
   private static final Pattern ENCRYPTS_FIRST =
@@ -65,7 +65,7 @@ public final class LastingSettings {
   }
 
   /** The same by the manifests of a master, which are called by their components. */
-  static List<String> otherwise(ClusterSpec spec, Map<String, String> manifests) {
+  public static List<String> otherwise(ClusterSpec spec, Map<String, String> manifests) {
     String apiserver = manifests.getOrDefault("kube-apiserver", "");
     return Stream.of(
             otherwise(

@@ -1,4 +1,4 @@
-/** Joins, removes, moves and resets nodes. It does not know how hosts are prepared. */
+/** The errors and safety checks that all changes to nodes share. */
 @NullMarked
 package dev.mainstay.cluster.nodes;
 

@@ -223,7 +223,7 @@ public record ClusterApi(
      * Whether it has all its pods, but for those on {@code silent} nodes that nothing is expected
      * of; of a Deployment one pod has to be there.
      */
-    boolean isReadyWithout(int silent) {
+    public boolean isReadyWithout(int silent) {
       return ready
           >= Math.max(wanted - silent, kind.equals("Deployment") ? Math.min(1, wanted) : 0);
     }

@@ -47,6 +47,7 @@ public final class Observe {
   private final Hosts hosts;
   private final Clock clock;
   private final Duration apiTimeout;
+  private final List<String> paths;
   private final KnownBlocks blocks = new KnownBlocks();
 
   public Observe(Hosts hosts, Clock clock) {
@@ -55,9 +56,19 @@ public final class Observe {
 
   /** {@code apiTimeout} is how long a failing query of the API is repeated. */
   public Observe(Hosts hosts, Clock clock, Duration apiTimeout) {
+    this(hosts, clock, apiTimeout, List.of());
+  }
+
+  private Observe(Hosts hosts, Clock clock, Duration apiTimeout, List<String> paths) {
+    this.paths = paths;
     this.apiTimeout = apiTimeout;
     this.hosts = hosts;
     this.clock = clock;
+  }
+
+  /** The same, but it also reports the digests and modes of these files. */
+  public Observe including(List<String> files) {
+    return new Observe(hosts, clock, apiTimeout, files);
   }
 
   public Clock clock() {
@@ -241,6 +252,7 @@ public final class Observe {
         "pods=" + (pods.isDualStack() ? "ipv4,ipv6" : pods.of(true).isPresent() ? "ipv6" : "ipv4"));
     arguments.add("blocks=" + blocks.digests());
     arguments.addAll(HostPaths.ALL);
+    arguments.addAll(paths);
     NodeSettings settings = spec.settingsOf(node);
     settings
         .containerd()

@@ -6,12 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * What a step of a plan does. Each feature declares its actions in a sealed interface that extends
- * one of the interfaces here. The compiler therefore checks that a step runner handles the actions
- * of every feature.
- */
-public sealed interface Action {
+/** What a step of a plan does, as data. */
+public interface Action {
   /** Whether certificates of the step's node are renewed on purpose. */
   default boolean renewsCertificates() {
     return false;
@@ -53,51 +49,6 @@ public sealed interface Action {
   default List<HostFile> writtenFiles() {
     return List.of();
   }
-
-  /** Actions that install, upgrade and remove the Helm releases of add-ons. */
-  non-sealed interface OfCharts extends Action {}
-
-  /** Actions that prepare hosts. */
-  non-sealed interface OfHosts extends Action {}
-
-  /** Actions that apply the {@code host} key of the cluster file. */
-  non-sealed interface OfPreparation extends Action {}
-
-  /** Actions that change RuntimeClasses. */
-  non-sealed interface OfRuntimes extends Action {}
-
-  /** Actions that join, reconfigure, move and remove nodes. */
-  non-sealed interface OfNodes extends Action {}
-
-  /** Actions that change objects through the Kubernetes API. */
-  non-sealed interface OfAddons extends Action {}
-
-  /** Actions that switch the enforcement of NetworkPolicies. */
-  non-sealed interface OfPolicies extends Action {}
-
-  /** Actions that set up and remove the virtual IP. */
-  non-sealed interface OfVirtualIp extends Action {}
-
-  /** Actions that adopt a kubeadm cluster. */
-  non-sealed interface OfAdoption extends Action {}
-
-  /** Actions that release a cluster. They never appear in a plan of {@code apply}. */
-  non-sealed interface OfRelease extends Action {}
-
-  /** Actions that renew certificates. */
-  non-sealed interface OfCertificates extends Action {}
-
-  /** Actions that change the version or the settings of running nodes. */
-  non-sealed interface OfUpgrades extends Action {}
-
-  /** Actions that change how Secrets are encrypted. */
-  non-sealed interface OfSecrets extends Action {}
-
-  /** Actions that restore or recover etcd. They never appear in a plan of {@code apply}. */
-  non-sealed interface OfEtcd extends Action {}
-
-  /** Actions that rotate the CAs. They never appear in a plan of {@code apply}. */
-  non-sealed interface OfRotation extends Action {}
 
   /** Registers a node again whose Node object is missing from the cluster. */
   record RegisterNode(NodeSpec node) implements Action {}

@@ -12,13 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Mutable: a plan under construction, with its steps grouped by phase path. */
 public final class PlanDraft {
   private final Map<String, List<Step<Action>>> phases = new HashMap<>();
   private final Map<String, String> titles = new LinkedHashMap<>();
   private final Set<String> ids = new HashSet<>();
+  private final Map<String, Set<String>> idsByNode = new HashMap<>();
 
   /** The id of the step that {@code phase} has for {@code node}. */
   public static String id(String phase, NodeSpec node) {
@@ -29,6 +29,7 @@ public final class PlanDraft {
   public String add(String phase, Step<Action> step) {
     phases.computeIfAbsent(phase, _ -> new ArrayList<>()).add(step);
     ids.add(step.id());
+    idsByNode.computeIfAbsent(step.node(), _ -> new HashSet<>()).add(step.id());
     return step.id();
   }
 
@@ -54,13 +55,9 @@ public final class PlanDraft {
     return all;
   }
 
-  /** The ids of the steps so far that are about {@code node}. */
+  /** The ids of the steps so far that are about {@code node}, in a new set. */
   public Set<String> ids(NodeName node) {
-    return phases.values().stream()
-        .flatMap(List::stream)
-        .filter(step -> step.node().equals(node.value()))
-        .map(Step::id)
-        .collect(Collectors.toSet());
+    return new HashSet<>(idsByNode.getOrDefault(node.value(), Set.of()));
   }
 
   /** The ids of all steps so far. */

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.plan;
 
 import dev.mainstay.engine.Reason;
 
-/** The reasons why a step is in a plan. */
+/** The reasons why a step is in a plan. A feature may also declare its own. */
 public enum StepReason implements Reason {
   /** The host lacks artifacts of the bundle, or has changed ones. */
   ARTIFACTS_MISSING,
@@ -34,8 +34,6 @@ public enum StepReason implements Reason {
   NETWORK_DIFFERS,
   /** NetworkPolicies are not enforced as the file specifies. */
   POLICIES_DIFFER,
-  /** A master does not run keepalived as {@code virtualIP} requires. */
-  VIRTUAL_IP_DIFFERS,
   /** The file has an add-on that is not installed. */
   ADDON_MISSING,
   /** The chart, the manifests or the values of an add-on have changed. */
@@ -52,8 +50,6 @@ public enum StepReason implements Reason {
   DNS_ON_ONE_NODE,
   /** The file has other settings of a component than the cluster. */
   SETTINGS_DIFFER,
-  /** The cloud controller manager has yet to initialize a node. */
-  NODE_UNINITIALIZED,
   /** A node lacks labels, annotations or taints of the file, or has some that went from it. */
   LABELS_DIFFER,
   /** The cluster's own copy of its description is old. */

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 
 /**
  * Loads the scripts that Mainstay runs on hosts. Each script is a {@code .sh} resource that is
- * named after its package and file, such as {@code nodes/join}. No other code runs on hosts.
+ * named after its package and file, such as {@code nodes/join/init}. No other code runs on hosts.
  *
  * <p>Shared functions are in preludes. A script or a prelude lists those that it uses in a line
  * {@code # Needs: NAME ...}. The name {@code health} stands for {@code remote/prelude-health.sh},
- * and {@code addons/dns} for {@code addons/prelude-dns.sh}.
+ * and {@code observe/api} for {@code observe/prelude-api.sh}.
  */
 public final class Scripts {
   private static final String ROOT = "/dev/mainstay/cluster/";
@@ -67,7 +67,7 @@ public final class Scripts {
   }
 
   private static String assembleForHost(String name) {
-    String script = resource(name.replace("/", "/host/") + ".sh");
+    String script = resource(name.replaceFirst("[^/]+$", "host/$0") + ".sh");
     if (!script.startsWith("#!")) {
       return "#!/bin/bash\n# Written by Mainstay; changes are undone by the next apply.\n"
           + assemble(script);
@@ -93,10 +93,12 @@ public final class Scripts {
 
   private static String prelude(String name) {
     String path = name.contains("/") ? name : "remote/" + name;
-    return resource(path.replace("/", "/prelude-") + ".sh");
+    return resource(path.replaceFirst("[^/]+$", "prelude-$0") + ".sh");
   }
 
-  /** The text of a file that is stored with the scripts, such as {@code addons/flannel.yaml}. */
+  /**
+   * The text of a file that is stored with the scripts, such as {@code network/pods/flannel.yaml}.
+   */
   public static String resource(String file) {
     try (InputStream in = Scripts.class.getResourceAsStream(ROOT + file)) {
       if (in == null) {

@@ -3,11 +3,12 @@ package dev.mainstay.cluster.rotation;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.Certificate;
+import dev.mainstay.cluster.certificates.CertificateAction;
 import dev.mainstay.cluster.certificates.CertificateSteps;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.FanOut;
@@ -125,13 +126,13 @@ public final class RotateCas {
     ClusterSpec spec = rotation.spec();
     RemoteScripts remote = new RemoteScripts(hosts, stop);
     RotationSteps steps = new RotationSteps(spec, remote);
-    CertificateSteps certificates = new CertificateSteps(spec, remote, clock);
+    CertificateSteps certificates = new CertificateSteps(spec, remote);
     StepRunner<Action> runner =
         (step, progress) -> {
           if (step.action() instanceof RotationAction action) {
             return steps.run(action, progress);
           }
-          return step.action() instanceof Action.OfCertificates action
+          return step.action() instanceof CertificateAction action
               ? certificates.run(action, progress)
               : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress);
         };

@@ -5,7 +5,7 @@ import dev.mainstay.model.NodeSpec;
 import java.util.Optional;
 
 /** The actions of a CA rotation. A generation is {@code old} or {@code new}. */
-sealed interface RotationAction extends Action.OfRotation {
+sealed interface RotationAction extends Action {
   /** Generates the new CAs on a master. */
   record Generate(NodeSpec master, boolean serviceAccountKey) implements RotationAction {}
 

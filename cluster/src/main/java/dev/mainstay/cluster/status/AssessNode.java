@@ -6,17 +6,21 @@ import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.etcd.EtcdError;
 import dev.mainstay.cluster.etcd.PlanRestore;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.nodes.upgrade.UpgradeError;
+import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
-import dev.mainstay.cluster.upgrade.UpgradeError;
-import dev.mainstay.cluster.upgrade.UpgradePath;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -28,31 +32,72 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Derives the health of one node from the observed facts. */
+/**
+ * Mutable: derives the health of one node from the observed facts, with one method for each topic.
+ */
 final class AssessNode {
-  private AssessNode() {}
+  private final ClusterSpec spec;
+  private final ClusterFacts facts;
+  private final NodeSpec node;
+  private final HostHealth health;
+  private final List<Problem> problems;
+  private final String where;
+  private final Optional<HostFacts> host;
+  private final Optional<ClusterApi.KubeNode> kube;
+  private final boolean inDrill;
 
-  /** The row of {@code node}. Its problems are added to {@code problems}. */
-  static NodeStatus status(
-      ClusterSpec spec,
-      NodeSpec node,
-      ClusterFacts facts,
-      HostsBlock block,
-      HostHealth health,
-      HostCertificates certificates,
-      Instant now,
-      List<Problem> problems) {
-    Optional<HostFacts> host = facts.host(node.name());
-    Optional<ClusterApi.KubeNode> kube = facts.kubeNode(spec, node);
-    String where = node.name().value();
+  /** The problems of {@code node} are added to {@code problems}. */
+  AssessNode(ClusterState cluster, NodeSpec node, HostHealth health, List<Problem> problems) {
+    this.spec = cluster.spec();
+    this.facts = cluster.facts();
+    this.node = node;
+    this.health = health;
+    this.problems = problems;
+    this.where = node.name().value();
+    this.host = facts.host(node.name());
+    this.kube = facts.kubeNode(spec, node);
+    this.inDrill = host.map(seen -> seen.traces().isInDrill()).orElse(false);
+  }
+
+  NodeStatus status(
+      HostsBlock block, NodeFiles features, HostCertificates certificates, Instant now) {
+    boolean proxyActive =
+        host.map(seen -> seen.installed().isActive("mainstay-proxy")).orElse(false);
+    String hostsBlock =
+        host.map(seen -> hostsBlock(block, seen.network().hostsFile())).orElse("unknown");
+    checkAvailability(proxyActive);
+    checkIdentity(hostsBlock);
+    checkPods();
+    host.filter(seen -> seen.isProvisioned() && !inDrill)
+        .ifPresent(seen ->
+            problems.addAll(NodeDriftProblems.of(spec, node, seen, block, facts, features)));
+    host.ifPresent(seen -> problems.addAll(seen.changedByHand(spec)));
+    checkUpdates();
+    checkEtcd();
+    problems.addAll(CertificateHealth.problems(where, certificates, now));
+    problems.addAll(health.upkeep().problems(spec, where));
+    checkBackups();
+    return new NodeStatus(
+        where,
+        node.role().word(),
+        node.address().value(),
+        host.isPresent(),
+        kube.map(ClusterApi.KubeNode::ready).orElse(false),
+        kube.map(ClusterApi.KubeNode::kubelet).orElse(""),
+        proxyActive,
+        named(health.backends(), where),
+        hostsBlock,
+        // a damaged certificate counts as expired
+        certificates.damage().files().isEmpty() ? certificates.earliestExpiry() : Optional.of(now),
+        health.upkeep().renewal(spec));
+  }
+
+  private void checkAvailability(boolean proxyActive) {
     Failure unreachable = facts.unreachable().get(node.name());
     if (unreachable != null) {
       problems.add(
           Problem.error(unreachable.code(), where, unreachable.what(), unreachable.remedy()));
     }
-    boolean proxyActive =
-        host.map(seen -> seen.installed().isActive("mainstay-proxy")).orElse(false);
-    boolean inDrill = host.map(seen -> seen.traces().isInDrill()).orElse(false);
     if (inDrill) {
       problems.add(
           Problem.warning(
@@ -67,8 +112,11 @@ final class AssessNode {
               StatusError.UNIT_NOT_RUNNING,
               where,
               "the local proxy is not running",
-              NodeDriftProblems.REPAIR));
+              ClusterHealth.REPAIR));
     }
+  }
+
+  private void checkIdentity(String hostsBlock) {
     boolean isAnother =
         host.filter(seen -> seen.stage() == Stage.EMPTY)
             .flatMap(seen -> kube.map(its -> !its.machineId().equals(seen.machine().machineId())))
@@ -85,8 +133,6 @@ final class AssessNode {
                       + " meant to replace the node, run %s.",
                   mainstay("apply --replace " + node.name()))));
     }
-    String hostsBlock =
-        host.map(seen -> hostsBlock(block, seen.network().hostsFile())).orElse("unknown");
     if (hostsBlock.equals("old")
         || (hostsBlock.equals("missing") && kube.isPresent() && !isAnother)) {
       problems.add(
@@ -95,8 +141,11 @@ final class AssessNode {
               where,
               "Mainstay's block in /etc/hosts is "
                   + (hostsBlock.equals("old") ? "outdated" : "missing"),
-              NodeDriftProblems.REPAIR));
+              ClusterHealth.REPAIR));
     }
+  }
+
+  private void checkPods() {
     if (!health.reachesServices()
         && !inDrill
         && kube.map(ClusterApi.KubeNode::ready).orElse(false)) {
@@ -127,12 +176,12 @@ final class AssessNode {
                             : "Run `kubectl describe node %s` to see when the pressure began."
                                 .formatted(spec.kubernetesName(node))))));
     stray(spec, where, health).ifPresent(problems::add);
-    host.filter(seen -> seen.isProvisioned() && !inDrill)
-        .ifPresent(seen -> problems.addAll(NodeDriftProblems.of(spec, node, seen, block, facts)));
-    host.ifPresent(seen -> problems.addAll(seen.changedByHand(spec)));
+  }
+
+  private void checkUpdates() {
     Message toVersion =
         host.flatMap(seen -> UpgradePath.adviceIfAhead(seen, spec.kubernetes()))
-            .orElse(NodeDriftProblems.REPAIR);
+            .orElse(ClusterHealth.REPAIR);
     host.flatMap(seen -> UpgradePath.difference(seen, spec.kubernetes()))
         .ifPresent(what ->
             problems.add(
@@ -148,6 +197,9 @@ final class AssessNode {
                         "Run %s, or run %s to reboot every host that requires a reboot.",
                         mainstay("apply --reboot " + where),
                         mainstay("apply --reboot-required")))));
+  }
+
+  private void checkEtcd() {
     host.filter(HostFacts::hasLostItsMember)
         .ifPresent(_ ->
             problems.add(
@@ -165,8 +217,9 @@ final class AssessNode {
                     "an etcd restore or recovery has not finished on this master"
                         + (seen.traces().isHeld() ? "; its kubelet is kept stopped" : ""),
                     PlanRestore.GO_ON)));
-    problems.addAll(CertificateHealth.problems(where, certificates, now));
-    problems.addAll(health.upkeep().problems(spec, where));
+  }
+
+  private void checkBackups() {
     if (node.isMaster()) {
       health
           .backup()
@@ -177,22 +230,9 @@ final class AssessNode {
           .flatMap(uploads -> OwnBackupHealth.problem(where, spec.etcdBackup(), uploads))
           .ifPresent(problems::add);
     }
-    return new NodeStatus(
-        where,
-        node.role().word(),
-        node.address().value(),
-        host.isPresent(),
-        kube.map(ClusterApi.KubeNode::ready).orElse(false),
-        kube.map(ClusterApi.KubeNode::kubelet).orElse(""),
-        proxyActive,
-        named(health.backends(), where),
-        hostsBlock,
-        // a damaged certificate counts as expired
-        certificates.damage().files().isEmpty() ? certificates.earliestExpiry() : Optional.of(now),
-        health.upkeep().renewal(spec));
   }
 
-  /** A master's way to itself carries the master's name, as its way to any other would. */
+  /** Gives the backend for a master's own API server the name of that master. */
   private static List<ClusterStatus.BackendStatus> named(
       List<ClusterStatus.BackendStatus> backends, String node) {
     return backends.stream()

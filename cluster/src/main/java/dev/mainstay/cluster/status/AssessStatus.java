@@ -2,25 +2,25 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.certificates.CertificateHealth;
+import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.Peers;
 import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.NodeFaults;
+import dev.mainstay.cluster.health.SplitBrain;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.nodes.ExpectedRemovals;
-import dev.mainstay.cluster.observe.CloudNodes;
+import dev.mainstay.cluster.nodes.remove.ExpectedRemovals;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.ClusterHealth;
-import dev.mainstay.cluster.observe.MissingNetwork;
-import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.status.ClusterStatus.Etcd;
 import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
 import dev.mainstay.cluster.status.ClusterStatus.State;
-import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -28,39 +28,31 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Derives the health of a cluster from the observed facts. A pure function. */
 public final class AssessStatus {
   private AssessStatus() {}
 
   /**
-   * The condition of {@code spec}'s cluster.
+   * The health of the cluster.
    *
-   * @param healths what every node that answered said of its proxy
-   * @param certificates those of nodes, as far as they were read
-   * @param now when it was seen
+   * @param healths what each reachable node reports about its proxy and its timers
+   * @param certificates those of the nodes, as far as they were read
+   * @param probes the problems that additional queries have found
    */
   public static ClusterStatus status(
-      ClusterSpec spec,
-      ClusterFacts facts,
-      Map<NodeName, HostHealth> healths,
-      Map<NodeName, HostCertificates> certificates,
-      Instant now) {
-    return status(spec, facts, healths, certificates, now, List.of());
-  }
-
-  /** The same with the problems that {@code probes} of the cluster found. */
-  static ClusterStatus status(
-      ClusterSpec spec,
-      ClusterFacts facts,
+      ClusterState cluster,
+      NodeFiles files,
       Map<NodeName, HostHealth> healths,
       Map<NodeName, HostCertificates> certificates,
       Instant now,
       List<Problem> probes) {
+    ClusterSpec spec = cluster.spec();
+    ClusterFacts facts = cluster.facts();
     List<Problem> problems = new ArrayList<>(NodeFaults.all(spec, facts));
     problems.addAll(probes);
     List<NodeStatus> nodes = new ArrayList<>();
@@ -68,97 +60,19 @@ public final class AssessStatus {
     for (NodeSpec node : spec.nodes()) {
       HostHealth health = healths.getOrDefault(node.name(), HostHealth.NONE);
       HostCertificates its = certificates.getOrDefault(node.name(), HostCertificates.NONE);
-      nodes.add(AssessNode.status(spec, node, facts, block, health, its, now, problems));
+      nodes.add(new AssessNode(cluster, node, health, problems).status(block, files, its, now));
     }
     List<Problem> blind =
         spec.nodes().stream()
             .flatMap(node -> ProxyHealth.problem(spec, node, facts, healths).stream())
             .toList();
     problems.addAll(blind);
-    if (facts.hosts().values().stream().anyMatch(host -> host.traces().isInCaRotation())) {
-      problems.add(
-          Problem.warning(
-              CertificateError.CA_ROTATION_UNFINISHED,
-              "cluster",
-              "a CA rotation is unfinished",
-              CertificateHealth.FINISH_ROTATION));
-    }
     EndOfLife.warning(spec.kubernetes(), now).ifPresent(problems::add);
-    List<NodeName> estranged = facts.estranged(spec);
-    for (NodeName name : estranged) {
-      boolean newer = facts.isNewer(spec, name);
-      problems.add(
-          Problem.error(
-              newer ? ObservationError.API_HAS_STALE_DATA : ObservationError.ETCD_SPLIT_BRAIN,
-              name.value(),
-              newer ? ClusterFacts.NEWER : ClusterFacts.ESTRANGED,
-              newer ? ClusterFacts.NEWER_ADVICE : ClusterFacts.ESTRANGED_ADVICE));
-    }
-    Set<String> doubled = new HashSet<>();
-    for (NodeSpec node : spec.nodes()) {
-      facts
-          .doubled(spec, node)
-          .ifPresent(what -> {
-            doubled.add(node.name().value());
-            problems.add(
-                Problem.error(
-                    ObservationError.DUPLICATE_NODE_MACHINE,
-                    node.name().value(),
-                    what,
-                    ClusterFacts.DOUBLED_ADVICE));
-          });
-    }
-    facts
-        .api()
-        .ifPresent(api ->
-            ClusterHealth.lacks(spec, facts, api).stream()
-                .map(lack -> problem(lack, api.dns()))
-                // what else is amiss there follows from it, and apply does not mend it
-                .filter(
-                    lack -> estranged.stream().noneMatch(its -> its.value().equals(lack.where())))
-                .filter(lack -> !doubled.contains(lack.where()))
-                .forEach(problems::add));
-    facts.api().flatMap(_ -> MissingNetwork.problem(spec, facts)).ifPresent(problems::add);
-    facts.api().flatMap(_ -> CloudNodes.problem(spec, facts)).ifPresent(problems::add);
-    StoredFormat.problem(facts).map(Problem::asWarning).ifPresent(problems::add);
-    if (facts.api().map(ClusterApi::full).orElse(false)) {
-      problems.add(EtcdMembers.FULL);
-    }
+    problems.addAll(components(spec, facts));
     Peers peers = Peers.of(facts);
-    facts
-        .api()
-        .map(api -> new Quorum(api.members()))
-        .map(peers::problems)
-        // where nobody leads this may be why
-        .orElseGet(() -> peers.problems(peers.misses().keySet(), Quorum.of(spec.masters().size())))
-        .forEach(problems::add);
-    facts
-        .api()
-        .map(ClusterApi::dns)
-        .filter(_ -> spec.network().dns().managed())
-        .ifPresent(dns -> {
-          dns.onlyNode()
-              .filter(node -> dns.couldLeave(node, Set.of()))
-              .ifPresent(node ->
-                  problems.add(
-                      Problem.warning(
-                          StatusError.DNS_ON_ONE_NODE,
-                          "coredns",
-                          "all CoreDNS pods run on %s, so cluster DNS fails if that node fails"
-                              .formatted(node),
-                          NodeDriftProblems.REPAIR)));
-        });
-    ExpectedRemovals.of(spec, facts, Set.of(), problems).stream()
-        .filter(removal -> removal.hasNode() || !removal.memberIds().isEmpty())
-        .map(removal -> removal.node().name().value())
-        .forEach(name ->
-            problems.add(
-                Problem.warning(
-                    StatusError.NODE_MISSING_FROM_FILE,
-                    name,
-                    "is in the cluster but not in the cluster file",
-                    Message.of(
-                        "To remove the node, run %s.", mainstay("apply --remove " + name)))));
+    problems.addAll(etcdProblems(spec, facts, peers));
+    Features.ALL.forEach(feature -> problems.addAll(feature.assess(cluster)));
+    problems.addAll(missingFromFile(spec, facts));
     if (facts.api().isEmpty()) {
       problems.add(ApiOutage.explain(spec, facts, healths));
     }
@@ -190,27 +104,73 @@ public final class AssessStatus {
             : State.HEALTHY;
   }
 
-  private static Problem problem(ClusterHealth.Lack lack, ClusterApi.Dns dns) {
-    if (lack.what().equals(ClusterHealth.UNINITIALIZED)) {
-      return Problem.error(
-          ObservationError.NODE_UNINITIALIZED, lack.where(), lack.what(), CloudNodes.ADVICE);
+  private static List<Problem> components(ClusterSpec spec, ClusterFacts facts) {
+    List<Problem> problems = new ArrayList<>();
+    facts
+        .estranged(spec)
+        .forEach(name -> problems.add(SplitBrain.problem(spec, facts, List.of(name))));
+    for (NodeSpec node : spec.nodes()) {
+      facts
+          .doubled(spec, node)
+          .map(what ->
+              Problem.error(
+                  ObservationError.DUPLICATE_NODE_MACHINE,
+                  node.name().value(),
+                  what,
+                  ClusterFacts.DOUBLED_ADVICE))
+          .ifPresent(problems::add);
     }
-    if (lack.where().equals("coredns") && !dns.trouble().isBlank()) {
+    // The other problems of these nodes are only symptoms, which an apply does not repair.
+    Set<String> explained = problems.stream().map(Problem::where).collect(Collectors.toSet());
+    facts
+        .api()
+        .ifPresent(api ->
+            ClusterHealth.problems(spec, facts, api).stream()
+                .filter(problem -> !explained.contains(problem.where()))
+                .forEach(problem -> problems.add(withCause(problem, api.dns()))));
+    return problems;
+  }
+
+  private static List<Problem> etcdProblems(ClusterSpec spec, ClusterFacts facts, Peers peers) {
+    if (facts.api().isEmpty()) {
+      // Broken connections may be why etcd has no leader.
+      return peers.problems(peers.misses().keySet(), Quorum.of(spec.masters().size()));
+    }
+    ClusterApi api = facts.api().get();
+    List<Problem> problems = new ArrayList<>(api.full() ? List.of(EtcdMembers.FULL) : List.of());
+    problems.addAll(peers.problems(new Quorum(api.members())));
+    return problems;
+  }
+
+  private static List<Problem> missingFromFile(ClusterSpec spec, ClusterFacts facts) {
+    List<Problem> problems = new ArrayList<>();
+    ExpectedRemovals.of(spec, facts, Set.of(), problems).stream()
+        .filter(removal -> removal.hasNode() || !removal.memberIds().isEmpty())
+        .map(removal -> removal.node().name().value())
+        .forEach(name ->
+            problems.add(
+                Problem.warning(
+                    StatusError.NODE_MISSING_FROM_FILE,
+                    name,
+                    "is in the cluster but not in the cluster file",
+                    Message.of(
+                        "To remove the node, run %s.", mainstay("apply --remove " + name)))));
+    return problems;
+  }
+
+  private static Problem withCause(Problem problem, ClusterApi.Dns dns) {
+    if (problem.where().equals("coredns") && !dns.trouble().isBlank()) {
       return Problem.error(
           StatusError.COREDNS_CRASHING,
-          lack.where(),
-          lack.what() + ": " + dns.trouble().strip(),
+          problem.where(),
+          problem.what() + ": " + dns.trouble().strip(),
           dns.trouble().contains("Loop")
               ? "The nodes' nameserver forwards queries back to CoreDNS. On every node, create a"
                   + " file in resolv.conf format that lists a different nameserver (`nameserver"
                   + " ADDRESS`). Then set `kubelet: {resolvConf: FILE}` in the cluster file."
               : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details.");
     }
-    return Problem.error(
-        StatusError.COMPONENT_UNHEALTHY,
-        lack.where(),
-        lack.what(),
-        Message.of("Wait a moment. If the problem persists, run %s.", mainstay("apply")));
+    return problem;
   }
 
   private static Etcd etcd(ClusterSpec spec, ClusterApi api, Peers peers) {

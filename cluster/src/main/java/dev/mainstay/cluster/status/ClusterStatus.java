@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.upkeep.RenewalRun;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;

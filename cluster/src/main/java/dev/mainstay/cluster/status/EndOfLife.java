@@ -2,6 +2,7 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.hosts.PathLimit;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.NodeFaults;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;

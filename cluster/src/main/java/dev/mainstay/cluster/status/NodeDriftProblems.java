@@ -1,24 +1,22 @@
 package dev.mainstay.cluster.status;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
-import dev.mainstay.cluster.containerd.RuntimeBinaries;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.StaticPodState;
-import dev.mainstay.cluster.nodes.NodeDrift;
-import dev.mainstay.cluster.nodes.PlanPermissions;
+import dev.mainstay.cluster.hosts.containerd.RuntimeBinaries;
+import dev.mainstay.cluster.hosts.files.HostDrift;
+import dev.mainstay.cluster.hosts.files.HostFiles;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
+import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.preparation.FindPreparation;
-import dev.mainstay.cluster.provision.HostDrift;
-import dev.mainstay.cluster.provision.HostFiles;
-import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
-import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
@@ -28,7 +26,6 @@ import java.util.Set;
 
 /** Reports how a provisioned node differs from the cluster file. A pure function. */
 final class NodeDriftProblems {
-  static final Message REPAIR = Message.of("Run %s to repair it.", mainstay("apply"));
   private static final Set<String> PODS_NEED = Set.of("containerd", "kubelet");
 
   private NodeDriftProblems() {}
@@ -37,7 +34,12 @@ final class NodeDriftProblems {
    * The differences, except those that {@link AssessNode} reports: /etc/hosts and a stopped proxy.
    */
   static List<Problem> of(
-      ClusterSpec spec, NodeSpec node, HostFacts host, HostsBlock block, ClusterFacts facts) {
+      ClusterSpec spec,
+      NodeSpec node,
+      HostFacts host,
+      HostsBlock block,
+      ClusterFacts facts,
+      NodeFiles features) {
     List<HostFile> wanted =
         HostFiles.of(
             spec,
@@ -45,7 +47,8 @@ final class NodeDriftProblems {
             host,
             host.identity().map(NodeIdentity::clusterId).orElse(""),
             Optional.empty(),
-            node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS);
+            node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS,
+            features);
     HostDrift drift = HostDrift.of(spec, node, host, wanted, block, 0);
     String where = node.name().value();
     List<String> differs = new ArrayList<>();
@@ -70,12 +73,16 @@ final class NodeDriftProblems {
                     StatusError.KERNEL_PARAMETER_CHANGED,
                     where,
                     parameter + ", so pods on this node cannot reach other pods",
-                    REPAIR)));
+                    ClusterHealth.REPAIR)));
     for (String unit : drift.unitsDown()) {
       if (PODS_NEED.contains(unit) && !host.installed().isActive(unit)) {
         // its Node is called Ready for a while yet
         problems.add(
-            Problem.error(StatusError.UNIT_NOT_RUNNING, where, unit + " is not running", REPAIR));
+            Problem.error(
+                StatusError.UNIT_NOT_RUNNING,
+                where,
+                unit + " is not running",
+                ClusterHealth.REPAIR));
       } else if (!unit.equals("mainstay-proxy") || host.installed().isActive(unit)) {
         differs.add(
             (unit.contains(".") ? unit : unit + ".service")
@@ -101,28 +108,17 @@ final class NodeDriftProblems {
     for (StaticPodState.Stale stale : host.staleComponents()) {
       differs.remove(stale.difference());
       problems.add(
-          Problem.error(StatusError.STATIC_POD_OUTDATED, where, stale.difference(), REPAIR));
+          Problem.error(
+              StatusError.STATIC_POD_OUTDATED, where, stale.difference(), ClusterHealth.REPAIR));
     }
     if (drift.hasNewDropIns()) {
       differs.add(
           "containerd has not loaded the latest changes in " + HostPaths.CONTAINERD_DROP_INS);
     }
-    preparation(spec, node, host).ifPresent(differs::add);
     problems.addAll(RuntimeBinaries.missing(spec, node, host));
     differs.forEach(what ->
-        problems.add(Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, REPAIR)));
+        problems.add(
+            Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, ClusterHealth.REPAIR)));
     return problems;
-  }
-
-  private static Optional<String> preparation(ClusterSpec spec, NodeSpec node, HostFacts host) {
-    try {
-      return Optional.of(new FindPreparation(spec).of(node, host).phrases())
-          .filter(phrases -> !phrases.isEmpty())
-          .map(phrases ->
-              "the host differs from its `host` settings; an apply will "
-                  + String.join("; ", phrases));
-    } catch (Failure.InvalidFile unusable) {
-      return Optional.of("cannot check the `host` settings: " + unusable.getMessage());
-    }
   }
 }

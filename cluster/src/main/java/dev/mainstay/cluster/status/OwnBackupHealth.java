@@ -2,6 +2,7 @@ package dev.mainstay.cluster.status;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.Message;

@@ -4,11 +4,12 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.access.ClientTls;
 import dev.mainstay.cluster.access.ExportKubeconfig;
+import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.network.virtualip.VirtualIpHealth;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.status.ClusterStatus.ApiAddress;
-import dev.mainstay.cluster.virtualip.VirtualIpHealth;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.EndpointSpec;

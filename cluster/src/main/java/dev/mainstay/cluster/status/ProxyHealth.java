@@ -1,7 +1,8 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;

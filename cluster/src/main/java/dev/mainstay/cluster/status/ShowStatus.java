@@ -1,16 +1,17 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
-import dev.mainstay.cluster.charts.ChartHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.policies.PolicyHealth;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.remote.Scripts;
-import dev.mainstay.cluster.secrets.EncryptionHealth;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -63,7 +64,7 @@ public final class ShowStatus {
   public ShowStatus(Hosts hosts, Clock clock) {
     this.hosts = hosts;
     this.clock = clock;
-    this.observe = new Observe(hosts, clock);
+    this.observe = new Observe(hosts, clock).including(Features.paths());
   }
 
   /** The result for one host, which is partial if the inspection failed midway. */
@@ -104,16 +105,17 @@ public final class ShowStatus {
     ClusterFacts facts = observe(file, patience, healths, certificates);
     facts.requireManaged(file);
     ClusterSpec spec = EffectiveSpec.of(file, facts);
-    List<Problem> probes = new ArrayList<>(new ProbeKubelets(hosts).check(spec, facts));
-    probes.addAll(new MeasureTunnels(hosts).check(spec, facts, healths));
-    probes.addAll(new ChartHealth(hosts).check(spec, facts));
-    probes.addAll(EncryptionHealth.problems(file, facts));
-    probes.addAll(PolicyHealth.problems(spec, facts));
+    ClusterState cluster = new ClusterState(file, spec, facts);
+    List<Problem> probes = new ArrayList<>(new MeasureTunnels(hosts).check(spec, facts, healths));
+    for (Feature feature : Features.ALL) {
+      probes.addAll(feature.probe(hosts, cluster));
+    }
     facts.pendingAdoption(file).ifPresent(probes::add);
     List<ClusterStatus.ApiAddress> addresses = new ProbeAddresses(hosts).check(spec, facts, probes);
     return new Look(
         facts,
-        AssessStatus.status(spec, facts, healths, certificates, clock.instant(), probes)
+        AssessStatus.status(
+                cluster, Features.files(spec), healths, certificates, clock.instant(), probes)
             .with(addresses));
   }
 

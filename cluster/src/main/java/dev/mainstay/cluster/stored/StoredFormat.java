@@ -59,7 +59,7 @@ public final class StoredFormat {
     facts.api().ifPresent(api -> refuseNewer(api.description()));
   }
 
-  static void refuseNewer(String stored) {
+  public static void refuseNewer(String stored) {
     problem(stored)
         .filter(Problem::isError)
         .ifPresent(newer -> {

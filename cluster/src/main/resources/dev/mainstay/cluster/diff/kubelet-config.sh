@@ -1,6 +1,6 @@
 # Prints the kubelet configuration that kubeadm generates from new settings. Writes only to a temporary directory. Standard input: one
 # "MODE NAME BASE64" line for kubeadm.yaml, and one for each file in patches/ that the plan changes.
-# Needs: input upgrade/kubelet
+# Needs: input nodes/upgrade/kubelet
 take_input "$1"
 folder=$(mktemp -d /run/mainstay/diff.XXXXXX)
 trap 'rm -rf "$input" "$folder"' EXIT

@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership preparation/state private-files provision/drop-ins secrets/keys
+# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state private-files hosts/containerd/drop-ins encryption/keys
 set +e
 stop_on_failed_reads
 patience=$1

@@ -4,22 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.addons.AddonAction;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
+import dev.mainstay.cluster.hosts.files.ConfigureHost;
+import dev.mainstay.cluster.hosts.files.HostDrift;
 import dev.mainstay.cluster.lock.LockError;
-import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.nodes.join.JoinAction;
+import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.provision.HostAction;
-import dev.mainstay.cluster.provision.HostDrift;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ApplyManifests;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Journal;
@@ -64,7 +67,7 @@ final class ChangeStepsTest {
     this.folder = folder;
     bundle = Fixture.bundle(folder);
     hosts.answer(
-        "nodes/credentials",
+        "nodes/join/credentials",
         new Output(
             0,
             "600 /etc/kubernetes/pki/ca.key "
@@ -106,8 +109,8 @@ final class ChangeStepsTest {
     Plan<Action> plan =
         new Plan<>(List.of(new Phase<>("phase", "title", List.of(step("phase/m2", action)))));
     journal.planned(plan);
-    ChangeSteps steps =
-        new ChangeSteps(
+    StepContext steps =
+        new StepContext(
             SPEC,
             facts,
             bundle,
@@ -130,15 +133,15 @@ final class ChangeStepsTest {
 
   @Test
   void aMasterJoinsThroughAReadyMaster() throws Exception {
-    assertThat(only(run(new NodeAction.JoinMaster(node("m2")))).isDone()).isTrue();
+    assertThat(only(run(new JoinAction.JoinMaster(node("m2")))).isDone()).isTrue();
     assertThat(hosts.scripts())
         .containsExactly(
-            "m1 plan/ready",
-            "m1 plan/members-healthy",
-            "m1 plan/connect-peers",
-            "m1 plan/ready",
-            "m1 nodes/credentials",
-            "m2 nodes/join");
+            "m1 steps/ready",
+            "m1 steps/members-healthy",
+            "m1 steps/connect-peers",
+            "m1 steps/ready",
+            "m1 nodes/join/credentials",
+            "m2 nodes/join/join");
     FakeHosts.Ran join = hosts.ran.getLast();
     assertThat(join.arguments()).containsExactly(HostFile.sha256(join.stdin()), "master");
     assertThat(join.stdin().lines().map(line -> line.split(" ", -1)[1]))
@@ -152,7 +155,7 @@ final class ChangeStepsTest {
   @Test
   void noSecretIsInAnyCommandLinePlanOrJournal() throws Exception {
     try (Journal<Action> journal = Journal.start(folder.resolve("run"), Map.of(), CLOCK)) {
-      Map<Step<Action>, StepResult> results = run(journal, new NodeAction.JoinMaster(node("m2")));
+      Map<Step<Action>, StepResult> results = run(journal, new JoinAction.JoinMaster(node("m2")));
       assertThat(results.toString()).doesNotContain(TOKEN, KEY, base64(KEY));
     }
     for (FakeHosts.Ran ran : hosts.ran) {
@@ -167,8 +170,8 @@ final class ChangeStepsTest {
   @Test
   void aFailedJoinPutsNoSecretIntoTheJournal() throws Exception {
     hosts.answer(
-        "nodes/join", new Output(1, "", "error execution phase preflight: unhealthy cluster"));
-    StepResult result = only(run(new NodeAction.JoinMaster(node("m2"))));
+        "nodes/join/join", new Output(1, "", "error execution phase preflight: unhealthy cluster"));
+    StepResult result = only(run(new JoinAction.JoinMaster(node("m2"))));
     assertThat(result.outcome()).isEqualTo(StepResult.Outcome.FAILED);
     assertThat(result.detail())
         .startsWith(
@@ -181,31 +184,34 @@ final class ChangeStepsTest {
 
   @Test
   void aJoinWithoutATokenDoesNotReachTheHost() throws Exception {
-    hosts.answer("nodes/credentials", new Output(0, "ca - Q0E=\ntoken - \n", ""));
-    StepResult result = only(run(new NodeAction.JoinWorker(node("w1"))));
+    hosts.answer("nodes/join/credentials", new Output(0, "ca - Q0E=\ntoken - \n", ""));
+    StepResult result = only(run(new JoinAction.JoinWorker(node("w1"))));
     assertThat(result.outcome()).isEqualTo(StepResult.Outcome.FAILED);
-    assertThat(hosts.scripts()).doesNotContain("w1 nodes/join");
+    assertThat(hosts.scripts()).doesNotContain("w1 nodes/join/join");
   }
 
   @Test
   void aWorkerIsMarkedOnceItJoined() throws Exception {
-    run(new NodeAction.JoinWorker(node("w1")));
+    run(new JoinAction.JoinWorker(node("w1")));
     assertThat(hosts.scripts())
         .containsExactly(
-            "m1 plan/ready", "m1 nodes/credentials", "w1 nodes/join", "w1 nodes/joined-worker");
+            "m1 steps/ready",
+            "m1 nodes/join/credentials",
+            "w1 nodes/join/join",
+            "w1 nodes/join/joined-worker");
   }
 
   @Test
   void theMemberOfAnUnfinishedMasterGoesBeforeItsData() throws Exception {
-    run(new NodeAction.CleanUp(node("m2")));
+    run(new JoinAction.CleanUp(node("m2")));
     assertThat(hosts.scripts())
         .containsExactly(
             // an etcd that has given up a living peer lets no member go, but for the one that
             // leaves
-            "m1 plan/connect-peers",
-            "m1 plan/ready",
-            "m1 plan/remove-member",
-            "m2 plan/kubeadm-reset");
+            "m1 steps/connect-peers",
+            "m1 steps/ready",
+            "m1 steps/remove-member",
+            "m2 steps/kubeadm-reset");
     assertThat(hosts.ran.get(0).arguments())
         .containsExactlyInAnyOrder("m2.demo.internal", "10.77.0.12");
     assertThat(hosts.ran.get(2).arguments()).containsExactly("m2.demo.internal", "10.77.0.12");
@@ -215,10 +221,10 @@ final class ChangeStepsTest {
 
   @Test
   void afterAMoveEtcdsMembersFindEachOtherAgain() throws Exception {
-    run(new NodeAction.CloseStaleConnections(Set.of("10.77.0.99")));
+    run(new ReconfigureAction.CloseStaleConnections(Set.of("10.77.0.99")));
     assertThat(hosts.scripts())
-        .contains("m1 nodes/close-stale", "w1 nodes/close-stale")
-        .endsWith("m1 plan/connect-peers");
+        .contains("m1 nodes/reconfigure/close-stale", "w1 nodes/reconfigure/close-stale")
+        .endsWith("m1 steps/connect-peers");
   }
 
   @Test
@@ -226,40 +232,44 @@ final class ChangeStepsTest {
     Failure gone = new Failure.Locked(LockError.CLUSTER_LOCK_LOST, "the lock is gone", "again");
     StopSignal stop =
         new StopSignal(() ->
-            hosts.scripts().contains("m1 plan/remove-member")
+            hosts.scripts().contains("m1 steps/remove-member")
                 ? Optional.of(gone)
                 : Optional.empty());
     try (Journal<Action> journal = Journal.start(folder.resolve("run"), Map.of(), CLOCK)) {
-      StepResult result = only(run(journal, new NodeAction.CleanUp(node("m2")), stop));
+      StepResult result = only(run(journal, new JoinAction.CleanUp(node("m2")), stop));
       assertThat(result.failure()).contains(gone);
     }
     assertThat(hosts.scripts())
-        .containsExactly("m1 plan/connect-peers", "m1 plan/ready", "m1 plan/remove-member");
+        .containsExactly("m1 steps/connect-peers", "m1 steps/ready", "m1 steps/remove-member");
   }
 
   @Test
   void dataStaysWhereTheMemberCannotBeRemoved() throws Exception {
-    hosts.answer("plan/remove-member", new Output(1, "", "etcdserver: request timed out"));
-    StepResult result = only(run(new NodeAction.CleanUp(node("m2"))));
+    hosts.answer("steps/remove-member", new Output(1, "", "etcdserver: request timed out"));
+    StepResult result = only(run(new JoinAction.CleanUp(node("m2"))));
     assertThat(result.outcome()).isEqualTo(StepResult.Outcome.FAILED);
-    assertThat(hosts.scripts()).doesNotContain("m2 plan/kubeadm-reset");
+    assertThat(hosts.scripts()).doesNotContain("m2 steps/kubeadm-reset");
   }
 
   @Test
   void nothingIsAskedOfAMasterThatIsNotReady() throws Exception {
-    hosts.answer("plan/ready", new Output(75, "", "its API is not ready\n"));
-    StepResult result = only(run(new AddonAction.ApplyNetwork(List.of("kind: Namespace"))));
+    hosts.answer("steps/ready", new Output(75, "", "its API is not ready\n"));
+    StepResult result =
+        only(
+            run(
+                new ApplyManifests(
+                    "applying the pod network manifests", List.of("kind: Namespace"))));
     assertThat(result.detail())
         .contains(
             "the API server is not ready on any provisioned master", "m1: its API is not ready");
-    assertThat(hosts.scripts()).containsExactly("m1 plan/ready");
+    assertThat(hosts.scripts()).containsExactly("m1 steps/ready");
   }
 
   @Test
   void configurationGoesWithTheDigestOfTheHostsFileThatWasSeen() throws Exception {
     HostFile file = new HostFile("/etc/x", "600", "content");
     run(
-        new HostAction.Configure(
+        new ConfigureHost(
             node("m2"),
             new HostDrift(
                 List.of(file),
@@ -274,7 +284,7 @@ final class ChangeStepsTest {
                 false),
             "seen"));
     FakeHosts.Ran ran = hosts.ran.getFirst();
-    assertThat(ran.script()).isEqualTo("provision/configure");
+    assertThat(ran.script()).isEqualTo("hosts/files/configure");
     assertThat(ran.stdin()).isEqualTo("644 /etc/hosts aA==\n600 /etc/x Y29udGVudA==\n");
     assertThat(ran.arguments())
         .containsExactly(HostFile.sha256(ran.stdin()), "seen", "-", "10.77.0.99");
@@ -288,8 +298,8 @@ final class ChangeStepsTest {
             .toList();
     Files.createDirectories(folder.resolve("binary"));
     Files.writeString(folder.resolve("binary/kubeadm"), "the bytes");
-    hosts.answer("provision/received", new Output(0, "b".repeat(64) + "\n", ""));
-    run(new HostAction.Deliver(node("m2"), artifacts, false, 1, Map.of()));
+    hosts.answer("hosts/delivery/received", new Output(0, "b".repeat(64) + "\n", ""));
+    run(new DeliveryAction.Deliver(node("m2"), artifacts, false, 1, Map.of()));
     assertThat(hosts.ran.getLast().stdin())
         .isEqualTo(
             "have %s 1500000 archive host-tools /usr/local/lib/tools\nsend %s 1500000 binary kubeadm /usr/local/bin/kubeadm\n\nplain 9\nthe bytes"

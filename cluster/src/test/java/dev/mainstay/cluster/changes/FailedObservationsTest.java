@@ -11,9 +11,9 @@ import dev.mainstay.cluster.fixture.ScriptOutputs;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.plan.VerifyCluster;
 import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -48,12 +48,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FailedObservationsTest {
   /** A plan without these must warn. The drain itself enforces the first two. */
   private static final Set<String> ADVISORY =
-      Set.of("plan/budgets", "plan/lone-pods", "upgrade/removed-apis");
+      Set.of("nodes/drain/budgets", "nodes/drain/lone-pods", "nodes/upgrade/removed-apis");
 
   /** These only predict whether a join will succeed. */
   private static final Set<String> PREDICTIONS =
       Set.of(
-          "provision/listen", "provision/reach", "provision/stop-listening", "provision/path-mtu");
+          "hosts/preflight/listen",
+          "hosts/preflight/reach",
+          "hosts/preflight/stop-listening",
+          "hosts/preflight/path-mtu");
 
   private static final String FILE =
       """
@@ -139,11 +142,11 @@ final class FailedObservationsTest {
             cluster,
             "certificates/certificates",
             "end\n",
-            "secrets/usage",
+            "encryption/usage",
             "3 identity\nend\n",
-            "virtualip/look",
+            "network/virtualip/look",
             "inspected 1\nown 10.77.0.11/24\n",
-            "virtualip/probe",
+            "network/virtualip/probe",
             "free\n")
         .forEach((script, text) -> answers.put(script, _ -> new Output(0, text, "")));
   }

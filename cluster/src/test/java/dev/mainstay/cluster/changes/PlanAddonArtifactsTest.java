@@ -13,8 +13,8 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.provision.HostAction;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
@@ -69,15 +69,14 @@ final class PlanAddonArtifactsTest extends PlannerCase {
     }
     Map<Artifact, Path> files = new LinkedHashMap<>();
     addons.forEach(artifact -> files.put(artifact, bundle.directory()));
-    return Plans.planner(
-            spec,
-            Fixture.facts(hosts, Optional.of(Fixture.api(spec, bundle))),
-            bundle.withAddons(files))
-        .plan();
+    return Plans.of(
+        spec,
+        Fixture.facts(hosts, Optional.of(Fixture.api(spec, bundle))),
+        bundle.withAddons(files));
   }
 
-  private static HostAction.Deliver delivery(Plan<Action> plan, String node) {
-    return (HostAction.Deliver) step(plan, "hosts/deliver/" + node).action();
+  private static DeliveryAction.Deliver delivery(Plan<Action> plan, String node) {
+    return (DeliveryAction.Deliver) step(plan, "hosts/deliver/" + node).action();
   }
 
   @Test
@@ -121,7 +120,7 @@ final class PlanAddonArtifactsTest extends PlannerCase {
     assertThat(ids(planWith(SPEC, List.of(SPEAKER), installed))).isEmpty();
     assertThat(step(planWith(SPEC, List.of(), installed), "hosts/images/unpin/w1").action())
         .isEqualTo(
-            new HostAction.UnpinImages(
+            new DeliveryAction.UnpinImages(
                 Fixture.node(SPEC, "w1"), List.of("example.com/speaker:v1")));
   }
 }

@@ -1,32 +1,22 @@
 package dev.mainstay.cluster.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.EnumSet;
-import java.util.Set;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.pipeline.Milestone;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class PlanOrderTest {
-  /**
-   * A contribution that comes too late would silently be missing from the dependencies of earlier
-   * tasks.
-   */
-  @Test
-  void aMilestoneIsCompleteBeforeAnyTaskWaitsForIt() {
-    Set<Milestone> reached = EnumSet.noneOf(Milestone.class);
-    Set<Milestone> awaited = EnumSet.noneOf(Milestone.class);
-    for (PlanTask task : PlanOrder.TASKS) {
-      assertThat(reached).as("before %s", task.paths()).containsAll(task.waitsFor());
-      // a task may extend a milestone that it waits for itself, as in a chain of restarts
-      assertThat(task.contributesTo())
-          .as("contributions of %s", task.paths())
-          .noneMatch(
-              milestone -> awaited.contains(milestone) && !task.waitsFor().contains(milestone));
-      awaited.addAll(task.waitsFor());
-      reached.addAll(task.contributesTo());
-    }
-    assertThat(awaited).containsExactlyInAnyOrder(Milestone.values());
-  }
 
   /** Users pass these to --only. */
   @Test
@@ -58,5 +48,22 @@ final class PlanOrderTest {
             "workers/join",
             "workers/move",
             "workers/upgrade");
+  }
+
+  /** A late contribution would silently be missing from the dependencies of earlier steps. */
+  @Test
+  void aMilestoneIsCompleteBeforeAnyTaskWaitsForIt(@TempDir Path directory) {
+    PlanInput input =
+        Plans.input(
+            Fixture.spec(1, 0),
+            Fixture.facts(List.of(), Optional.empty()),
+            Fixture.bundle(directory));
+    PlanTask waits = new PlanTask(Section.START, plan -> plan.after(Milestone.NODES_UPDATED));
+    PlanTask reaches =
+        new PlanTask(Section.START, _ -> {})
+            .phase("nodes/update", "update", Milestone.NODES_UPDATED);
+    assertThat(Planning.run(List.of(reaches, waits), input).isEmpty()).isTrue();
+    assertThatThrownBy(() -> Planning.run(List.of(waits, reaches), input))
+        .hasMessageContaining("already waited for NODES_UPDATED");
   }
 }

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.hosts.preparation.PreparationAction;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.preparation.PreparationAction;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;

@@ -44,11 +44,10 @@ abstract class PlannerCase {
   }
 
   Plan<Action> plan(ClusterSpec spec, Optional<ClusterApi> api, FakeHost... hosts) {
-    return Plans.planner(
-            spec,
-            Fixture.facts(java.util.Arrays.stream(hosts).map(FakeHost::facts).toList(), api),
-            bundle)
-        .plan();
+    return Plans.of(
+        spec,
+        Fixture.facts(java.util.Arrays.stream(hosts).map(FakeHost::facts).toList(), api),
+        bundle);
   }
 
   /** A plan for a living cluster of {@code SPEC}. */

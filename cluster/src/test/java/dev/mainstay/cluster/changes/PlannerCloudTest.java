@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.addons.AddonAction;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
@@ -15,13 +14,15 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.observe.CloudNodes;
+import dev.mainstay.cluster.network.dns.ConfigureDns;
+import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterApi.Workload;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
@@ -73,7 +74,7 @@ final class PlannerCloudTest {
   }
 
   private Plan<Action> plan(String lines, ClusterFacts facts) {
-    return Plans.planner(spec(lines), facts, bundle).plan();
+    return Plans.of(spec(lines), facts, bundle);
   }
 
   private static KubeNode node(String name, String address, String providerId, String... taints) {
@@ -132,9 +133,7 @@ final class PlannerCloudTest {
         .doesNotContain("cluster/addons/dns-spread")
         .endsWith(AWAIT, "cluster/dns/spread", "cluster/verify");
     assertThat(waits(plan, AWAIT, "workers/join/w1")).isTrue();
-    assertThat(
-            ((AddonAction.ConfigureDns) step(plan, "cluster/addons/dns-settings").action())
-                .awaitsPods())
+    assertThat(((ConfigureDns) step(plan, "cluster/addons/dns-settings").action()).awaitsPods())
         .isFalse();
     assertThat(step(plan, "hosts/configure/w1").action().writtenFiles())
         .extracting(HostFile::content)
@@ -180,7 +179,7 @@ final class PlannerCloudTest {
   void existingNodesAreHandedToTheControllerAndStaySchedulable() {
     Plan<Action> plan = plan(CLOUD, running("", node("w1", "10.77.0.21", "")));
 
-    assertThat(((AddonAction.MarkNodes) step(plan, "cluster/addons/labels").action()).changes())
+    assertThat(((ApiScript) step(plan, "cluster/addons/labels").action()).arguments())
         .containsSequence(
             "provider-id",
             "w1.demo.internal",

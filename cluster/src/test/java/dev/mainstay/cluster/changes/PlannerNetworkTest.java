@@ -9,27 +9,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
-import dev.mainstay.cluster.addons.AddonAction;
-import dev.mainstay.cluster.addons.NetworkManifests;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeRuntime;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.preflight.CheckDirectRoutes;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.network.dns.ConfigureDns;
+import dev.mainstay.cluster.network.pods.NetworkManifests;
+import dev.mainstay.cluster.network.policies.PolicyAction;
+import dev.mainstay.cluster.network.policies.PolicyError;
+import dev.mainstay.cluster.network.policies.PolicyHealth;
+import dev.mainstay.cluster.network.policies.PolicyManifest;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Workload;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.MissingNetwork;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.policies.PolicyAction;
-import dev.mainstay.cluster.policies.PolicyError;
-import dev.mainstay.cluster.policies.PolicyHealth;
-import dev.mainstay.cluster.policies.PolicyManifest;
-import dev.mainstay.cluster.provision.CheckDirectRoutes;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
@@ -98,7 +98,7 @@ final class PlannerNetworkTest {
   }
 
   private Plan<Action> plan(ClusterSpec spec, ClusterFacts facts) {
-    return Plans.planner(spec, facts, bundle).plan();
+    return Plans.of(spec, facts, bundle);
   }
 
   /**
@@ -249,9 +249,7 @@ final class PlannerNetworkTest {
       assertThat(ids(plan))
           .doesNotContain("cluster/addons/dns-spread")
           .endsWith("cluster/dns/spread", "cluster/verify");
-      assertThat(
-              ((AddonAction.ConfigureDns) step(plan, "cluster/addons/dns-settings").action())
-                  .awaitsPods())
+      assertThat(((ConfigureDns) step(plan, "cluster/addons/dns-settings").action()).awaitsPods())
           .isFalse();
     }
     assertThat(ids(creation("network: {plugin: none}"))).noneMatch(id -> id.contains("spread"));
@@ -290,7 +288,7 @@ final class PlannerNetworkTest {
   void hostGwRefusesANewHostBehindARouter() throws InterruptedException {
     ClusterSpec spec = spec("network: {backend: host-gw}");
     FakeHosts hosts = new FakeHosts();
-    hosts.answer("provision/routed", new Output(0, "10.77.0.11\n", ""));
+    hosts.answer("hosts/preflight/routed", new Output(0, "10.77.0.11\n", ""));
     ClusterFacts facts =
         Fixture.facts(
             List.of(
@@ -303,6 +301,6 @@ final class PlannerNetworkTest {
           assertThat(problem.isError()).isTrue();
           assertThat(problem.what()).startsWith("reaches m1 through a router");
         });
-    assertThat(hosts.scripts()).containsExactly("w1 provision/routed");
+    assertThat(hosts.scripts()).containsExactly("w1 hosts/preflight/routed");
   }
 }

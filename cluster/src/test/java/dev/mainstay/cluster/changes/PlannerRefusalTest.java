@@ -79,8 +79,7 @@ final class PlannerRefusalTest extends PlannerCase {
             Set.of());
     Map<NodeName, HostFacts> hosts = new HashMap<>(facts.hosts());
     hosts.computeIfPresent(new NodeName("m1"), (name, host) -> host.unfinished());
-    assertThatThrownBy(
-            () -> Plans.planner(SPEC, facts.leaving(hosts, List.of(recoveredOne)), bundle).plan())
+    assertThatThrownBy(() -> Plans.of(SPEC, facts.leaving(hosts, List.of(recoveredOne)), bundle))
         .as("--replace m1 would take the newer data away")
         .isInstanceOf(Failure.Refused.class)
         .hasMessageStartingWith("m1: this master has newer etcd data");

@@ -11,9 +11,9 @@ import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import java.nio.file.Path;
@@ -41,10 +41,9 @@ final class PlannerRenewalTest {
   }
 
   private Plan<Action> plan(Optional<ClusterApi> api, Duration left) {
-    return Plans.planner(
-            SPEC, Fixture.facts(hosts.stream().map(FakeHost::facts).toList(), api), bundle)
-        .renewing(PlanRenewal.ofDue(SPEC, FakeCertificates.all(SPEC, left), FakeCertificates.NOW))
-        .plan();
+    return Planner.plan(
+        Plans.input(SPEC, Fixture.facts(hosts.stream().map(FakeHost::facts).toList(), api), bundle)
+            .with(PlanRenewal.ofDue(SPEC, FakeCertificates.all(SPEC, left), FakeCertificates.NOW)));
   }
 
   @Test

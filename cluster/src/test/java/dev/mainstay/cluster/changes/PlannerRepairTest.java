@@ -12,12 +12,12 @@ import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.RoundTrips;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.hosts.files.ConfigureHost;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.provision.HostAction;
-import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
@@ -96,7 +96,7 @@ final class PlannerRepairTest extends PlannerCase {
             api.endpoints(),
             api.description(),
             api.dns());
-    Plan<Action> plan = Plans.planner(SPEC, facts(without, Stage.PROVISIONED), bundle).plan();
+    Plan<Action> plan = Plans.of(SPEC, facts(without, Stage.PROVISIONED), bundle);
     assertThat(step(plan, "cluster/settings/kubeadm-config").what())
         .isEqualTo("recreate the missing add-ons: coredns");
   }
@@ -117,7 +117,7 @@ final class PlannerRepairTest extends PlannerCase {
             "repair /etc/mainstay/haproxy.cfg, tuned for round trips of up to 150 ms to the"
                 + " masters");
     assertThat(step.disrupts()).isEqualTo(Disruption.NONE);
-    HostFile config = ((HostAction.Configure) step.action()).drift().files().getFirst();
+    HostFile config = ((ConfigureHost) step.action()).drift().files().getFirst();
     w1.files.put(config.path(), config.sha256());
     for (int millis : List.of(80, 13, 150)) {
       w1.roundTrips =
@@ -147,7 +147,7 @@ final class PlannerRepairTest extends PlannerCase {
     FakeHost m2 = host("m2");
     m2.roundTrips = far(200);
     Plan<Action> plan = found(host("m1"), m2, host("m3"), host("w1"), host("w2"));
-    HostAction.Configure fresh = (HostAction.Configure) step(plan, "hosts/configure/m2").action();
+    ConfigureHost fresh = (ConfigureHost) step(plan, "hosts/configure/m2").action();
     assertThat(fresh.drift().files())
         .filteredOn(file -> file.path().equals(ProxyConfig.PATH))
         .singleElement()
@@ -204,8 +204,7 @@ final class PlannerRepairTest extends PlannerCase {
             host("m1", Stage.PROVISIONED),
             withMirror(host("m2", Stage.PROVISIONED), path),
             host("m3", Stage.PROVISIONED));
-    HostAction.Configure configure =
-        (HostAction.Configure) step(plan, "hosts/configure/m2").action();
+    ConfigureHost configure = (ConfigureHost) step(plan, "hosts/configure/m2").action();
     assertThat(configure.drift().files()).containsExactly(HostFile.absent(path));
   }
 

@@ -13,13 +13,14 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
+import dev.mainstay.cluster.hosts.files.ConfigureHost;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.provision.HostAction;
-import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
@@ -65,9 +66,8 @@ final class PlannerTest extends PlannerCase {
     w1.architecture = "aarch64";
     ClusterFacts facts = Fixture.facts(List.of(host("m1").facts(), w1.facts()), Optional.empty());
     Map<String, Set<String>> sent = new TreeMap<>();
-    for (Step<Action> step :
-        Plans.planner(SPEC, facts, bundle.with(Bundle.open(other))).plan().steps()) {
-      if (step.action() instanceof HostAction.Deliver deliver) {
+    for (Step<Action> step : Plans.of(SPEC, facts, bundle.with(Bundle.open(other))).steps()) {
+      if (step.action() instanceof DeliveryAction.Deliver deliver) {
         sent.put(
             step.node(),
             deliver.artifacts().stream().map(Artifact::arch).collect(Collectors.toSet()));
@@ -167,14 +167,13 @@ final class PlannerTest extends PlannerCase {
 
   @Test
   void aNewClusterGetsAFreshIdAndAnOldOneKeepsIts() {
-    HostAction.Configure fresh =
-        (HostAction.Configure) step(found(host("m1")), "hosts/configure/m1").action();
+    ConfigureHost fresh = (ConfigureHost) step(found(host("m1")), "hosts/configure/m1").action();
     assertThat(fresh.drift().files())
         .anySatisfy(file -> assertThat(file.content()).contains(Fixture.FRESH_ID));
     FakeHost begun = host("m2");
     begun.identity = Optional.of(new NodeIdentity(Fixture.ID, "demo", "m2", "master", ""));
-    HostAction.Configure old =
-        (HostAction.Configure) step(found(host("m1"), begun), "hosts/configure/m1").action();
+    ConfigureHost old =
+        (ConfigureHost) step(found(host("m1"), begun), "hosts/configure/m1").action();
     assertThat(old.drift().files())
         .anySatisfy(file -> assertThat(file.content()).contains(Fixture.ID));
   }
@@ -197,7 +196,8 @@ final class PlannerTest extends PlannerCase {
     half.artifacts.remove("a".repeat(64));
     half.artifacts.remove("b".repeat(64));
     Plan<Action> plan = found(half);
-    HostAction.Deliver deliver = (HostAction.Deliver) step(plan, "hosts/deliver/m1").action();
+    DeliveryAction.Deliver deliver =
+        (DeliveryAction.Deliver) step(plan, "hosts/deliver/m1").action();
     assertThat(deliver.artifacts())
         .extracting(artifact -> artifact.name())
         .containsExactlyInAnyOrder("kubeadm", "host-tools");
@@ -218,7 +218,7 @@ final class PlannerTest extends PlannerCase {
     assertThat(has(plan, "masters/init/m1")).isFalse();
     assertThat(has(plan, "hosts/clean-up/m1")).isFalse();
     assertThat(step(plan, "masters/init/m1/finish").action())
-        .isEqualTo(new NodeAction.FinishMaster(Fixture.node(SPEC, "m1")));
+        .isEqualTo(new JoinAction.FinishMaster(Fixture.node(SPEC, "m1")));
     assertThat(waits(plan, "masters/join/m2", "masters/init/m1/finish")).isTrue();
   }
 
@@ -233,7 +233,7 @@ final class PlannerTest extends PlannerCase {
     assertThat(waits(plan, "masters/join/m1", "hosts/clean-up/m1")).isTrue();
     assertThat(waits(plan, "masters/join/m1/finish", "masters/join/m1")).isTrue();
     assertThat(step(plan, "masters/join/m1").action())
-        .isEqualTo(new NodeAction.JoinMaster(Fixture.node(SPEC, "m1")));
+        .isEqualTo(new JoinAction.JoinMaster(Fixture.node(SPEC, "m1")));
   }
 
   @Test
@@ -330,13 +330,13 @@ final class PlannerTest extends PlannerCase {
     assertThat(waits(plan, "masters/join/m3", "masters/join/m2/finish")).isTrue();
     assertThat(step(plan, "hosts/deliver/m2").after()).isEmpty();
     assertThat(step(plan, "hosts/deliver/m3").after()).containsExactly("hosts/deliver/m2");
-    HostAction.Configure hosts = (HostAction.Configure) step(plan, "hosts/configure/m1").action();
+    ConfigureHost hosts = (ConfigureHost) step(plan, "hosts/configure/m1").action();
     // its health port is open to the new nodes
     assertThat(hosts.drift().files()).extracting(HostFile::path).containsExactly(ProxyConfig.PATH);
     assertThat(hosts.drift().hosts().orElseThrow().content())
         .contains("generation 2")
         .contains(" m3\n");
-    HostAction.Configure fresh = (HostAction.Configure) step(plan, "hosts/configure/m2").action();
+    ConfigureHost fresh = (ConfigureHost) step(plan, "hosts/configure/m2").action();
     assertThat(fresh.drift().hosts().orElseThrow().content()).contains("generation 2");
   }
 
@@ -353,7 +353,7 @@ final class PlannerTest extends PlannerCase {
                 new NodeName("m2"),
                 new Failure.Unreachable(FakeError.HOST_DOWN, "m2 is off", "", true)),
             Optional.of(Fixture.api(SPEC, bundle)));
-    Plan<Action> plan = Plans.planner(SPEC, facts, bundle).plan();
+    Plan<Action> plan = Plans.of(SPEC, facts, bundle);
     assertThat(plan.steps()).noneMatch(step -> step.node().equals("m2"));
     assertThat(has(plan, "masters/join/m3")).isTrue();
   }

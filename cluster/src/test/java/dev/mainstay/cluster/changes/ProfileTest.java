@@ -11,7 +11,7 @@ import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.NodeRuntime;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.PlanPermissions;
+import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;

@@ -12,7 +12,7 @@ import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.NodeAction;
+import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Disruption;
@@ -174,7 +174,7 @@ final class ProveCertificatesTest {
             "take away what is left",
             Disruption.NONE,
             Set.of(),
-            new NodeAction.CleanUp(Fixture.node(SPEC, "m1")));
+            new JoinAction.CleanUp(Fixture.node(SPEC, "m1")));
     assertThat(proof(mastersWithAllFiles(), List.of(cleanUp)).fingerprints())
         .extracting(Fingerprint::node)
         .containsOnly("m2");

@@ -10,8 +10,9 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.kubeadm.StaticPod;
-import dev.mainstay.cluster.nodes.NodeAction;
-import dev.mainstay.cluster.nodes.Rebuild;
+import dev.mainstay.cluster.nodes.join.JoinAction;
+import dev.mainstay.cluster.nodes.join.Rebuild;
+import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
@@ -20,9 +21,11 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,9 +56,9 @@ final class RebuildTest extends PlannerCase {
     assertThat(rebuild.gone())
         .containsExactly("m2.demo.internal", "m3.demo.internal", "w2.demo.internal");
     Plan<Action> plan =
-        Plans.planner(SPEC, Rebuild.founderOf(SPEC, seen), bundle)
-            .rebuilding(Optional.of(rebuild))
-            .plan();
+        Planner.plan(
+            Plans.input(SPEC, Rebuild.founderOf(SPEC, seen), bundle)
+                .with(new NodeRequests(Duration.ZERO, Set.of(), Optional.of(rebuild))));
     assertThat(changes(plan).only(List.of("hosts", "masters/init")).plan().steps())
         .extracting(step -> step.id())
         .containsExactly(
@@ -65,7 +68,7 @@ final class RebuildTest extends PlannerCase {
             "masters/init/m1",
             "masters/init/m1/finish");
     assertThat(Plans.step(plan, "masters/init/m1").action())
-        .isEqualTo(new NodeAction.Initialise(SPEC.masters().getFirst(), Optional.of(rebuild)));
+        .isEqualTo(new JoinAction.Initialise(SPEC.masters().getFirst(), Optional.of(rebuild)));
   }
 
   @Test

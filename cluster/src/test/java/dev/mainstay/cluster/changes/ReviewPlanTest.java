@@ -8,11 +8,12 @@ import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.NodeRuntime;
 import dev.mainstay.cluster.hosts.StaticPodState;
+import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
 import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.provision.PlanMissingImages;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -48,7 +49,9 @@ final class ReviewPlanTest extends PlannerCase {
 
   private List<Problem> review() throws InterruptedException {
     return new ReviewPlan(
-            remote, SPEC, facts(Optional.of(Fixture.api(SPEC, bundle))), change(hosts))
+            remote,
+            new ClusterState(SPEC, SPEC, facts(Optional.of(Fixture.api(SPEC, bundle)))),
+            change(hosts))
         .warnings();
   }
 
@@ -142,7 +145,7 @@ final class ReviewPlanTest extends PlannerCase {
   void anUpgradeDoesNotOverwriteACoreDnsWithoutKubeadmsService() {
     hosts[1].kubelet = "v1.36.1";
     remote.answer(
-        "addons/edits",
+        "nodes/settings/edits",
         new Output(
             0, ClusterAnswersTest.line("live", "{\"items\": [{\"kind\": \"Deployment\"}]}"), ""));
     assertThatThrownBy(this::review).hasMessageContaining("is not kubeadm's");

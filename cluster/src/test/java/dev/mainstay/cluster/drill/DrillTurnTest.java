@@ -273,7 +273,7 @@ final class DrillTurnTest {
   @Test
   void aStopWhileTheMasterComesBackIsObeyed() throws Exception {
     hosts.answer(
-        "plan/answers",
+        "steps/answers",
         _ -> {
           stop.request();
           return new Output(75, "", "no answer through the local proxy");

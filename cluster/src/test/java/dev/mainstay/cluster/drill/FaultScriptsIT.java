@@ -112,7 +112,7 @@ final class FaultScriptsIT extends ScriptSandbox {
                 """
                     .formatted(
                         input(Scripts.script("drill/heal")),
-                        fed("nodes/reset", hosts, "-", sha256(hosts))));
+                        fed("nodes/remove/reset", hosts, "-", sha256(hosts))));
     assertThat(result.out())
         .describedAs(result.err())
         .isEqualTo(

@@ -11,7 +11,6 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.status.AssessStatus;
 import dev.mainstay.cluster.status.HostHealth;
 import dev.mainstay.cluster.status.ShowStatus.Look;
 import dev.mainstay.model.Address;
@@ -58,7 +57,7 @@ final class PlanDrillTest {
 
   private static Look look(
       ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
-    return new Look(facts, AssessStatus.status(spec, facts, healths, Map.of(), Instant.EPOCH));
+    return new Look(facts, Fixture.status(spec, facts, healths, Map.of(), Instant.EPOCH));
   }
 
   private Drill drill(ClusterSpec spec, Fault fault, String... target) {

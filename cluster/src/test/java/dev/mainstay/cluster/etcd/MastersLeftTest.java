@@ -20,7 +20,7 @@ final class MastersLeftTest {
   private final MastersLeft left = new MastersLeft(hosts, Clock.systemUTC());
 
   MastersLeftTest() {
-    hosts.answer("plan/answers", new Output(75, "", "no answer"));
+    hosts.answer("steps/answers", new Output(75, "", "no answer"));
   }
 
   /** All masters are as far as {@code stage} says; empty hosts say nothing. */
@@ -69,7 +69,7 @@ final class MastersLeftTest {
   void emptyHostsAloneAreNone() throws Exception {
     at("");
     assertThat(left.look(SPEC)).isEqualTo(MastersLeft.Left.NONE);
-    hosts.answer("plan/answers", new Output(0, "", ""));
+    hosts.answer("steps/answers", new Output(0, "", ""));
     refuses("w1 can still reach a ready API server", "Put those addresses in the cluster file");
     // that of a run which broke off
     at("started");
@@ -79,7 +79,7 @@ final class MastersLeftTest {
   @Test
   void aFailedCheckDoesNotCountAsAnUnreachableApi() {
     at("");
-    hosts.answer("plan/answers", new Output(137, "", "Killed"));
+    hosts.answer("steps/answers", new Output(137, "", "Killed"));
     assertThatThrownBy(() -> left.look(SPEC))
         .hasMessageContaining("checking whether the API responds failed");
   }

@@ -102,7 +102,7 @@ final class RestoreEtcdTest {
                         .getBytes(StandardCharsets.UTF_8))
             + "\n");
     hosts.answer(
-        "plan/keep-snapshot",
+        "steps/keep-snapshot",
         new Output(65, "", "the etcd members have different data at revision 21\n"));
     // here it ends, before anything is stopped
     hosts.answer("etcd/prepare", new Output(1, "", "no room\n"));
@@ -158,7 +158,7 @@ final class RestoreEtcdTest {
     assertThat(ChooseBackup.named(listed, "etcd-before-adoption-1/before.db")).isPresent();
     assertThat(ChooseBackup.latest(listed, Set.of(), Instant.EPOCH)).isEmpty();
     Files.writeString(BackupFile.recordOf(file()), record);
-    hosts.answer("plan/register", new Output(1, "", "the test ends here"));
+    hosts.answer("steps/register", new Output(1, "", "the test ends here"));
     restore.run(plan(file()), List.of(), new StopSignal(), _ -> {});
     assertThat(hosts.scripts()).containsSubsequence("m1 etcd/start", "m1 etcd/keep-endpoint");
     assertThat(hosts.ran)

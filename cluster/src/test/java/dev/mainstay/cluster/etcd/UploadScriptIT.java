@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.bundle.tools.HostTools;
-import dev.mainstay.cluster.bucket.BucketAccess;
+import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.endpoint.S3Server;
 import dev.mainstay.model.Architecture;
@@ -71,7 +71,7 @@ final class UploadScriptIT extends ScriptSandbox {
 
   private String connect(BucketSpec bucket) throws IOException {
     byte[] settings = new BucketAccess(bucket).settings().reveal();
-    return fed("etcd/connect-bucket", new String(settings, StandardCharsets.UTF_8)) + "\n";
+    return fed("etcd/bucket/connect", new String(settings, StandardCharsets.UTF_8)) + "\n";
   }
 
   private Path objects() {

@@ -1,16 +1,16 @@
 package dev.mainstay.cluster.hosts;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.changes.ChangeSteps;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.provision.HostAction;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -23,6 +23,7 @@ import dev.mainstay.model.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,21 +99,20 @@ final class HostsBlocksBench {
     int writes = 0;
     for (int run = 0; run < runs; run++) {
       long start = System.nanoTime();
-      Plan<Action> plan = Plans.planner(after, facts, bundle).plan();
+      Plan<Action> plan = Plans.of(after, facts, bundle);
       planning.add((System.nanoTime() - start) / 1e6);
       List<Step<Action>> blocks =
-          plan.steps().stream()
-              .filter(step -> step.action() instanceof HostAction.Configure)
-              .toList();
+          plan.steps().stream().filter(step -> step.action() instanceof ConfigureHost).toList();
       FakeHosts fakes = new FakeHosts();
-      ChangeSteps steps =
-          new ChangeSteps(
+      StepContext steps =
+          new StepContext(
               after,
               facts,
               bundle,
               new RemoteScripts(fakes),
               new Observe(fakes, Clock.systemUTC()),
-              _ -> {});
+              _ -> {},
+              Duration.ZERO);
       start = System.nanoTime();
       Map<Step<Action>, StepResult> results =
           new Apply<Action>(steps, List.of(), new StopSignal(), 64, System::nanoTime)

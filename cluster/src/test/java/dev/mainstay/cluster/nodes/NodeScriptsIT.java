@@ -56,7 +56,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             cat /run/calls
             %1$s; echo "exit $?"
             """
-                .formatted(fed("nodes/init", CONFIGURATION, "{}", "-")));
+                .formatted(fed("nodes/join/init", CONFIGURATION, "{}", "-")));
     assertThat(result.out())
         .isEqualTo(
             """
@@ -112,7 +112,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             """
                 .formatted(
                     fed(
-                        "nodes/init",
+                        "nodes/join/init",
                         CONFIGURATION
                             + new HostFile("/etc/kubernetes/pki/etcd/ca.key", "600", "key\n")
                                 .line(),
@@ -146,14 +146,14 @@ final class NodeScriptsIT extends ScriptSandbox {
             %s; echo "exit $?"
             cat /etc/mainstay/stage /run/calls
             """
-                .formatted(fed("nodes/init", CONFIGURATION, "{}", "-")));
+                .formatted(fed("nodes/join/init", CONFIGURATION, "{}", "-")));
     assertThat(result.out()).isEqualTo("exit 1\nstarted\n");
     assertThat(result.err()).contains("etcd could not create its data: no space left");
   }
 
   @Test
   void initAndJoinRefuseAHostWithUnknownEtcdData() throws Exception {
-    for (String name : List.of("nodes/init", "nodes/join")) {
+    for (String name : List.of("nodes/join/init", "nodes/join/join")) {
       Result result =
           sandbox(
               "mkdir -p /var/lib/etcd/member; %s; echo \"exit $?\"; ls /etc/mainstay; cat /run/calls"
@@ -183,7 +183,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             %s; echo "exit $?"
             cat /etc/mainstay/stage /run/modes; ls -A /etc/mainstay/kubeadm /run/mainstay
             """
-                .formatted(fed("nodes/join", input, "master")));
+                .formatted(fed("nodes/join/join", input, "master")));
     assertThat(result.out())
         .isEqualTo(
             "exit 1\nstarted\n600\n600\n/etc/mainstay/kubeadm:\n\n/run/mainstay:\nstep.lock\n");
@@ -216,12 +216,12 @@ final class NodeScriptsIT extends ScriptSandbox {
         """;
     String calls = "; echo \"exit $?\"; grep -c can-i /run/calls; grep kubelet.service /run/calls";
     String serving = "listen 127.0.0.1:6443\n" + kubeadm;
-    assertThat(afterPhases(serving + fed("nodes/join", "", "master") + calls).out())
+    assertThat(afterPhases(serving + fed("nodes/join/join", "", "master") + calls).out())
         .isEqualTo("exit 0\n3\nsystemctl restart kubelet.service\n");
     String none = kubeadm.replace("{1..200}", "{1..20}");
-    assertThat(afterPhases(none + fed("nodes/join", "", "master") + calls).out())
+    assertThat(afterPhases(none + fed("nodes/join/join", "", "master") + calls).out())
         .isEqualTo("exit 1\n0\n");
-    assertThat(afterPhases(none + fed("nodes/join", "", "worker") + calls).out())
+    assertThat(afterPhases(none + fed("nodes/join/join", "", "worker") + calls).out())
         .isEqualTo("exit 1\n0\n");
   }
 
@@ -237,7 +237,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             touch /run/loads
             for try in 1 2; do %1$s; echo "exit $?"; done; grep -c reload /run/calls
             """
-                .formatted(fed("nodes/serve", "config", "10.77.0.11")));
+                .formatted(fed("nodes/join/serve", "config", "10.77.0.11")));
     assertThat(result.out()).isEqualTo("exit 1\nexit 0\nexit 0\n2\n");
   }
 
@@ -257,7 +257,7 @@ final class NodeScriptsIT extends ScriptSandbox {
                 sed -i 's|10.77.0.11|m1.demo.internal|' /run/members; : > /run/calls
                 %1$s m1.demo.internal https://api.demo.internal:7443; echo "exit $?"; grep -E 'update|restart' /run/calls
                 """
-                    .formatted(script("nodes/normalise-master")));
+                    .formatted(script("nodes/join/normalise-master")));
     assertThat(result.out())
         .isEqualTo(
             """
@@ -289,7 +289,7 @@ final class NodeScriptsIT extends ScriptSandbox {
                 mv /run/crictl /usr/local/bin/crictl
                 %1$s m1.demo.internal https://api.demo.internal:7443; grep -c 'crictl stop' /run/calls
                 """
-                    .formatted(script("nodes/normalise-master")));
+                    .formatted(script("nodes/join/normalise-master")));
     assertThat(result.out()).isEqualTo("exit 1\n peer-url controller-manager scheduler\n2\n");
   }
 
@@ -314,7 +314,7 @@ final class NodeScriptsIT extends ScriptSandbox {
                 %s m1.demo.internal https://api.demo.internal:7443; echo "exit $?"
                 grep -e lease -e crictl /run/calls | sed "s/$(hostname)_1/HOLDER/"
                 """
-                    .formatted(script("nodes/normalise-master")));
+                    .formatted(script("nodes/join/normalise-master")));
     assertThat(result.out())
         .isEqualTo(
             """
@@ -337,7 +337,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             chmod 755 /usr/local/bin/sync /run/chmod; mv /run/chmod /usr/local/bin/chmod
             %s https://new; cat /etc/kubernetes/kubelet.conf; ls /etc/kubernetes
             """
-                .formatted(script("nodes/point-kubelet")));
+                .formatted(script("nodes/reconfigure/point-kubelet")));
     assertThat(result.out())
         .describedAs(result.err())
         .isEqualTo("600\n600\n    server: https://new\nkubelet.conf\n");
@@ -354,7 +354,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             mkdir -p /etc/kubernetes/manifests; touch /etc/kubernetes/manifests/etcd.yaml
             %s 10.0.0.1; cat /run/calls
             """
-                .formatted(line, script("nodes/close-stale")))
+                .formatted(line, script("nodes/reconfigure/close-stale")))
         .out();
   }
 
@@ -380,7 +380,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             chmod 755 /usr/local/bin/ss /usr/local/bin/ip
             %1$s 10.0.0.2; cat /run/calls; %1$s 10.0.0.2 10.0.0.1; cat /run/calls
             """
-                .formatted(script("nodes/close-stale")));
+                .formatted(script("nodes/reconfigure/close-stale")));
     assertThat(result.out())
         .contains("ss -tK ( src 10.0.0.1 or dst 10.0.0.1 )")
         .doesNotContain("10.0.0.2 ");
@@ -394,7 +394,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             printf '#!/bin/sh\\necho "ss $*" >> /run/calls\\n' > /usr/local/bin/ss; chmod 755 /usr/local/bin/ss
             %s 10.0.0.1; cat /run/calls
             """
-                .formatted(script("nodes/close-stale")));
+                .formatted(script("nodes/reconfigure/close-stale")));
     assertThat(result.out()).contains("exclude time-wait").doesNotContain("-tK");
   }
 
@@ -422,7 +422,7 @@ final class NodeScriptsIT extends ScriptSandbox {
             chmod 755 /usr/local/bin/*
             %s; echo "exit $?"
             """
-                .formatted(fed("nodes/init", CONFIGURATION, "{}", "-")));
+                .formatted(fed("nodes/join/init", CONFIGURATION, "{}", "-")));
     assertThat(result.out()).isEqualTo("exit 1\n");
     assertThat(result.err())
         .isEqualTo(

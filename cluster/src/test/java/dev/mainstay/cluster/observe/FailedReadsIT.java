@@ -65,14 +65,14 @@ final class FailedReadsIT extends ScriptSandbox {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "addons/edits",
+        "nodes/settings/edits",
         "changes/admission",
-        "charts/local-volumes",
+        "addons/local-volumes",
         "lock/members",
         "observe/deleted-nodes",
-        "plan/budgets",
-        "plan/lone-pods",
-        "upgrade/removed-apis"
+        "nodes/drain/budgets",
+        "nodes/drain/lone-pods",
+        "nodes/upgrade/removed-apis"
       })
   void aQueryFailsIfItsServerDoesNotRespond(String name) throws Exception {
     Result result =

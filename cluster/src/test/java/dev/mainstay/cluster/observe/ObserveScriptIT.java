@@ -6,8 +6,8 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.hosts.ChangedFile;
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.proxy.ProxyConfig;
-import dev.mainstay.cluster.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.KubernetesVersion;
@@ -435,7 +435,7 @@ final class ObserveScriptIT extends ScriptSandbox {
                 rm /var/lib/mainstay/kubelet-read/config.yaml # as an older release left it
                 %s 0
                 """
-                    .formatted(script("nodes/joined-worker"), script("observe/observe"))));
+                    .formatted(script("nodes/join/joined-worker"), script("observe/observe"))));
     assertThat(host.settings().changed())
         .extracting(ChangedFile::toString)
         .containsExactly(

@@ -50,7 +50,7 @@ final class NodeIpFlagIT extends ScriptSandbox {
             export -f sleep
             %s dual-stack && cat /run/mainstay/node-ip.env
             """
-                .formatted(meanwhile, installed(Scripts.onHost("provision/ipv6"))));
+                .formatted(meanwhile, installed(Scripts.onHost("hosts/files/ipv6"))));
     assertThat(result.err()).isEmpty();
     return result.out().strip();
   }

@@ -14,12 +14,12 @@ final class PreludeIT extends ScriptSandbox {
     String whole = new HostFile("/etc/mainstay/x", "600", "content").line();
     for (String name :
         List.of(
-            "provision/configure",
-            "nodes/init",
-            "nodes/join",
-            "nodes/serve",
-            "nodes/reset",
-            "addons/apply-manifest")) {
+            "hosts/files/configure",
+            "nodes/join/init",
+            "nodes/join/join",
+            "nodes/join/serve",
+            "nodes/remove/reset",
+            "steps/apply-manifest")) {
       Path cut = input(whole.substring(0, whole.length() - 4));
       Result result =
           sandbox(
@@ -48,7 +48,7 @@ final class PreludeIT extends ScriptSandbox {
             %1$s - - < %2$s; echo "exit $?"; cat /usr/local/bin/a
             """
                 .formatted(
-                    script("provision/receive"),
+                    script("hosts/delivery/receive"),
                     input(
                         "send %s 3 binary a /usr/local/bin/a\n\nplain 3\none"
                             .formatted(sha256("one")))));

@@ -9,14 +9,15 @@ import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ObservationError;
-import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.status.ClusterStatus.State;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -62,7 +63,7 @@ final class AssessStatusTest {
 
   private ClusterStatus status(ClusterApi api, Map<NodeName, HostHealth> healths) {
     ClusterFacts facts = Fixture.facts(List.of(master.facts(), worker.facts()), Optional.of(api));
-    return AssessStatus.status(SPEC, facts, healths, Map.of(), Instant.EPOCH);
+    return Fixture.status(SPEC, facts, healths, Map.of(), Instant.EPOCH);
   }
 
   @Test
@@ -155,7 +156,7 @@ final class AssessStatusTest {
       host.peers = Optional.of(new UnreachedPeers("id-" + name, others));
       hosts.add(host.facts());
     });
-    return AssessStatus.status(three, Fixture.facts(hosts, api), Map.of(), Map.of(), Instant.EPOCH);
+    return Fixture.status(three, Fixture.facts(hosts, api), Map.of(), Map.of(), Instant.EPOCH);
   }
 
   @Test
@@ -238,7 +239,7 @@ final class AssessStatusTest {
                     + " apply`. Otherwise correct the cluster file."));
     ClusterFacts facts =
         Fixture.facts(List.of(master.facts(), worker.facts()), Optional.of(doubled));
-    assertThatThrownBy(() -> Plans.planner(SPEC, facts, Fixture.bundle(folder)).plan())
+    assertThatThrownBy(() -> Plans.of(SPEC, facts, Fixture.bundle(folder)))
         .isInstanceOf(Failure.Refused.class)
         .hasMessageStartingWith("w1: a second machine is running as w1: the one at 10.77.0.99");
   }
@@ -272,7 +273,7 @@ final class AssessStatusTest {
     master.ready = false;
     master.settings = Fixture.hazardous(Map.of("etcd-corrupt", "-"));
     ClusterFacts facts = Fixture.facts(List.of(master.facts(), worker.facts()), Optional.empty());
-    assertThat(AssessStatus.status(SPEC, facts, Map.of(), Map.of(), Instant.EPOCH).problems())
+    assertThat(Fixture.status(SPEC, facts, Map.of(), Map.of(), Instant.EPOCH).problems())
         .extracting(Problem::what)
         .contains(
             "the members have inconsistent data (CORRUPT alarm), so etcd rejects all requests")
@@ -285,7 +286,7 @@ final class AssessStatusTest {
     FakeHost alone = FakeHost.of(three, "m1").at(Stage.PROVISIONED, three, Fixture.bundle(folder));
     alone.ready = false;
     ClusterStatus status =
-        AssessStatus.status(
+        Fixture.status(
             three,
             Fixture.facts(List.of(alone.facts()), Optional.empty()),
             Map.of(),
@@ -373,7 +374,7 @@ final class AssessStatusTest {
         new Failure.Unreachable(FakeError.HOST_DOWN, "w1 (10.77.0.21): no route to host", "", true);
     ClusterFacts nobody =
         new ClusterFacts(Map.of(), Map.of(new NodeName("w1"), gone), Optional.empty());
-    assertThat(AssessStatus.status(SPEC, nobody, Map.of(), Map.of(), Instant.EPOCH).problems())
+    assertThat(Fixture.status(SPEC, nobody, Map.of(), Map.of(), Instant.EPOCH).problems())
         .last()
         .isEqualTo(
             Problem.error(
@@ -382,7 +383,7 @@ final class AssessStatusTest {
                 "1 of 2 hosts are unreachable, so Mainstay cannot tell whether the cluster exists",
                 "Check that the control machine can reach the network of the hosts."));
     assertThat(
-            AssessStatus.status(
+            Fixture.status(
                     SPEC,
                     Fixture.facts(
                         List.of(FakeHost.of(SPEC, "m1").facts(), FakeHost.of(SPEC, "w1").facts()),
@@ -435,7 +436,7 @@ final class AssessStatusTest {
             Map.of(master.node.name(), slow),
             Optional.empty());
     ClusterStatus status =
-        AssessStatus.status(
+        Fixture.status(
             SPEC,
             facts,
             Map.of(worker.node.name(), HostHealth.parse("backend masters m1 " + backend)),

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.certificates.HostCertificatesTest;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostFactsTest;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.observe.ClusterAnswersTest;

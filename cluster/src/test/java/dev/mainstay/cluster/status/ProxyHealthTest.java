@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;

@@ -16,7 +16,7 @@ final class RenewalScriptIT extends ScriptSandbox {
    * {@code left}.
    */
   private String check(String left, String situation) throws Exception {
-    String script = UpkeepFiles.of(SPEC, SPEC.masters().getFirst()).getFirst().content();
+    String script = UpkeepFeature.of(SPEC, SPEC.masters().getFirst()).getFirst().content();
     Result result =
         sandbox(
             REAL_CERTIFICATES

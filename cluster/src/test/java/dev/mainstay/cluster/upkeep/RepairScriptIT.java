@@ -25,7 +25,7 @@ final class RepairScriptIT extends ScriptSandbox {
         await() { until "$@"; do sleep 0.05; done; }
         """
                 .formatted(
-                    input(Scripts.onHost("provision/heal-hosts")),
+                    input(Scripts.onHost("hosts/files/heal-hosts")),
                     installed(Scripts.onHost("upkeep/repair")))
             + lines);
   }

@@ -4,15 +4,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.BundleCache;
-import dev.mainstay.cluster.addons.NetworkManifests;
+import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.hosts.files.HostFiles;
+import dev.mainstay.cluster.network.pods.NetworkManifests;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
-import dev.mainstay.cluster.provision.HostFiles;
-import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.Architecture;
@@ -121,7 +122,9 @@ final class ReplayedCluster {
         recorded
             .replace(model.address() + "\n", node.address() + "\n")
             .replace(" " + model.address() + " ", " " + node.address() + " ");
-    for (HostFile file : HostFiles.of(effective, node, facts, clusterId, Optional.empty(), mode)) {
+    for (HostFile file :
+        HostFiles.of(
+            effective, node, facts, clusterId, Optional.empty(), mode, Features.files(effective))) {
       String there = facts.installed().files().getOrDefault(file.path(), "");
       answer =
           answer.replace(

@@ -58,7 +58,7 @@ final class SimulatedCluster implements RunOperations {
   /** Ends an attempt without a result, as the death of its process does. */
   static final class Crash extends InterruptedException {}
 
-  private record SetValue(Change change, int generated) implements Action.OfCharts {
+  private record SetValue(Change change, int generated) implements Action {
     @Override
     public List<String> diff() {
       return change.key().equals(IN_DIFF)

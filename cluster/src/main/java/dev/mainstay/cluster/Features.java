@@ -1,0 +1,70 @@
+package dev.mainstay.cluster;
+
+import dev.mainstay.cluster.addons.AddonsFeature;
+import dev.mainstay.cluster.certificates.CertificatesFeature;
+import dev.mainstay.cluster.certificates.serving.ServingFeature;
+import dev.mainstay.cluster.encryption.EncryptionFeature;
+import dev.mainstay.cluster.etcd.BackupsFeature;
+import dev.mainstay.cluster.hosts.containerd.ContainerdFeature;
+import dev.mainstay.cluster.hosts.preparation.PreparationFeature;
+import dev.mainstay.cluster.network.dns.DnsFeature;
+import dev.mainstay.cluster.network.pods.PodNetworkFeature;
+import dev.mainstay.cluster.network.policies.PoliciesFeature;
+import dev.mainstay.cluster.network.virtualip.VirtualIpFeature;
+import dev.mainstay.cluster.nodes.cloud.CloudFeature;
+import dev.mainstay.cluster.nodes.labels.LabelsFeature;
+import dev.mainstay.cluster.nodes.lifecycle.NodesFeature;
+import dev.mainstay.cluster.nodes.settings.KubeProxyFeature;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.stored.StoredFeature;
+import dev.mainstay.cluster.upkeep.UpkeepFeature;
+import dev.mainstay.model.ClusterSpec;
+import java.util.Comparator;
+import java.util.List;
+
+/** The one list of features. */
+public final class Features {
+  /** Within a section of a plan, their tasks are planned and shown in this order. */
+  public static final List<Feature> ALL =
+      List.of(
+          new NodesFeature(),
+          new PreparationFeature(),
+          new VirtualIpFeature(),
+          new StoredFeature(),
+          new DnsFeature(),
+          new PodNetworkFeature(),
+          new LabelsFeature(),
+          new KubeProxyFeature(),
+          new ContainerdFeature(),
+          new PoliciesFeature(),
+          new ServingFeature(),
+          new EncryptionFeature(),
+          new CertificatesFeature(),
+          new AddonsFeature(),
+          new CloudFeature(),
+          new BackupsFeature(),
+          new UpkeepFeature());
+
+  private Features() {}
+
+  /** The paths that an inspection of a host must include. */
+  public static List<String> paths() {
+    return ALL.stream().flatMap(feature -> feature.paths().stream()).toList();
+  }
+
+  /** The files of all features. */
+  public static NodeFiles files(ClusterSpec spec) {
+    List<NodeFiles> all = ALL.stream().map(feature -> feature.files(spec)).toList();
+    return (node, host) -> all.stream().flatMap(files -> files.of(node, host).stream()).toList();
+  }
+
+  /** The tasks of all features, in the order of a plan. */
+  public static List<PlanTask> tasks() {
+    return ALL.stream()
+        .flatMap(feature -> feature.tasks().stream())
+        .sorted(Comparator.comparing(PlanTask::section))
+        .toList();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.mainstay.cluster.addons;
+
+import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.cluster.addons.helm.ChartHealth;
+import dev.mainstay.cluster.addons.helm.FindChartChanges;
+import dev.mainstay.cluster.addons.helm.PlanCharts;
+import dev.mainstay.cluster.health.NodeStartup;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.Observation;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.util.List;
+import java.util.Optional;
+
+/** Installs, repairs and removes add-ons after everything that they may depend on. */
+public final class AddonsFeature implements Feature {
+  /** While the API is down, the next plan inspects the add-ons. */
+  @Override
+  public void observe(Observation observation) throws InterruptedException {
+    Optional<AddonSupply> supply = observation.addons();
+    PlanCharts changes =
+        supply.isEmpty() || observation.input().cluster().isApiDown()
+            ? PlanCharts.NOT_INSPECTED
+            : changes(observation, supply.get());
+    changes.warnings().forEach(observation::warn);
+    observation.record(changes);
+  }
+
+  /**
+   * Add-ons are installed by the last plan of an upgrade, and the earlier plans only check them.
+   * They cannot wait that long if one replaces a removed add-on, or if the nodes need one to start.
+   */
+  private static PlanCharts changes(Observation observation, AddonSupply supply)
+      throws InterruptedException {
+    PlanInput input = observation.input();
+    ClusterSpec spec = input.spec();
+    PlanCharts last =
+        FindChartChanges.find(
+            observation.hosts(),
+            spec.with(observation.finalVersion()),
+            input.facts(),
+            input.bundle(),
+            supply);
+    if (spec.kubernetes().equals(observation.finalVersion())) {
+      return last;
+    }
+    return last.removals().isEmpty() && !NodeStartup.needsAddonNow(spec, input.facts())
+        ? last.withoutInstalls()
+        : FindChartChanges.find(observation.hosts(), spec, input.facts(), input.bundle(), supply);
+  }
+
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(
+        new PlanTask(
+                Section.WORKLOADS,
+                plan -> plan.input().get(PlanCharts.class).addTo(plan.draft(), plan.draft().ids()))
+            .phase(PlanCharts.REMOVE, "remove add-ons")
+            .phase(PlanCharts.INSTALL, "install and upgrade add-ons, one at a time"));
+  }
+
+  @Override
+  public List<Problem> review(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+      throws InterruptedException {
+    return new FindLocalVolumes(hosts).find(cluster.spec(), cluster.facts());
+  }
+
+  @Override
+  public List<Problem> probe(Hosts hosts, ClusterState cluster) throws InterruptedException {
+    return new ChartHealth(hosts).check(cluster.spec(), cluster.facts());
+  }
+}

@@ -1,0 +1,59 @@
+package dev.mainstay.cluster.addons;
+
+import dev.mainstay.cluster.addons.releases.ChartError;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeRemoval;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Finds the PersistentVolumes whose data is on a machine that leaves the cluster. */
+public final class FindLocalVolumes {
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  private final Queries queries;
+
+  public FindLocalVolumes(Hosts hosts) {
+    this.queries = new Queries(hosts);
+  }
+
+  /** One warning for each removed or replaced node that has such volumes. */
+  public List<Problem> find(ClusterSpec spec, ClusterFacts facts) {
+    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    if (facts.removals().isEmpty() || masters.isEmpty()) {
+      return List.of();
+    }
+    Map<String, List<String>> byNode =
+        KeyedLines.parse(
+            queries.require(
+                masters,
+                "the volumes on the nodes to be removed",
+                "addons/local-volumes",
+                List.of(),
+                DEADLINE));
+    return facts.removals().stream()
+        .flatMap(removal ->
+            Stream.ofNullable(byNode.get(spec.kubernetesName(removal.node()).value()))
+                .map(volumes -> warning(removal, volumes)))
+        .toList();
+  }
+
+  private static Problem warning(NodeRemoval removal, List<String> volumes) {
+    return Problem.warning(
+        ChartError.LOCAL_VOLUMES_ON_NODE,
+        removal.node().name().value(),
+        "the data of these volumes exists only on this machine: " + String.join(", ", volumes),
+        removal.cause() == NodeRemoval.Cause.REBUILT
+            ? "Their pods cannot run until the node is back. Mainstay does not delete the data."
+            : "Copy the data that you need first. Mainstay does not move it, so pods that use these"
+                + " volumes will stay Pending or start with empty directories.");
+  }
+}

@@ -1,0 +1,86 @@
+package dev.mainstay.cluster.addons.helm;
+
+import dev.mainstay.cluster.addons.charts.Chart;
+import dev.mainstay.cluster.addons.charts.RenderChart;
+import dev.mainstay.cluster.addons.charts.RenderedChart;
+import dev.mainstay.cluster.addons.charts.WantedRelease;
+import dev.mainstay.cluster.addons.objects.DiffText;
+import dev.mainstay.cluster.addons.objects.HiddenValues;
+import dev.mainstay.cluster.addons.objects.ObjectChange;
+import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
+import java.util.List;
+
+/** The actions that change Helm releases. Their content may be secret, so they never print it. */
+public abstract sealed class ChartAction implements RunnableAction {
+  /** What the plan shows. The step stops if it would have to do more. */
+  final List<ObjectChange> changes;
+
+  private final List<String> diff;
+
+  private ChartAction(List<ObjectChange> changes, DiffText text) {
+    this.changes = List.copyOf(changes);
+    this.diff = text.lines(changes);
+  }
+
+  @Override
+  public final List<String> diff() {
+    return diff;
+  }
+
+  @Override
+  public final List<String> signature() {
+    return changes.stream().map(change -> change.signature(generatesNames())).sorted().toList();
+  }
+
+  /** Only the templates of a user's chart can give a new object a random name. */
+  final boolean generatesNames() {
+    return this instanceof Install install && install.wanted.chart() instanceof Chart.OnDisk;
+  }
+
+  /** Installs or upgrades a release. */
+  static final class Install extends ChartAction {
+    final WantedRelease wanted;
+    final RenderChart renderer;
+    final RenderedChart rendered;
+
+    Install(
+        WantedRelease wanted,
+        RenderChart renderer,
+        RenderedChart rendered,
+        List<ObjectChange> changes,
+        DiffText text) {
+      super(changes, text);
+      this.wanted = wanted;
+      this.renderer = renderer;
+      this.rendered = rendered;
+    }
+  }
+
+  /** Applies the drifted objects of the current revision again. */
+  static final class Restore extends ChartAction {
+    final WantedRelease wanted;
+
+    Restore(WantedRelease wanted, List<ObjectChange> changes, DiffText text) {
+      super(changes, text);
+      this.wanted = wanted;
+    }
+  }
+
+  /** Uninstalls a release, except for its {@code KeptObjects}. */
+  static final class Remove extends ChartAction {
+    final ReleaseName release;
+
+    Remove(ReleaseName release, List<ObjectChange> changes) {
+      super(changes, new DiffText(release.namespace(), new HiddenValues(List.of()), false));
+      this.release = release;
+    }
+  }
+
+  @Override
+  public boolean run(StepContext context, Progress progress) throws InterruptedException {
+    return ChartSteps.run(context.remote(), context.controlPlane().readyMaster(), this, progress);
+  }
+}

@@ -1,0 +1,89 @@
+package dev.mainstay.cluster.addons.objects;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A kind of object in one API version.
+ *
+ * @param apiVersion such as {@code v1} or {@code apps/v1}
+ * @param plural the name of its resource in paths
+ */
+public record ApiKind(String apiVersion, String kind, String plural, boolean isNamespaced) {
+  /** The versions that a CustomResourceDefinition serves. */
+  public static List<ApiKind> definedBy(KubeObject crd) {
+    JsonNode spec = crd.tree().path("spec");
+    return spec.path("versions")
+        .valueStream()
+        .filter(version -> version.path("served").asBoolean(false))
+        .map(version ->
+            new ApiKind(
+                spec.path("group").asString("") + "/" + version.path("name").asString(""),
+                spec.at("/names/kind").asString(""),
+                spec.at("/names/plural").asString(""),
+                spec.path("scope").asString("").equals("Namespaced")))
+        .toList();
+  }
+
+  /** Empty for the core group. */
+  public String group() {
+    return groupOf(apiVersion);
+  }
+
+  static String groupOf(String apiVersion) {
+    return apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));
+  }
+
+  /** The CRD that defines it, unless it is built in. */
+  public ObjectId crd() {
+    return new ObjectId(
+        "apiextensions.k8s.io", "CustomResourceDefinition", "", plural + "." + group());
+  }
+
+  public String version() {
+    return apiVersion.substring(apiVersion.indexOf('/') + 1);
+  }
+
+  /** The path of its API version. */
+  public String root() {
+    return (group().isEmpty() ? "/api/" : "/apis/" + encode(group()) + "/") + encode(version());
+  }
+
+  /** The path of its objects in {@code namespace}, or in all namespaces if that is empty. */
+  public String path(String namespace) {
+    return root()
+        + (isNamespaced && !namespace.isEmpty() ? "/namespaces/" + encode(namespace) : "")
+        + "/"
+        + encode(plural);
+  }
+
+  public String path(ObjectId id) {
+    return path(id.namespace()) + "/" + encode(id.name());
+  }
+
+  /** An object of this kind without any content. */
+  public KubeObject named(String namespace, String name) {
+    ObjectNode tree =
+        JsonMapper.shared().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
+    tree.putObject("metadata").put("name", name);
+    return KubeObject.of(tree, "", isNamespaced ? namespace : "");
+  }
+
+  /** The objects in a list of this kind. The API server omits the kind in its items. */
+  public List<KubeObject> itemsOf(JsonNode list) {
+    return list.path("items")
+        .valueStream()
+        .map(item ->
+            KubeObject.of(((ObjectNode) item).put("apiVersion", apiVersion).put("kind", kind)))
+        .toList();
+  }
+
+  static String encode(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+  }
+}

@@ -1,0 +1,156 @@
+package dev.mainstay.cluster.adoption.release;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.stored.StoredFormat;
+import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.RunListener;
+import dev.mainstay.engine.Step;
+import dev.mainstay.engine.StepResult;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Stdin;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Hands a cluster back to its owner. The nodes keep their names, local proxies and binaries, and
+ * nothing restarts. Mainstay's timers and its stored configuration are removed.
+ */
+public final class ReleaseCluster {
+  private static final String PHASE = "nodes/release";
+  private static final int WINDOW = 64;
+  private static final Duration DEADLINE = Duration.ofMinutes(15);
+
+  private record Release(NodeSpec node) implements Action {}
+
+  private final Hosts hosts;
+  private final Clock clock;
+
+  public ReleaseCluster(Hosts hosts, Clock clock) {
+    this.hosts = hosts;
+    this.clock = clock;
+  }
+
+  /**
+   * One step for each node that Mainstay still manages.
+   *
+   * @throws Failure.Unreachable if a host cannot be reached
+   * @throws Failure.Refused if an operation is unfinished, or the file does not match the cluster's
+   *     nodes
+   */
+  public Plan<Action> plan(ClusterSpec spec) throws InterruptedException {
+    return plan(spec, new Observe(hosts, clock).all(spec));
+  }
+
+  static Plan<Action> plan(ClusterSpec spec, ClusterFacts facts) {
+    StoredFormat.refuseNewer(facts);
+    facts.requireAllReachable("release a cluster");
+    facts.api().flatMap(ClusterApi::recorded).stream()
+        .flatMap(stored -> stored.nodes().stream())
+        .filter(node -> spec.node(node.name()).isEmpty())
+        .findFirst()
+        .ifPresent(node -> {
+          throw refusal(node, "is in the cluster but not in the cluster file");
+        });
+    List<Step<Action>> steps = new ArrayList<>();
+    for (NodeSpec node : spec.nodes()) {
+      HostFacts host = facts.host(node.name()).orElseThrow();
+      if (host.stage() != Stage.EMPTY) {
+        refuseUnfinished(spec, facts, node, host);
+        steps.add(
+            new Step<>(
+                PlanDraft.id(PHASE, node),
+                node.name().value(),
+                StepReason.RELEASE_ASKED,
+                "remove automatic certificate renewal, self-repair and metrics"
+                    + (node.isMaster()
+                        ? ", the etcd backup and defragmentation timers, and the stored"
+                            + " configuration"
+                        : ""),
+                Disruption.NONE,
+                Set.of(),
+                new Release(node)));
+      }
+    }
+    return new Plan<>(List.of(new Phase<>(PHASE, "stop managing the nodes", steps)));
+  }
+
+  private static void refuseUnfinished(
+      ClusterSpec spec, ClusterFacts facts, NodeSpec node, HostFacts host) {
+    if (host.identity()
+        .filter(identity ->
+            identity.cluster().equals(spec.name().value())
+                && identity.node().equals(node.name().value())
+                && facts.clusterId().equals(Optional.of(identity.clusterId())))
+        .isEmpty()) {
+      throw refusal(node, "is another node than the cluster file specifies");
+    }
+    HostFacts.Traces traces = host.traces();
+    if (!host.isProvisioned()
+        || traces.isInUpgrade()
+        || traces.isInRestore()
+        || traces.isInCaRotation()
+        || traces.isRetired()
+        || traces.isInDrill()
+        || !host.bindings().amending().isEmpty()
+        || NodeDrift.awaitsFirstRestart(host)) {
+      throw refusal(node, "is in the middle of an operation that only Mainstay can finish");
+    }
+    if (node.isMaster() && !host.kubernetes().ready()) {
+      throw refusal(node, "has an API server that is not ready");
+    }
+  }
+
+  private static Failure refusal(NodeSpec node, String what) {
+    return new Failure.Refused(
+        ReleaseError.RELEASE_REFUSED,
+        "the cluster cannot be released, because " + node.label() + " " + what,
+        Message.of(
+            "Nothing was changed. Run %s and fix what it reports, then run the same command again.",
+            mainstay("status")));
+  }
+
+  /** Runs a plan from {@link #plan}. */
+  public Map<Step<Action>, StepResult> run(
+      Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
+      throws InterruptedException {
+    RemoteScripts remote = new RemoteScripts(hosts, stop);
+    StepRunner<Action> runner =
+        (step, _) -> {
+          NodeSpec node = ((Release) step.action()).node();
+          remote.run(
+              node,
+              "releasing the node",
+              "adoption/release/node",
+              List.of(node.role().word()),
+              Stdin.EMPTY,
+              DEADLINE);
+          return true;
+        };
+    return new Apply<>(runner, listeners, stop, WINDOW, System::nanoTime).run(plan);
+  }
+}

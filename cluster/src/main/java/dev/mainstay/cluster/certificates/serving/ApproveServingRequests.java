@@ -1,0 +1,147 @@
+package dev.mainstay.cluster.certificates.serving;
+
+import dev.mainstay.cluster.certificates.CertificateError;
+import dev.mainstay.cluster.certificates.HostCertificates;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Output;
+import dev.mainstay.ssh.Stdin;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
+
+/** Approves genuine requests for serving certificates until each awaited kubelet has one. */
+final class ApproveServingRequests {
+  private static final int WINDOW = 64;
+  private static final int NAMES_SHOWN = 5;
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration DEADLINE = Duration.ofMinutes(10);
+
+  private final ClusterSpec spec;
+  private final RemoteScripts remote;
+  private final Clock clock;
+
+  ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock clock) {
+    this.spec = spec;
+    this.remote = remote;
+    this.clock = clock;
+  }
+
+  /**
+   * Returns whether it approved a request.
+   *
+   * @throws Failure.Failed if a kubelet has no certificate after three minutes
+   */
+  boolean approve(ApproveRequests action, Progress progress) throws InterruptedException {
+    long giveUp = System.nanoTime() + LIMIT.toNanos();
+    List<NodeSpec> waiting = action.awaited();
+    Map<NodeName, String> objections = new HashMap<>();
+    boolean approvedAny = false;
+    while (true) {
+      ServingRequests requests =
+          action.requests().expectReportedNames() || !objections.isEmpty()
+              ? action.requests().with(reportedNames())
+              : action.requests();
+      Optional<Integer> approved = approveOnce(requests, objections);
+      approvedAny |= approved.orElse(0) > 0;
+      waiting =
+          FanOut.map(
+                  waiting, WINDOW, node -> Optional.of(node).filter(_ -> !isServed(requests, node)))
+              .stream()
+              .flatMap(Optional::stream)
+              .toList();
+      if (approved.isPresent() && waiting.isEmpty()) {
+        return approvedAny;
+      }
+      String state =
+          approved.isEmpty()
+              ? "no API server responds"
+              : waiting.stream()
+                  .limit(NAMES_SHOWN)
+                  .map(node -> node.name() + objections.getOrDefault(node.name(), ""))
+                  .collect(Collectors.joining(", ", "still waiting for ", ""));
+      if (System.nanoTime() - giveUp >= 0 || remote.endsWaits()) {
+        throw new Failure.Failed(
+            CertificateError.SERVING_CERTIFICATE_MISSING,
+            "not every kubelet received its serving certificate: " + state,
+            "Check the requests with `kubectl get csr`, and read `journalctl -u kubelet` on each"
+                + " affected node. If a request has outdated names, run `kubectl certificate deny`"
+                + " on it, so that the kubelet sends a new one. Then run the same command again.");
+      }
+      progress.at(state);
+      Thread.sleep(PAUSE);
+    }
+  }
+
+  /** From the first master that responds. They can change while the step runs. */
+  private ReportedNames reportedNames() throws InterruptedException {
+    for (NodeSpec master : spec.masters()) {
+      try {
+        Output output = remote.look(master, ReportedNames.SCRIPT, List.of(), DEADLINE);
+        if (output.isSuccess()) {
+          return ReportedNames.parse(output.stdout());
+        }
+      } catch (Failure.Unreachable unreachable) {
+        // any other master can do it
+      }
+    }
+    return ReportedNames.NONE;
+  }
+
+  /** How many requests the first master that responds has approved; empty if none responds. */
+  private Optional<Integer> approveOnce(ServingRequests requests, Map<NodeName, String> objections)
+      throws InterruptedException {
+    for (NodeSpec master : spec.masters()) {
+      try {
+        Output listed = remote.look(master, "certificates/serving/requests", List.of(), DEADLINE);
+        if (!listed.isSuccess()) {
+          continue;
+        }
+        List<String> genuine = new ArrayList<>();
+        for (ServingRequests.Pending request : requests.pending(listed.stdout())) {
+          if (request.isGenuine()) {
+            genuine.add(request.name());
+          } else {
+            objections.put(
+                request.node().name(),
+                " (request %s was not approved, because %s)"
+                    .formatted(request.name(), request.objection()));
+          }
+        }
+        if (genuine.isEmpty()
+            || remote
+                .tryRun(master, "certificates/serving/approve", genuine, Stdin.EMPTY, DEADLINE)
+                .isSuccess()) {
+          return Optional.of(genuine.size());
+        }
+      } catch (Failure.Unreachable unreachable) {
+        // any other master can do it
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isServed(ServingRequests requests, NodeSpec node) {
+    try {
+      Output output = remote.look(node, "certificates/certificates", List.of("disk"), DEADLINE);
+      return output.isSuccess()
+          && requests.isServed(node, HostCertificates.parse(output.stdout()), clock.instant());
+    } catch (Failure.Unreachable unreachable) {
+      return false;
+    } catch (InterruptedException interrupted) {
+      throw new CancellationException();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.mainstay.cluster.changes;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.BundleUpdates;
+import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.certificates.PlanRenewal;
+import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
+import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.Observation;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The stages that lead from a cluster file to a plan: observe, validate, resolve artifacts, plan
+ * and review. None changes a host.
+ */
+record Pipeline(
+    Hosts hosts,
+    ObserveCluster observer,
+    ClusterSpec wanted,
+    PlanChanges.BundleSource source,
+    PlanChanges.Wishes options) {
+  /** Throws as {@link PlanChanges#plan} does. */
+  Changes run() throws InterruptedException {
+    ClusterFacts facts = observer.allHosts(wanted);
+    if (options.backup().isEmpty()
+        && facts.hosts().values().stream().anyMatch(host -> host.awaitsAdoption(wanted))) {
+      return new AdoptionChanges(hosts, observer.observe().clock()).plan(wanted, facts, source);
+    }
+    ObserveCluster.Result seen = observer.complete(wanted, facts, options);
+    List<Problem> warnings =
+        new ArrayList<>(
+            new CheckHosts(hosts, observer.observe().clock()).beforePlan(seen.cluster()));
+
+    Artifacts artifacts = Artifacts.resolve(seen.cluster(), source, options);
+    warnings.addAll(artifacts.warnings());
+    PlanInput shared = seen.input(artifacts.all());
+
+    // Other differences can be observed only after these repairs. They must not wait for disk
+    // space.
+    Plan<Action> repairs = repairs(shared, warnings);
+    if (!repairs.isEmpty() && options.backup().isEmpty()) {
+      Planner.validate(shared);
+      return Changes.of(shared, repairs, warnings)
+          .limitedTo("the repairs that the nodes need to start");
+    }
+    requireDiskSpace(shared);
+    warnings.addAll(seen.warnings());
+    warnings.addAll(BundleUpdates.warnings(shared.bundle(), wanted.delivery().upstream()));
+
+    PlanInput input = artifacts.complete(observeFeatures(shared, artifacts, warnings));
+    Plan<Action> plan = Planner.plan(input);
+    warnings.addAll(Planner.warnings(input));
+    warnings.addAll(new ReviewPlan(hosts, input.cluster(), plan).warnings());
+    return Changes.of(input, plan, warnings);
+  }
+
+  /** The steps that replace damaged certificates and the missing images of static pods. */
+  private Plan<Action> repairs(PlanInput input, List<Problem> warnings)
+      throws InterruptedException {
+    PlanRenewal.Renewal renewal = input.get(PlanRenewal.Renewal.class);
+    warnings.addAll(renewal.problems());
+    List<Phase<Action>> phases = new ArrayList<>(renewal.repairs());
+    phases.add(
+        PlanMissingImages.plan(
+            input.spec(),
+            input.facts(),
+            (version, host) -> source.forAll(version, List.of(host)),
+            warnings));
+    phases.removeIf(phase -> phase.steps().isEmpty());
+    return new Plan<>(phases);
+  }
+
+  private void requireDiskSpace(PlanInput input) {
+    int laterVersions =
+        UpgradePath.after(input.spec().kubernetes(), wanted.kubernetes(), Bundle.versions()).size();
+    CheckHosts.requireNoErrors(
+        UpgradePath.lackingRoom(input.spec(), input.facts(), input.bundle(), laterVersions));
+  }
+
+  private PlanInput observeFeatures(PlanInput input, Artifacts artifacts, List<Problem> warnings)
+      throws InterruptedException {
+    Observation observation =
+        new Observation(
+            hosts,
+            input,
+            wanted.kubernetes(),
+            Optional.of(artifacts.addons()).filter(_ -> options.inspectsAddons()));
+    for (Feature feature : Features.ALL) {
+      feature.observe(observation);
+    }
+    warnings.addAll(observation.warnings());
+    return observation.input();
+  }
+}

@@ -1,5 +1,0 @@
-/** The configuration of containerd on a node: registries, mirrors, the proxy and runtimes. */
-@NullMarked
-package dev.mainstay.cluster.containerd;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,12 @@
+package dev.mainstay.cluster.encryption;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for the encryption of Secrets. */
+public enum SecretsError implements ErrorCode {
+  ENCRYPTION_CONFIGURATION_CONFLICT,
+  ENCRYPTION_INCOMPLETE,
+  ENCRYPTION_KEY_MISSING,
+  ENCRYPTION_KEYS_DIFFER,
+  KEY_ROTATION_REFUSED
+}

@@ -1,0 +1,103 @@
+package dev.mainstay.cluster.hosts.containerd;
+
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.RuntimeSpec;
+import dev.mainstay.ssh.Secret;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps one RuntimeClass for each additional runtime. A class that somebody else created is left
+ * alone.
+ */
+public final class RuntimeClasses {
+  public static final String PHASE = "cluster/runtimes";
+
+  private static final String CLASS =
+      """
+      ---
+      apiVersion: node.k8s.io/v1
+      kind: RuntimeClass
+      metadata: {name: "NAME", labels: {app.kubernetes.io/managed-by: mainstay}}
+      handler: "NAME"
+      scheduling: {nodeSelector: {LABEL: "true"}}
+      """;
+
+  /** Creates and deletes RuntimeClasses, which are given by their names. */
+  public record Change(Set<String> created, Set<String> deleted) implements RunnableAction {
+    @Override
+    public boolean run(StepContext context, Progress progress) throws InterruptedException {
+      return change(this, context.remote(), context.controlPlane().readyMaster());
+    }
+  }
+
+  private RuntimeClasses() {}
+
+  /** The step, if one is needed. If the API is down, this is left to the next plan. */
+  public static Optional<Step<Action>> step(ClusterSpec spec, ClusterFacts facts) {
+    if (facts.api().isEmpty()
+        && facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned)) {
+      return Optional.empty();
+    }
+    Map<String, Boolean> existing = facts.api().map(ClusterApi::runtimeClasses).orElse(Map.of());
+    Set<String> created =
+        spec.nodes().stream()
+            .flatMap(node -> spec.settingsOf(node).containerd().runtimes().keySet().stream())
+            .collect(Collectors.toCollection(TreeSet::new));
+    Set<String> deleted = new TreeSet<>(existing.keySet());
+    deleted.removeIf(name -> created.contains(name) || !existing.getOrDefault(name, false));
+    created.removeAll(existing.keySet());
+    String what =
+        Stream.concat(
+                created.stream().map("create the RuntimeClass "::concat),
+                deleted.stream().map("delete the RuntimeClass "::concat))
+            .collect(Collectors.joining(", "));
+    return what.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Step<>(
+                PHASE + "/classes",
+                "",
+                StepReason.SETTINGS_DIFFER,
+                what,
+                Disruption.NONE,
+                Set.of(),
+                new Change(created, deleted)));
+  }
+
+  /** Runs the step on a ready master. */
+  private static boolean change(Change change, RemoteScripts remote, NodeSpec master)
+      throws InterruptedException {
+    String manifest =
+        change.created().stream()
+            .map(name ->
+                CLASS.replace("NAME", name).replace("LABEL", RuntimeSpec.LABEL_PREFIX + name))
+            .collect(Collectors.joining());
+    remote.feed(
+        master,
+        "changing RuntimeClasses",
+        "hosts/containerd/runtime-classes",
+        Secret.of(manifest),
+        List.copyOf(change.deleted()),
+        Duration.ofMinutes(2));
+    return true;
+  }
+}

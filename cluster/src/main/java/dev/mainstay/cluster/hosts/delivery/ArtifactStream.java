@@ -1,0 +1,105 @@
+package dev.mainstay.cluster.hosts.delivery;
+
+import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.ssh.Stdin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The input of {@code receive.sh}: the list of artifacts, followed by those that are missing on the
+ * host. Each is preceded by a line with its size and compression.
+ */
+final class ArtifactStream implements Stdin {
+  private static final int BUFFER = 256 * 1024;
+
+  private final Bundle bundle;
+  private final List<Artifact> artifacts;
+  private final Set<String> arrived;
+  private final Line line;
+  private final Progress progress;
+
+  /**
+   * Sends nothing yet.
+   *
+   * @param arrived the sha256 of those that lie on the host already
+   */
+  ArtifactStream(
+      Bundle bundle, List<Artifact> artifacts, Set<String> arrived, Line line, Progress progress) {
+    this.bundle = bundle;
+    // small ones tell soon how fast the line is
+    this.artifacts = artifacts.stream().sorted(Comparator.comparingLong(Artifact::size)).toList();
+    this.arrived = Set.copyOf(arrived);
+    this.line = line;
+    this.progress = progress;
+  }
+
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
+    for (Artifact artifact : artifacts) {
+      out.write(header(artifact));
+    }
+    out.write('\n');
+    line.begin();
+    try {
+      send(out);
+    } finally {
+      line.end();
+    }
+  }
+
+  private void send(OutputStream out) throws IOException {
+    List<Artifact> missing =
+        artifacts.stream().filter(artifact -> !arrived.contains(artifact.sha256())).toList();
+    DeliveryProgress told = new DeliveryProgress(missing, line::nanos, progress);
+    long done = 0;
+    for (Artifact artifact : missing) {
+      Optional<Path> compressed = line.isSlow() ? bundle.compressed(artifact) : Optional.empty();
+      long size = compressed.isPresent() ? Files.size(compressed.get()) : bundle.size(artifact);
+      out.write(
+          "%s %d\n"
+              .formatted(compressed.isPresent() ? "gzip" : "plain", size)
+              .getBytes(StandardCharsets.US_ASCII));
+      long before = done;
+      long sent = 0;
+      byte[] buffer = new byte[BUFFER];
+      try (InputStream in =
+          compressed.isPresent() ? Files.newInputStream(compressed.get()) : bundle.read(artifact)) {
+        for (int n = in.read(buffer); n > 0; n = in.read(buffer)) {
+          out.write(buffer, 0, n);
+          line.sent(n);
+          sent += n;
+          done = before + Math.round(artifact.size() * ((double) sent / size));
+          told.at(done);
+        }
+      }
+    }
+  }
+
+  private byte[] header(Artifact artifact) {
+    String name =
+        switch (artifact.kind()) {
+          case IMAGE -> artifact.reference();
+          case BINARY, ARCHIVE, PACKAGE, FILE -> artifact.name();
+        };
+    return "%s %s %d %s %s %s\n"
+        .formatted(
+            arrived.contains(artifact.sha256()) ? "have" : "send",
+            artifact.sha256(),
+            artifact.size(),
+            artifact.kind().name().toLowerCase(Locale.ROOT),
+            name,
+            artifact.destination().isEmpty() ? "-" : artifact.destination())
+        .getBytes(StandardCharsets.US_ASCII);
+  }
+}

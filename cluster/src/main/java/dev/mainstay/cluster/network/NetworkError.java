@@ -1,0 +1,9 @@
+package dev.mainstay.cluster.network;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for the pod network and DNS. */
+public enum NetworkError implements ErrorCode {
+  COREFILE_UNSUPPORTED,
+  NETWORK_MANIFEST_UNREADABLE
+}

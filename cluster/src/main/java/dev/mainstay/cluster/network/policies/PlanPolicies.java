@@ -1,0 +1,123 @@
+package dev.mainstay.cluster.network.policies;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.plan.PlanError;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Plans the installation, update or removal of the NetworkPolicy controller. */
+public final class PlanPolicies {
+  public static final String PHASE = "cluster/policies";
+  public static final String TITLE = "change the enforcement of NetworkPolicies";
+
+  private final ClusterSpec spec;
+  private final ClusterFacts facts;
+  private final Bundle bundle;
+  private final PlanDraft draft;
+
+  public PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, PlanDraft draft) {
+    this.spec = spec;
+    this.facts = facts;
+    this.bundle = bundle;
+    this.draft = draft;
+  }
+
+  /**
+   * Adds steps that wait for all earlier ones, so that every node has joined and has the image. If
+   * the API is down, this is left to the next plan.
+   */
+  public void plan() {
+    if (facts.api().isEmpty()
+        && facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned)) {
+      return;
+    }
+    Optional<ClusterApi.Workload> installed =
+        facts.api().flatMap(api -> api.workload(PolicyManifest.NAME));
+    if (spec.network().hasPolicyController()) {
+      install(installed);
+    } else {
+      remove(installed.isPresent());
+    }
+  }
+
+  private void install(Optional<ClusterApi.Workload> installed) {
+    PolicyManifest manifest =
+        PolicyManifest.of(
+            spec, bundle.image("kube-router").orElseThrow(PlanPolicies::missingImage));
+    if (installed.filter(running -> running.digest().equals(manifest.digest())).isPresent()) {
+      return;
+    }
+    add(
+        "install",
+        "",
+        installed.isEmpty()
+            ? "enforce NetworkPolicies: run the policy controller of kube-router on every node"
+            : "update the NetworkPolicy controller; the policies stay in force",
+        draft.ids(),
+        new PolicyAction.Install(manifest, reachable().toList()));
+  }
+
+  private static Failure missingImage() {
+    return new Failure.Failed(
+        PlanError.BUNDLE_IMAGE_ABSENT,
+        "the bundle has no kube-router image, which `network.policies` needs",
+        "Use a bundle source that provides the artifacts of add-ons.");
+  }
+
+  private void remove(boolean isInstalled) {
+    // While the DaemonSet exists, it may still start on a node that has no rules yet.
+    List<NodeSpec> dirty =
+        reachable().filter(node -> isInstalled || PolicyHealth.hasRules(facts, node)).toList();
+    if (dirty.isEmpty()) {
+      return;
+    }
+    Set<String> after =
+        isInstalled
+            ? Set.of(
+                add(
+                    "remove",
+                    "",
+                    "stop enforcing NetworkPolicies: delete the policy controller",
+                    draft.ids(),
+                    new PolicyAction.Remove()))
+            : draft.ids();
+    for (NodeSpec node : dirty) {
+      add(
+          "clean/" + node.name(),
+          node.name().value(),
+          "remove the firewall rules and ipsets of NetworkPolicies",
+          after,
+          new PolicyAction.Clean(node));
+    }
+  }
+
+  private Stream<NodeSpec> reachable() {
+    return spec.nodes().stream().filter(node -> facts.host(node.name()).isPresent());
+  }
+
+  private String add(
+      String name, String node, String what, Set<String> after, PolicyAction action) {
+    return draft.add(
+        PHASE,
+        new Step<>(
+            PHASE + "/" + name,
+            node,
+            StepReason.POLICIES_DIFFER,
+            what,
+            Disruption.NONE,
+            after,
+            action));
+  }
+}

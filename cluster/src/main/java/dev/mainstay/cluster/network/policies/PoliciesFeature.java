@@ -1,0 +1,34 @@
+package dev.mainstay.cluster.network.policies;
+
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.model.Problem;
+import java.util.List;
+
+/** The {@code network.policies} key: enforces NetworkPolicies with flannel. */
+public final class PoliciesFeature implements Feature {
+  @Override
+  public List<Problem> warnings(PlanInput input) {
+    return PolicyHealth.conflict(input.spec(), input.facts()).stream().toList();
+  }
+
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(
+        new PlanTask(Section.WORKLOADS, PoliciesFeature::plan)
+            .phase(PlanPolicies.PHASE, PlanPolicies.TITLE));
+  }
+
+  private static void plan(Planning plan) {
+    new PlanPolicies(plan.spec(), plan.facts(), plan.input().bundle(), plan.draft()).plan();
+  }
+
+  @Override
+  public List<Problem> assess(ClusterState cluster) {
+    return PolicyHealth.problems(cluster.spec(), cluster.facts());
+  }
+}

@@ -1,0 +1,133 @@
+package dev.mainstay.cluster.network.policies;
+
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.steps.VerifyCluster;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Output;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.Stdin;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Runs the {@link PolicyAction}s. */
+final class PolicySteps {
+  private static final Duration SHORT = Duration.ofMinutes(2);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final int NODES_SHOWN = 10;
+
+  private final ClusterSpec spec;
+  private final RemoteScripts remote;
+  private final ControlPlane controlPlane;
+
+  PolicySteps(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane) {
+    this.spec = spec;
+    this.remote = remote;
+    this.controlPlane = controlPlane;
+  }
+
+  /** Runs {@code action}, and returns true because every action changes something. */
+  boolean run(PolicyAction action, Progress progress) throws InterruptedException {
+    List<String> name = List.of(PolicyManifest.NAME);
+    switch (action) {
+      case PolicyAction.Install(PolicyManifest manifest, List<NodeSpec> nodes) -> {
+        remote.feed(
+            controlPlane.readyMaster(),
+            "installing the NetworkPolicy controller",
+            "steps/apply-manifest",
+            Secret.of(manifest.text()),
+            List.of(),
+            SHORT);
+        await(manifest, nodes, progress);
+      }
+      case PolicyAction.Remove() ->
+          remote.run(
+              controlPlane.readyMaster(),
+              "deleting the NetworkPolicy controller",
+              "network/policies/remove",
+              name,
+              Stdin.EMPTY,
+              SHORT);
+      case PolicyAction.Clean(NodeSpec node) ->
+          remote.run(
+              node,
+              "removing the rules of NetworkPolicies",
+              "network/policies/clean",
+              name,
+              Stdin.EMPTY,
+              VerifyCluster.LIMIT);
+    }
+    return true;
+  }
+
+  private void await(PolicyManifest manifest, List<NodeSpec> nodes, Progress progress)
+      throws InterruptedException {
+    List<String> selector =
+        List.of(
+            "k8s-app=%s,%s=%s"
+                .formatted(PolicyManifest.NAME, ClusterApi.Workload.DIGEST, manifest.digest()));
+    long deadline = System.nanoTime() + VerifyCluster.LIMIT.toNanos();
+    while (true) {
+      Output pods =
+          remote.look(controlPlane.readyMaster(), "network/policies/pods", selector, SHORT);
+      List<String> waiting = waiting(spec, nodes, pods.stdout());
+      if (waiting.isEmpty()) {
+        return;
+      }
+      String where =
+          String.join(", ", waiting.subList(0, Math.min(waiting.size(), NODES_SHOWN)))
+              + (waiting.size() > NODES_SHOWN
+                  ? " and %d more".formatted(waiting.size() - NODES_SHOWN)
+                  : "");
+      if (remote.endsWaits()) {
+        throw new Failure.Failed(
+            GeneralError.INTERRUPTED,
+            "the run was stopped before NetworkPolicies were enforced on " + where,
+            "Run the same command again to resume.");
+      }
+      if (System.nanoTime() - deadline >= 0) {
+        throw new Failure.Failed(
+            PolicyError.POLICY_CONTROLLER_NOT_READY,
+            "the NetworkPolicy controller is not ready after %d minutes on %s"
+                .formatted(VerifyCluster.LIMIT.toMinutes(), where),
+            "Run `kubectl -n kube-system describe daemonset %1$s` and `kubectl -n kube-system logs -l k8s-app=%1$s` for details."
+                .formatted(PolicyManifest.NAME));
+      }
+      progress.at("waiting for the controller on " + where);
+      Thread.sleep(PAUSE);
+    }
+  }
+
+  /**
+   * Each of {@code nodes} without a ready pod in the output of {@code pods.sh}, with the reason.
+   */
+  static List<String> waiting(ClusterSpec spec, List<NodeSpec> nodes, String pods) {
+    Set<String> ready = new HashSet<>();
+    Map<String, String> reasons = new HashMap<>();
+    pods.lines()
+        .map(line -> line.split(" ", 3))
+        .filter(words -> words.length == 3)
+        .forEach(words -> {
+          reasons.put(words[0], words[2].isEmpty() ? "starting" : words[2]);
+          if (words[1].equals("True")) {
+            ready.add(words[0]);
+          }
+        });
+    return nodes.stream()
+        .filter(node -> !ready.contains(spec.kubernetesName(node).value()))
+        .map(node ->
+            "%s (%s)"
+                .formatted(
+                    node.name(), reasons.getOrDefault(spec.kubernetesName(node).value(), "no pod")))
+        .toList();
+  }
+}

@@ -1,0 +1,70 @@
+package dev.mainstay.cluster.network.virtualip;
+
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.Cidr;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What one master reports about the virtual IP.
+ *
+ * @param isKnown false if the query failed
+ * @param isConfigured whether Mainstay has set up this very address on the master
+ * @param isInspected false if the host is unreachable, or does not have {@code ip} yet
+ * @param holds whether the address is on one of its interfaces
+ * @param subnet the subnet of the master's own address; empty if the host does not have that
+ *     address
+ * @param isOnLink whether the host reaches the address without a router
+ */
+record MasterView(
+    NodeSpec master,
+    boolean isKnown,
+    boolean isConfigured,
+    boolean isInspected,
+    boolean holds,
+    Optional<Cidr> subnet,
+    boolean isOnLink) {
+  static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  /** Queries the masters that responded to the observation, in parallel. */
+  static List<MasterView> all(
+      Queries queries, ClusterSpec spec, ClusterFacts facts, Address address)
+      throws InterruptedException {
+    List<NodeSpec> masters =
+        spec.masters().stream().filter(master -> facts.host(master.name()).isPresent()).toList();
+    return FanOut.map(
+        masters,
+        spec.masters().size(),
+        master ->
+            parse(
+                master,
+                address,
+                queries.run(
+                    master,
+                    "network/virtualip/look",
+                    List.of(address.value(), master.address().value()),
+                    DEADLINE)));
+  }
+
+  private static MasterView parse(NodeSpec master, Address address, Optional<String> output) {
+    Map<String, List<String>> lines = KeyedLines.parse(output.orElse(""));
+    return new MasterView(
+        master,
+        output.isPresent(),
+        lines.getOrDefault("configured", List.of()).contains(address.value()),
+        lines.containsKey("inspected"),
+        lines.containsKey("holds"),
+        lines.getOrDefault("own", List.of()).stream()
+            .flatMap(own -> Cidr.around(own).stream())
+            .findFirst(),
+        lines.containsKey("on-link"));
+  }
+}

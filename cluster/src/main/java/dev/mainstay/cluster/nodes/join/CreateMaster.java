@@ -1,0 +1,97 @@
+package dev.mainstay.cluster.nodes.join;
+
+import dev.mainstay.cluster.etcd.ClusterBackup;
+import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.Stdin;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Initializes the first master, and finishes provisioning every master after kubeadm has run. */
+final class CreateMaster {
+  private static final Duration KUBEADM = Duration.ofMinutes(20);
+  private static final Duration FINISHING = Duration.ofMinutes(15);
+
+  private final ClusterSpec spec;
+  private final KubeadmConfig.HostTraits traits;
+  private final RemoteScripts remote;
+  private final ControlPlane controlPlane;
+
+  CreateMaster(
+      ClusterSpec spec,
+      KubeadmConfig.HostTraits traits,
+      RemoteScripts remote,
+      ControlPlane controlPlane) {
+    this.spec = spec;
+    this.traits = traits;
+    this.remote = remote;
+    this.controlPlane = controlPlane;
+  }
+
+  boolean initialise(NodeSpec node, Optional<Rebuild> rebuild) throws InterruptedException {
+    StringBuilder files =
+        new StringBuilder(
+            new HostFile(
+                    "/etc/mainstay/kubeadm/init.yaml",
+                    "600",
+                    KubeadmConfig.init(spec, node, rebuild.map(Rebuild::traits).orElse(traits)))
+                .line());
+    List<String> arguments =
+        new ArrayList<>(List.of(KubeletSettings.file(spec, node.name()).content()));
+    if (rebuild.isPresent()) {
+      ClusterBackup backup = rebuild.get().backup();
+      String id = ClusterBackup.REBUILD + UUID.randomUUID();
+      backup.sendTo(node, id, spec, remote);
+      files.append(new String(backup.keys().reveal(), StandardCharsets.US_ASCII));
+      arguments.add(id);
+      arguments.add(spec.kubernetesName(node).value());
+      arguments.addAll(rebuild.get().gone());
+    } else {
+      arguments.add("-");
+    }
+    remote.feed(
+        node,
+        "running kubeadm init",
+        "nodes/join/init",
+        Secret.of(files.toString()),
+        arguments,
+        KUBEADM);
+    return true;
+  }
+
+  /**
+   * Names the etcd member, points the kubeconfigs to the master's own apiserver, waits for its
+   * /readyz, and only then lets its proxy lead to itself.
+   */
+  boolean finish(NodeSpec node) throws InterruptedException {
+    remote.run(
+        node,
+        "configuring the master to use its name instead of its IP address",
+        "nodes/join/normalise-master",
+        List.of(spec.kubernetesName(node).value(), "https://" + spec.endpoint()),
+        Stdin.EMPTY,
+        FINISHING);
+    remote.feed(
+        node,
+        "pointing the local proxy to the master's own API server",
+        "nodes/join/serve",
+        Secret.of(
+            ProxyConfig.render(spec, node, ProxyConfig.Mode.SELF, ProxyTimeouts.NEAR).content()),
+        List.of(node.address().value()),
+        FINISHING);
+    controlPlane.hasFinished(node);
+    return true;
+  }
+}

@@ -1,0 +1,46 @@
+package dev.mainstay.cluster.nodes.join;
+
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.NodeSpec;
+import java.util.Optional;
+
+/** The actions that turn a prepared host into a node. */
+public sealed interface JoinAction extends RunnableAction {
+  /** Removes the leftovers of an unfinished init or join, in the cluster and on the host. */
+  record CleanUp(NodeSpec node) implements JoinAction {}
+
+  /**
+   * Initializes the first master.
+   *
+   * @param rebuild the backup to rebuild from; empty for a new cluster
+   */
+  record Initialise(NodeSpec node, Optional<Rebuild> rebuild) implements JoinAction {}
+
+  record JoinMaster(NodeSpec node) implements JoinAction {}
+
+  record JoinWorker(NodeSpec node) implements JoinAction {}
+
+  /**
+   * Reconfigures a master to use its name instead of its address, and points its proxy to its own
+   * API server.
+   */
+  record FinishMaster(NodeSpec node) implements JoinAction {}
+
+  @Override
+  default boolean run(StepContext context, Progress progress) throws InterruptedException {
+    CreateMaster master =
+        new CreateMaster(
+            context.spec(), context.traits(), context.remote(), context.controlPlane());
+    JoinNode join =
+        new JoinNode(context.spec(), context.traits(), context.remote(), context.controlPlane());
+    return switch (this) {
+      case CleanUp(NodeSpec node) -> join.cleanUp(node, context.facts().stageSeen(node.name()));
+      case Initialise(NodeSpec node, Optional<Rebuild> rebuild) -> master.initialise(node, rebuild);
+      case FinishMaster(NodeSpec node) -> master.finish(node);
+      case JoinMaster(NodeSpec node) -> join.joinMaster(node, progress);
+      case JoinWorker(NodeSpec node) -> join.joinWorker(node);
+    };
+  }
+}

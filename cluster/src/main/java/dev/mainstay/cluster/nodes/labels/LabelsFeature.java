@@ -1,0 +1,69 @@
+package dev.mainstay.cluster.nodes.labels;
+
+import static dev.mainstay.cluster.pipeline.Milestone.API_AVAILABLE;
+import static dev.mainstay.cluster.pipeline.Milestone.API_CONFIGURED;
+import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
+
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.steps.ApiScript;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** The keys {@code labels}, {@code annotations} and {@code taints} of nodes. */
+public final class LabelsFeature implements Feature {
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(PlanTask.throughApi(Section.CLUSTER_SETTINGS, LabelsFeature::plan));
+  }
+
+  /**
+   * Only this plan knows what a node inherits from its former Node. That step therefore waits for
+   * no other node, whose steps may fail.
+   */
+  private static void plan(Planning plan) {
+    ClusterSpec spec = plan.spec();
+    ClusterFacts facts = plan.facts();
+    Set<String> all = plan.draft().ids();
+    List<String> others = new ArrayList<>();
+    for (NodeSpec node : spec.nodes()) {
+      List<String> changes =
+          LabelChanges.changes(spec, facts, node, facts.api().flatMap(ClusterApi::recorded));
+      if (LabelChanges.former(spec, facts, node).isPresent() && !changes.isEmpty()) {
+        Set<String> after = plan.after(API_AVAILABLE, SETTINGS_STORED);
+        after.addAll(plan.draft().ids(node.name()));
+        add(plan, node.name().value(), changes, after);
+      } else {
+        others.addAll(changes);
+      }
+    }
+    if (!others.isEmpty()) {
+      add(plan, "", others, all);
+    }
+  }
+
+  private static void add(Planning plan, String node, List<String> changes, Set<String> after) {
+    Step<Action> step =
+        new Step<>(
+            Planning.API_PHASE + "/labels" + (node.isEmpty() ? "" : "/" + node),
+            node,
+            StepReason.LABELS_DIFFER,
+            "change labels, annotations and taints: "
+                + String.join(" ", changes).replace(" --", ";").replaceFirst(";$", ""),
+            Disruption.NONE,
+            after,
+            new ApiScript("labeling nodes", "nodes/labels/change", changes));
+    plan.reach(API_CONFIGURED, Set.of(plan.draft().add(Planning.API_PHASE, step)));
+  }
+}

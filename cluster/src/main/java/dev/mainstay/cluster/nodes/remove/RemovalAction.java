@@ -1,0 +1,106 @@
+package dev.mainstay.cluster.nodes.remove;
+
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** The actions that remove a node, or cancel its removal. */
+public sealed interface RemovalAction extends RunnableAction {
+  /**
+   * Evicts the pods of a node.
+   *
+   * @param patience the drain timeout
+   */
+  record Drain(NodeSpec node, Duration patience) implements RemovalAction {
+    @Override
+    public Optional<NodeSpec> drains() {
+      return Optional.of(node);
+    }
+  }
+
+  /**
+   * Takes a master out of service gracefully, so that no request fails when it is removed.
+   *
+   * @param memberIds the decimal IDs of its etcd members
+   * @param timeouts the timeouts with which its proxy forwards to the other masters afterwards
+   */
+  record RetireMaster(NodeSpec node, Set<String> memberIds, ProxyTimeouts timeouts)
+      implements RemovalAction {
+    public RetireMaster {
+      memberIds = Set.copyOf(memberIds);
+    }
+  }
+
+  /**
+   * Removes the etcd members of a node.
+   *
+   * @param memberIds decimal
+   */
+  record RemoveMember(NodeSpec node, Set<String> memberIds) implements RemovalAction {
+    public RemoveMember {
+      memberIds = Set.copyOf(memberIds);
+    }
+  }
+
+  /** Deletes the Node object of a removed machine. */
+  record DeleteNode(NodeSpec node) implements RemovalAction {
+    @Override
+    public boolean endsNode() {
+      return true;
+    }
+  }
+
+  /**
+   * Returns a node to service after its removal was canceled.
+   *
+   * @param retired whether it is a master whose static pods were already stopped
+   */
+  record ReturnNode(NodeSpec node, boolean retired) implements RemovalAction {}
+
+  /**
+   * Restores a host to its state before Mainstay, unless it has changed since it was inspected.
+   *
+   * @param hostsText the text of /etc/hosts without our block
+   * @param hostsBefore the SHA-256 of /etc/hosts when it was inspected; the file must still match
+   *     it
+   * @param clusterId the ID of the cluster that the host belonged to when inspected; empty if
+   *     unknown
+   */
+  record Reset(NodeSpec node, String hostsText, String hostsBefore, String clusterId)
+      implements RemovalAction {
+    @Override
+    public boolean endsNode() {
+      return true;
+    }
+
+    public static Reset of(NodeSpec node, HostFacts seen) {
+      return new Reset(
+          node,
+          seen.network().hostsFile().withoutBlock().text(),
+          HostFile.hosts(seen.network().hostsFile().text()).sha256(),
+          seen.identity().map(NodeIdentity::clusterId).orElse(""));
+    }
+  }
+
+  @Override
+  default boolean run(StepContext context, Progress progress) throws InterruptedException {
+    RemoveNode steps =
+        new RemoveNode(context.spec(), context.remote(), context.controlPlane(), context.observe());
+    return switch (this) {
+      case Drain drain -> steps.drain(drain, progress);
+      case RetireMaster retirement -> steps.retire(retirement, progress);
+      case RemoveMember removal -> steps.removeMember(removal, progress);
+      case DeleteNode(NodeSpec node) -> steps.deleteNode(node);
+      case ReturnNode node -> steps.putBack(node);
+      case Reset reset -> ResetCluster.reset(context.remote(), reset);
+    };
+  }
+}

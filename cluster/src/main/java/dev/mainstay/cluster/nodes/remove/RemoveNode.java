@@ -1,0 +1,190 @@
+package dev.mainstay.cluster.nodes.remove;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.nodes.NodeError;
+import dev.mainstay.cluster.nodes.drain.DrainNode;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.Stdin;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Removes nodes from the cluster, and returns them to service if a removal is canceled. */
+final class RemoveNode {
+  private static final Duration SHORT = Duration.ofMinutes(1);
+
+  /** A Node and its pods, one after the other. */
+  private static final Duration DELETING = Duration.ofMinutes(3);
+
+  private static final Duration RETIRING = Duration.ofMinutes(14);
+  private static final Duration GATE = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final ClusterSpec spec;
+  private final RemoteScripts remote;
+  private final ControlPlane controlPlane;
+  private final Observe observe;
+  private final DrainNode drainNode;
+
+  RemoveNode(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane, Observe observe) {
+    this.spec = spec;
+    this.remote = remote;
+    this.controlPlane = controlPlane;
+    this.observe = observe;
+    this.drainNode = new DrainNode(spec, remote, controlPlane);
+  }
+
+  /**
+   * Empties a node that is about to leave.
+   *
+   * @throws Failure.Failed as {@link DrainNode#drain} does
+   */
+  public boolean drain(RemovalAction.Drain drain, Progress progress) throws InterruptedException {
+    drainNode.drain(
+        drain.node(),
+        drain.patience(),
+        Message.of(
+            "The node is cordoned and still in the cluster. %s To keep the node, add it back to the"
+                + " cluster file and run %s, which uncordons it.",
+            DrainNode.ADVICE, mainstay("apply")),
+        progress);
+    return true;
+  }
+
+  /**
+   * Takes a master out of service once the others are a healthy majority without it.
+   *
+   * @throws Failure.Refused with the arithmetic, if they are not within a minute
+   */
+  public boolean retire(RemovalAction.RetireMaster retirement, Progress progress)
+      throws InterruptedException {
+    onceOthersAreAMajority(retirement.node(), retirement.memberIds(), progress);
+    progress.at("stopping the API server gracefully");
+    NodeSpec node = retirement.node();
+    remote.feed(
+        node,
+        "taking the master out of service",
+        "nodes/remove/retire-master",
+        Secret.of(
+            ProxyConfig.render(spec, node, ProxyConfig.Mode.OTHERS, retirement.timeouts())
+                .content()),
+        List.of(),
+        RETIRING);
+    return true;
+  }
+
+  /**
+   * Removes etcd members once the others are a healthy majority without them.
+   *
+   * @throws Failure.Refused with the arithmetic, if they are not within a minute
+   */
+  public boolean removeMember(RemovalAction.RemoveMember removal, Progress progress)
+      throws InterruptedException {
+    controlPlane.connectPeers(Set.of(spec.dnsName(removal.node()).value()));
+    long giveUp = System.nanoTime() + GATE.toNanos();
+    while (true) {
+      NodeSpec master = onceOthersAreAMajority(removal.node(), removal.memberIds(), progress);
+      try {
+        remote.run(
+            master,
+            "removing the etcd member of " + removal.node().name(),
+            "nodes/remove/remove-members",
+            List.copyOf(removal.memberIds()),
+            Stdin.EMPTY,
+            SHORT);
+        return true;
+      } catch (Failure.Locked lost) {
+        throw lost;
+      } catch (Failure passing) {
+        // an election, or an etcd that counts otherwise at this moment
+        if (System.nanoTime() > giveUp) {
+          throw passing;
+        }
+        progress.at(String.valueOf(passing.getMessage()));
+        Thread.sleep(PAUSE);
+      }
+    }
+  }
+
+  /** A master that said so, when it said so. */
+  private NodeSpec onceOthersAreAMajority(NodeSpec node, Set<String> memberIds, Progress progress)
+      throws InterruptedException {
+    long giveUp = System.nanoTime() + GATE.toNanos();
+    while (true) {
+      String refusal;
+      try {
+        NodeSpec master = controlPlane.readyMaster();
+        Optional<ClusterApi> api = observe.ask(master);
+        refusal =
+            api.map(seen -> refusal(memberIds, seen)).orElse("the API server does not respond");
+        if (refusal.isEmpty()) {
+          return master;
+        }
+      } catch (Failure.Locked lost) {
+        throw lost;
+      } catch (Failure passing) {
+        // an election, or an apiserver that has just begun
+        refusal = String.valueOf(passing.getMessage());
+      }
+      if (System.nanoTime() > giveUp) {
+        throw new Failure.Refused(
+            NodeError.REMOVAL_QUORUM_AT_RISK,
+            node.name() + " cannot be removed without risking the etcd quorum: " + refusal,
+            Message.of(
+                "Run %s and repair the problems that it reports, then run the same command again.",
+                mainstay("status")));
+      }
+      progress.at(refusal);
+      Thread.sleep(PAUSE);
+    }
+  }
+
+  private static String refusal(Set<String> memberIds, ClusterApi api) {
+    Quorum quorum = new Quorum(api.members());
+    return quorum.voters().stream()
+        .filter(member -> memberIds.contains(member.id()))
+        .flatMap(member -> quorum.refusalToRemove(member).stream())
+        .findFirst()
+        .orElse("");
+  }
+
+  public boolean deleteNode(NodeSpec node) throws InterruptedException {
+    remote.run(
+        controlPlane.readyMaster(),
+        "deleting the Node object of " + node.name(),
+        "steps/delete-nodes",
+        List.of(spec.kubernetesName(node).value()),
+        Stdin.EMPTY,
+        DELETING);
+    return true;
+  }
+
+  /** Undoes a drain and a retirement. */
+  public boolean putBack(RemovalAction.ReturnNode comeback) throws InterruptedException {
+    NodeSpec node = comeback.node();
+    if (comeback.retired()) {
+      remote.run(
+          node,
+          "starting the static pods",
+          "nodes/remove/return-master",
+          List.of(),
+          Stdin.EMPTY,
+          RETIRING);
+    }
+    drainNode.undrain(node);
+    return true;
+  }
+}

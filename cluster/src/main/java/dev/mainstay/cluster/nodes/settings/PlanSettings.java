@@ -1,0 +1,151 @@
+package dev.mainstay.cluster.nodes.settings;
+
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterApi.Stored;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.plan.PlanDraft;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.stored.StoredSettings;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Plans the upload of the settings that kubeadm uses for joins and upgrades. */
+public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft) {
+  public static final String SETTINGS = "cluster/settings";
+
+  /** Whether kubeadm knows the settings of the file. */
+  public boolean hasSettingsStored() {
+    return isStored(Stored::controlPlane, this::hasSameFlags)
+        && isStored(
+            Stored::kubelet,
+            before -> before.settings().kubelet().equals(spec.settings().kubelet()));
+  }
+
+  /**
+   * Whether kubeadm was told {@code part} of the file's settings.
+   *
+   * @param isSame says it by the recorded file, where kubeadm was told nothing since the cluster
+   *     was made
+   */
+  private boolean isStored(Function<Stored, String> part, Predicate<ClusterSpec> isSame) {
+    return isStored(spec, facts, part, isSame);
+  }
+
+  /** Whether kube-proxy has other settings than the file. */
+  public static boolean changesKubeProxy(ClusterSpec spec, ClusterFacts facts) {
+    return !isStored(
+        spec,
+        facts,
+        Stored::kubeProxy,
+        before -> before.settings().kubeProxy().equals(spec.settings().kubeProxy()));
+  }
+
+  private static boolean isStored(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Function<Stored, String> part,
+      Predicate<ClusterSpec> isSame) {
+    String told = facts.api().map(ClusterApi::stored).map(part).orElse("");
+    return told.isEmpty()
+        ? facts.api().flatMap(ClusterApi::recorded).map(isSame::test).orElse(true)
+        : told.equals(part.apply(StoredSettings.of(spec)));
+  }
+
+  /**
+   * Lets kubeadm know of settings that changed, so that masters which join have them too. After a
+   * restore of a backup from before an upgrade, the cluster's own version is older than its nodes.
+   *
+   * @param upgrades whether this plan upgrades masters: kubeadm stores the new version then
+   * @param apiComesBack whether nodes join while the stored settings are unknown, because the API
+   *     is down until moved masters reconnect
+   * @return the step; empty where nothing changed
+   */
+  public Optional<String> uploadSettings(
+      Set<String> after, boolean upgrades, boolean apiComesBack) {
+    Optional<ClusterSpec> recorded = facts.api().flatMap(ClusterApi::recorded);
+    if (recorded.isEmpty() && !apiComesBack && hasSettingsStored()) {
+      return Optional.empty();
+    }
+    boolean isOlder =
+        !upgrades && recorded.filter(it -> !it.kubernetes().equals(spec.kubernetes())).isPresent();
+    List<String> missing =
+        facts.api().map(api -> ClusterHealth.missingAddons(spec, api)).orElse(List.of());
+    if (!isOlder && !apiComesBack && missing.isEmpty() && hasSettingsStored()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        draft.add(
+            SETTINGS,
+            new Step<>(
+                SETTINGS + "/kubeadm-config",
+                "",
+                isOlder ? StepReason.VERSION_DIFFERS : StepReason.SETTINGS_DIFFER,
+                isOlder
+                    ? "update %s%sthe node join settings to %s (currently %s)"
+                        .formatted(
+                            spec.network().hasKubeProxy() ? "kube-proxy, " : "",
+                            spec.network().dns().managed() ? "CoreDNS and " : "",
+                            spec.kubernetes(),
+                            recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
+                    : missing.isEmpty()
+                        ? "store the settings for joining nodes in the ConfigMaps kubeadm-config"
+                            + " and kubelet-config"
+                        : "recreate the missing add-ons: %s"
+                            .formatted(String.join(" and ", missing)),
+                Disruption.NONE,
+                after,
+                new UploadConfig(
+                    UploadConfig.Settings.NODES, isOlder ? addons(missing) : missing))));
+  }
+
+  /** Those that the cluster has, and {@code missing}. */
+  private List<String> addons(List<String> missing) {
+    return ClusterHealth.kubeadmAddons(spec).stream()
+        .filter(addon ->
+            missing.contains(addon)
+                || facts.api().filter(api -> api.hasWorkload(addon)).isPresent())
+        .toList();
+  }
+
+  /**
+   * Lets kubeadm know the file's flags before it makes the static pods of another version: an
+   * upgrade that broke off may have left it others than the cluster has recorded.
+   *
+   * @param phase the one that the step belongs to
+   * @return the step; empty where no API answers that could be told
+   */
+  public Optional<String> uploadFlags(String phase, Set<String> after) {
+    if (facts.api().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        draft.add(
+            phase,
+            new Step<>(
+                phase + "/settings",
+                "",
+                StepReason.SETTINGS_DIFFER,
+                "store the control plane settings in the ConfigMap kubeadm-config",
+                Disruption.NONE,
+                after,
+                new UploadConfig(UploadConfig.Settings.CONTROL_PLANE, List.of()))));
+  }
+
+  private boolean hasSameFlags(ClusterSpec before) {
+    return before.settings().apiServer().equals(spec.settings().apiServer())
+        && before.settings().apiServerVolumes().equals(spec.settings().apiServerVolumes())
+        && before.settings().controllers().equals(spec.settings().controllers())
+        && before.settings().etcd().equals(spec.settings().etcd())
+        // a flag can outlast the setting that implied it, and only an upload records that
+        && before.security().equals(spec.security())
+        && before.network().dns().managed() == spec.network().dns().managed()
+        && before.certSANs().equals(spec.certSANs());
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Kubernetes objects as data: parses manifests, describes API requests and compares objects. It
- * knows nothing about Helm or add-ons.
- */
-@NullMarked
-package dev.mainstay.cluster.objects;
-
-import org.jspecify.annotations.NullMarked;

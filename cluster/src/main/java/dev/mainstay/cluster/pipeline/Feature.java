@@ -1,0 +1,77 @@
+package dev.mainstay.cluster.pipeline;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.util.List;
+
+/**
+ * One capability of a cluster. A feature has no state, and overrides only the stages that it needs.
+ *
+ * <p>No method changes a host: the steps of a plan do that. A pure method also queries no host, and
+ * reads no file, variable or clock of the control machine.
+ */
+public interface Feature {
+  /**
+   * The paths of its files on hosts. The one inspection of each host reports their digests and
+   * modes.
+   */
+  default List<String> paths() {
+    return List.of();
+  }
+
+  /**
+   * Its files on hosts, which must be among its {@link #paths}. An apply writes them, and the
+   * status reports their drift. This method may read the local files that {@code spec} refers to,
+   * but its result is pure.
+   */
+  default NodeFiles files(ClusterSpec spec) {
+    return (_, _) -> List.of();
+  }
+
+  /** Checks the hosts before any artifact is downloaded. An error stops a plan. */
+  default List<Problem> preflight(Hosts hosts, ClusterState cluster, Purpose purpose)
+      throws InterruptedException {
+    return List.of();
+  }
+
+  /** Records the additional facts that its tasks need. The artifacts are resolved by now. */
+  default void observe(Observation observation) throws InterruptedException {}
+
+  /** Pure: throws {@code Failure.Refused} if no plan may be made for this cluster file. */
+  default void validate(ClusterState cluster) {}
+
+  /** Pure: the warnings to show with a plan. */
+  default List<Problem> warnings(PlanInput input) {
+    return List.of();
+  }
+
+  /** Pure: the tasks that add its steps to a plan. */
+  default List<PlanTask> tasks() {
+    return List.of();
+  }
+
+  /** Checks the finished plan against the running cluster, and returns warnings. */
+  default List<Problem> review(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+      throws InterruptedException {
+    return List.of();
+  }
+
+  /** The problems in the status that need queries of their own. */
+  default List<Problem> probe(Hosts hosts, ClusterState cluster) throws InterruptedException {
+    return List.of();
+  }
+
+  /** Pure: the problems in the status that follow from the shared facts. */
+  default List<Problem> assess(ClusterState cluster) {
+    return List.of();
+  }
+
+  /** The command that runs a preflight check. */
+  enum Purpose {
+    CHECK,
+    PLAN
+  }
+}

@@ -1,0 +1,53 @@
+package dev.mainstay.cluster.pipeline;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.model.ClusterSpec;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Everything that a plan is computed from.
+ *
+ * @param observed the facts of single features, by their classes
+ */
+public record PlanInput(
+    ClusterState cluster,
+    Bundle bundle,
+    String clusterId,
+    NodeFiles files,
+    Map<Class<?>, Object> observed) {
+  public PlanInput {
+    observed = Map.copyOf(observed);
+  }
+
+  public ClusterSpec spec() {
+    return cluster.spec();
+  }
+
+  public ClusterFacts facts() {
+    return cluster.facts();
+  }
+
+  /** Empty if no feature has recorded such a fact. */
+  public <T> Optional<T> find(Class<T> type) {
+    return Optional.ofNullable(type.cast(observed.get(type)));
+  }
+
+  /** A fact that every plan has. */
+  public <T> T get(Class<T> type) {
+    return find(type).orElseThrow(() -> new IllegalStateException(type + " was not observed"));
+  }
+
+  /** With {@code fact} instead of an earlier one of its class. */
+  public PlanInput with(Object fact) {
+    Map<Class<?>, Object> all = new HashMap<>(observed);
+    all.put(fact.getClass(), fact);
+    return new PlanInput(cluster, bundle, clusterId, files, all);
+  }
+
+  public PlanInput withBundle(Bundle other) {
+    return new PlanInput(cluster, other, clusterId, files, observed);
+  }
+}

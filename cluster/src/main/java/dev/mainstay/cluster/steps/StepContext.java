@@ -1,0 +1,92 @@
+package dev.mainstay.cluster.steps;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.lock.Relock;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Apply.StepRunner;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Stdin;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Supplier;
+
+/**
+ * Runs the steps of one plan, and gives them access to the hosts.
+ *
+ * @param lock the cluster lock, which a master loses when it reboots
+ * @param state what the steps of a feature share during this run
+ */
+public record StepContext(
+    ClusterSpec spec,
+    ClusterFacts facts,
+    Bundle bundle,
+    RemoteScripts remote,
+    ControlPlane controlPlane,
+    Observe observe,
+    Relock lock,
+    ConcurrentMap<Class<?>, Object> state)
+    implements StepRunner<Action> {
+  /** The deadline of a script that only calls the API. */
+  public static final Duration API_DEADLINE = Duration.ofMinutes(2);
+
+  /** The deadline of a short script that may first wait for its host's step lock. */
+  public static final Duration HOST_DEADLINE = Duration.ofMinutes(12);
+
+  /** {@code timeout} is the longest wait for a ready master. */
+  public StepContext(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      Bundle bundle,
+      RemoteScripts remote,
+      Observe observe,
+      Relock lock,
+      Duration timeout) {
+    this(
+        spec,
+        facts,
+        bundle,
+        remote,
+        new ControlPlane(spec, facts, remote, timeout),
+        observe,
+        lock,
+        new ConcurrentHashMap<>());
+  }
+
+  @Override
+  public boolean run(Step<Action> step, Progress progress) throws InterruptedException {
+    CommonSteps common = new CommonSteps(spec, remote, observe.clock());
+    return switch (step.action()) {
+      case RunnableAction action -> action.run(this, progress);
+      case Action.RegisterNode(NodeSpec node) -> common.register(node);
+      case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
+      case Action.Verify() ->
+          new VerifyCluster(spec, facts, remote, controlPlane, observe).await(progress);
+      default -> throw new IllegalArgumentException("an apply cannot run " + step.action());
+    };
+  }
+
+  /** The one instance of {@code type} in this run. */
+  public <T> T shared(Class<T> type, Supplier<T> create) {
+    return type.cast(state.computeIfAbsent(type, _ -> create.get()));
+  }
+
+  public KubeadmConfig.HostTraits traits() {
+    return KubeadmConfig.HostTraits.of(facts);
+  }
+
+  /** Runs a script that calls the API on any ready master, and returns its output. */
+  public String onMaster(String doing, String script, List<String> arguments)
+      throws InterruptedException {
+    return remote.run(
+        controlPlane.readyMaster(), doing, script, arguments, Stdin.EMPTY, API_DEADLINE);
+  }
+}

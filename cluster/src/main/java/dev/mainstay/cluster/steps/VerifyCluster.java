@@ -1,0 +1,224 @@
+package dev.mainstay.cluster.steps;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+import static java.util.stream.Collectors.toSet;
+
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.PodRoutes;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.PlanError;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Output;
+import dev.mainstay.ssh.Stdin;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Waits until the cluster is healthy. Every node must be Ready, reach the API through its local
+ * proxy, and have routes to the pods of the other nodes. Every etcd member must be a healthy voter
+ * that is registered by name, and the add-ons must be ready.
+ */
+public final class VerifyCluster {
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  public static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration SHORT = Duration.ofSeconds(30);
+  private static final int WINDOW = 64;
+  private static final String ROUTE = "route ";
+
+  private final ClusterSpec spec;
+  private final ClusterFacts facts;
+  private final List<NodeSpec> reachable;
+  private final Set<NodeName> masters;
+  private final RemoteScripts remote;
+  private final ControlPlane controlPlane;
+  private final Observe observe;
+
+  public static final String ID = "cluster/verify";
+  public static final String TITLE = "verify the cluster";
+
+  /** The last step of a plan, after {@code before}. */
+  public static Step<Action> step(StepReason reason, Set<String> before) {
+    return new Step<>(
+        ID,
+        "",
+        reason,
+        "wait until every node, etcd member, local proxy and add-on is healthy",
+        Disruption.NONE,
+        before,
+        new Action.Verify());
+  }
+
+  /** Waits as {@link #await} for those that answer now. */
+  public static boolean awaitNow(
+      ClusterSpec spec, RemoteScripts remote, Observe observe, Progress progress)
+      throws InterruptedException {
+    ClusterFacts facts = observe.all(spec);
+    return new VerifyCluster(spec, facts, remote, new ControlPlane(spec, facts, remote), observe)
+        .await(progress);
+  }
+
+  /**
+   * Looks at nothing yet.
+   *
+   * @param facts the hosts that could not be looked at before are not waited for now
+   */
+  public VerifyCluster(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      RemoteScripts remote,
+      ControlPlane controlPlane,
+      Observe observe) {
+    this.spec = spec;
+    this.facts = facts;
+    this.reachable =
+        spec.nodes().stream().filter(node -> facts.host(node.name()).isPresent()).toList();
+    this.masters =
+        reachable.stream().filter(NodeSpec::isMaster).map(NodeSpec::name).collect(toSet());
+    this.remote = remote;
+    this.controlPlane = controlPlane;
+    this.observe = observe;
+  }
+
+  /**
+   * Returns false: looking changes nothing.
+   *
+   * @throws Failure.Failed with all that is not well after 5 minutes; if a stop was asked for
+   *     before
+   */
+  public boolean await(Progress progress) throws InterruptedException {
+    if (!awaitUnless(remote::endsWaits, progress)) {
+      throw new Failure.Failed(
+          GeneralError.INTERRUPTED,
+          "the run was stopped before the cluster became healthy",
+          Message.of("Run %s to check the cluster.", mainstay("status")));
+    }
+    return false;
+  }
+
+  /**
+   * The same until it is stopped; a look that was begun ends first.
+   *
+   * @return whether all is well; false only where it was stopped before it was
+   * @throws Failure.Failed with all that is not well after 5 minutes
+   */
+  public boolean awaitUnless(BooleanSupplier stopped, Progress progress)
+      throws InterruptedException {
+    long giveUp = System.nanoTime() + LIMIT.toNanos();
+    List<String> lacks = List.of();
+    do {
+      if (stopped.getAsBoolean()) {
+        return false;
+      }
+      lacks = lacks();
+      if (lacks.isEmpty()) {
+        return true;
+      }
+      progress.at(
+          lacks.getFirst() + (lacks.size() > 1 ? " and " + (lacks.size() - 1) + " more" : ""));
+      Thread.sleep(PAUSE);
+    } while (System.nanoTime() < giveUp);
+    throw new Failure.Failed(
+        PlanError.CLUSTER_VERIFICATION_FAILED,
+        "the cluster is still unhealthy after "
+            + LIMIT.toMinutes()
+            + " minutes:\n"
+            + String.join("\n", lacks),
+        Message.of(
+            "Run %s for details. Fix the listed problems, then run %s.",
+            mainstay("status"), mainstay("apply")));
+  }
+
+  /** The cluster and every node's proxy are asked at the same time. */
+  private List<String> lacks() throws InterruptedException {
+    AtomicReference<Optional<ClusterApi>> api = new AtomicReference<>(Optional.empty());
+    Map<NodeName, List<String>> routes = new ConcurrentHashMap<>();
+    List<List<String>> both =
+        FanOut.map(
+            List.<Look>of(() -> unwell(api), () -> silentProxies(routes)),
+            2,
+            look -> {
+              try {
+                return look.lacks();
+              } catch (InterruptedException interrupted) {
+                throw new java.util.concurrent.CancellationException();
+              }
+            });
+    if (!both.getFirst().isEmpty()) {
+      return both.getFirst();
+    }
+    return both.getLast().isEmpty()
+        ? api.get().stream()
+            .flatMap(seen -> PodRoutes.missing(spec, seen, routes).stream())
+            .map(ClusterHealth::line)
+            .toList()
+        : both.getLast();
+  }
+
+  private interface Look {
+    List<String> lacks() throws InterruptedException;
+  }
+
+  private List<String> unwell(AtomicReference<Optional<ClusterApi>> api)
+      throws InterruptedException {
+    api.set(observe.ask(controlPlane.readyMaster()));
+    return api.get()
+        .map(seen ->
+            ClusterHealth.problems(spec, facts, seen, masters).stream()
+                .map(ClusterHealth::line)
+                .toList())
+        .orElse(List.of("the API server does not respond"));
+  }
+
+  private List<String> silentProxies(Map<NodeName, List<String>> routes)
+      throws InterruptedException {
+    List<String> silent = new ArrayList<>();
+    for (Optional<String> one : FanOut.map(reachable, WINDOW, node -> silence(node, routes))) {
+      one.ifPresent(silent::add);
+    }
+    return silent;
+  }
+
+  private Optional<String> silence(NodeSpec node, Map<NodeName, List<String>> routes) {
+    try {
+      Output output = remote.tryRun(node, "steps/answers", List.of(), Stdin.EMPTY, SHORT);
+      routes.put(
+          node.name(),
+          output
+              .stdout()
+              .lines()
+              .filter(line -> line.startsWith(ROUTE))
+              .map(line -> line.substring(ROUTE.length()))
+              .toList());
+      return output.isSuccess()
+          ? Optional.empty()
+          : Optional.of(node.name() + ": " + output.tail(1));
+    } catch (Failure.Locked lost) {
+      throw lost;
+    } catch (Failure unreachable) {
+      return Optional.of(String.valueOf(unreachable.getMessage()));
+    } catch (InterruptedException interrupted) {
+      throw new java.util.concurrent.CancellationException();
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** The virtual IP, which keepalived keeps on a master whose API server is ready. */
-@NullMarked
-package dev.mainstay.cluster.virtualip;
-
-import org.jspecify.annotations.NullMarked;

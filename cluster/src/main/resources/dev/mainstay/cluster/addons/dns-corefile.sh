@@ -1,3 +1,0 @@
-# Prints the Corefile. Changes nothing.
-# Needs: addons/corefile
-read_corefile

@@ -1,0 +1,18 @@
+# Stops managing this node. Everything that the cluster needs to run stays. $1: its role.
+# Needs: adoption/plain certificates/recovery-token clients leftovers ownership step-lock units
+one_at_a_time
+[ "$1" != master ] || kubectl_here --request-timeout 20s -n kube-system delete configmap mainstay --ignore-not-found > /dev/null
+for name in etcd-backup renewal defrag metrics repair; do
+  stop_units "mainstay-$name".{timer,service}
+  rm -f /etc/systemd/system/{,*.wants/}"mainstay-$name".{timer,service} "/etc/mainstay/$name.sh"
+done
+systemctl daemon-reload
+systemctl reset-failed 'mainstay-*' 2> /dev/null || true
+forget_metrics mainstay-etcd-backup
+forget_metrics mainstay-node
+rm -f $recovery_token_file /etc/mainstay/etcd-bucket.conf
+# A later adoption makes its own copy.
+[ ! -d $originals ] || mv -T $originals "$originals-$(date -u -r $originals +%Y%m%dT%H%M%SZ)"
+echo released > $unmanaged
+sync $unmanaged /etc/mainstay
+rm -f /etc/mainstay/stage

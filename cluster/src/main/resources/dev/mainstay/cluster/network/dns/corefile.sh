@@ -1,0 +1,3 @@
+# Prints the Corefile. Changes nothing.
+# Needs: network/dns/corefile
+read_corefile

@@ -1,4 +1,0 @@
-# Ends what share.sh began.
-# Needs: provision/artifacts
-systemctl stop mainstay-share.service 2> /dev/null || true
-rm -rf $shared

@@ -1,4 +1,0 @@
-# Prints the names of this master's encryption providers, and of those that its API server has loaded. Changes nothing.
-# Needs: failed-reads secrets/keys
-stop_on_failed_reads
-report_encryption

@@ -1,0 +1,33 @@
+package dev.mainstay.cluster.addons.builtin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterSpec;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+final class CiliumTest {
+  private static String relayToleration(String keys) {
+    ClusterSpec spec =
+        ClusterFile.decode(
+                "name: a\nkubernetes: 1.36.8\nmasters: {m1: 192.0.2.1}\nnetwork: {plugin: cilium}\n"
+                    + keys,
+                Path.of("/cluster.yaml"),
+                Path.of("/"))
+            .spec()
+            .orElseThrow();
+    return JsonMapper.shared()
+        .readTree(Cilium.values(spec))
+        .at("/hubble/relay/tolerations/0/key")
+        .asString("");
+  }
+
+  @Test
+  void hubbleRelayDoesNotWaitForTheCloudController() {
+    assertThat(relayToleration("cloudProvider: external")).isEqualTo(CloudNodes.TAINT);
+    assertThat(relayToleration("")).isEmpty();
+  }
+}

@@ -1,0 +1,116 @@
+package dev.mainstay.cluster.network.dns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.ScriptSandbox;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The scripts that spread the pods of CoreDNS over nodes. */
+final class DnsScriptsIT extends ScriptSandbox {
+  /**
+   * What dns-could-move.sh and dns-spread.sh do.
+   *
+   * @param pods DELETED|NODE NAME READY each, and nodes NAME|UNSCHEDULABLE|TAINTS each, as kubectl
+   *     prints them
+   */
+  private String dns(List<String> pods, List<String> nodes) throws Exception {
+    return sandbox(
+            """
+            cat > /usr/local/bin/kubectl <<'EOF'
+            #!/bin/bash
+            case " $* " in
+              *" get pods "*) cat /run/pods ;;
+              *" get nodes "*) cat /run/nodes ;;
+              *" delete pod "*) echo "$*" | sed 's/.* delete/delete/' ;;
+            esac
+            EOF
+            printf '%%s\n' '%s' > /run/pods; printf '%%s\n' '%s' > /run/nodes
+            %s 2> /dev/null; echo "could $?"; %s
+            """
+                .formatted(
+                    String.join("\n", pods),
+                    String.join("\n", nodes),
+                    script("network/dns/could-move"),
+                    script("network/dns/spread")))
+        .out();
+  }
+
+  @Test
+  void whatTakesForwardingOutPutsItBack() throws Exception {
+    String kubeadms =
+        """
+        .:53 {
+            errors
+            kubernetes cluster.local in-addr.arpa ip6.arpa {
+               ttl 30
+            }
+            forward . 192.0.2.53 {
+               policy sequential
+            }
+            prometheus :9153
+            forward . /etc/resolv.conf {
+               max_concurrent 1000
+            }
+            cache 30 {
+               disable success cluster.local
+            }
+            loop
+            reload
+            loadbalance
+        }
+        """;
+    Result result =
+        sandbox(
+            """
+            cp %s /run/corefile
+            cat > /usr/local/bin/kubectl <<'EOF'
+            #!/bin/bash
+            case " $* " in
+              *" get configmap coredns "*) cat /run/corefile ;;
+              *" create configmap coredns "*) cat /run/mainstay/dns/Corefile ;;
+              *" replace "*) cat > /run/new; mv /run/new /run/corefile ;;
+              *" delete pod "*) echo "new pods" ;;
+            esac
+            EOF
+            %s > /run/said; cat /run/corefile
+            %3$s; %3$s; cat /run/corefile
+            """
+                .formatted(
+                    input(kubeadms),
+                    script("network/dns/without-forwarding"),
+                    script("network/dns/with-forwarding")));
+    assertThat(result.err()).isEmpty();
+    String without =
+        kubeadms.replaceAll("(?s)    forward . /etc.*?}\n", "").replace("    loop\n", "");
+    assertThat(result.out()).isEqualTo(without + kubeadms);
+  }
+
+  @Test
+  void movesACorednsPodWhenAllRunOnOneNodeAndAnotherCanTakeIt() throws Exception {
+    String master = "m1||node-role.kubernetes.io/control-plane=NoSchedule ";
+    List<String> both = List.of("|m1 a True", "|m1 b True");
+    assertThat(dns(both, List.of(master, master.replace("m1", "m2"))))
+        .isEqualTo("could 0\ndelete pod a --wait=false\n");
+    // the ready one stays
+    assertThat(dns(List.of("|m1 a True", "|m1 b False"), List.of(master, "w1||")))
+        .isEqualTo("could 0\ndelete pod b --wait=false\n");
+    for (String no :
+        List.of(
+            "w1|true|",
+            "w1||node.kubernetes.io/not-ready=NoSchedule ",
+            "w1||x=PreferNoSchedule ")) {
+      assertThat(dns(both, List.of(master, no))).isEqualTo("could 75\n");
+    }
+    for (List<String> well :
+        List.of(
+            List.of("|m1 a True", "|m2 b True"),
+            List.of("|m1 a True"),
+            List.of("|m1 a True", "2026-11-27T14:00:00Z|m1 c True"))) {
+      assertThat(dns(well, List.of(master, "w1||"))).isEqualTo("could 0\n");
+    }
+    for (List<String> unknown : List.of(List.of(""), List.of("|m1 a True", "|m1 c True", "| b "))) {
+      assertThat(dns(unknown, List.of(master, "w1||"))).isEqualTo("could 75\n");
+    }
+  }
+}

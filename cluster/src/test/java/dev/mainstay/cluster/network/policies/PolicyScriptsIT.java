@@ -1,0 +1,106 @@
+package dev.mainstay.cluster.network.policies;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.ScriptSandbox;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks which chains and sets the cleanup removes. The E2E tests run it on a real filter table.
+ */
+final class PolicyScriptsIT extends ScriptSandbox {
+  private static final String NODE =
+      """
+      cp /usr/local/bin/fake /usr/local/bin/crictl
+      printf '#!/bin/sh\\ncat /run/filter\\n' > /usr/local/bin/iptables-save
+      printf '#!/bin/sh\\ncat\\n' > /usr/local/bin/iptables-restore
+      printf '#!/bin/sh\\n' > /usr/local/bin/ip6tables-save
+      cat > /usr/local/bin/ipset <<'EOF'
+      #!/bin/bash
+      if [ "$1" = list ]; then printf '%s\\n' KUBE-SRC-A inet6:KUBE-DST-B kube-router-pod-subnets KUBE-CLUSTER-IP; else echo "ipset $*"; fi
+      EOF
+      chmod 755 /usr/local/bin/ip*
+      cat > /run/filter <<'EOF'
+      *filter
+      :FORWARD ACCEPT [0:0]
+      :KUBE-FORWARD - [0:0]
+      :KUBE-ROUTER-FORWARD - [0:0]
+      :KUBE-ROUTER-SERVICES - [0:0]
+      :KUBE-POD-FW-A - [0:0]
+      -A FORWARD -m comment --comment "kube-router netpol - X" -j KUBE-ROUTER-FORWARD
+      -A FORWARD -j KUBE-FORWARD
+      -A KUBE-ROUTER-FORWARD -j KUBE-POD-FW-A
+      COMMIT
+      EOF
+      """;
+  private static final String MARKER = "mkdir -p /var/lib/mainstay/network-policies\n";
+
+  private String clean(String setUp) throws Exception {
+    Result result =
+        sandbox(
+            NODE
+                + setUp
+                + script("network/policies/clean")
+                + " controller\n"
+                + "ls /var/lib/mainstay 2> /dev/null");
+    assertThat(result.err()).isEmpty();
+    return result.out();
+  }
+
+  /** Starts a process that looks like a kube-router with {@code flag}. */
+  private static String kubeRouter(String flag) {
+    return """
+    cp /bin/bash /run/kube-router
+    mkfifo /run/started /run/never
+    /run/kube-router -c 'echo > /run/started; read -r _ < /run/never' %s &
+    read -r _ < /run/started
+    """
+        .formatted(flag);
+  }
+
+  @Test
+  void removesOnlyTheChainsAndSetsOfPolicies() throws Exception {
+    assertThat(clean(MARKER + kubeRouter("--run-firewall=false")))
+        .isEqualTo(
+            """
+            *filter
+            -D FORWARD -m comment --comment "kube-router netpol - X" -j KUBE-ROUTER-FORWARD
+            -F KUBE-ROUTER-FORWARD
+            -F KUBE-POD-FW-A
+            -X KUBE-ROUTER-FORWARD
+            -X KUBE-POD-FW-A
+            COMMIT
+            ipset destroy KUBE-SRC-A
+            ipset destroy inet6:KUBE-DST-B
+            """);
+  }
+
+  @Test
+  void leavesTheRulesOfAKubeRouterThatTheUserRuns() throws Exception {
+    for (String setUp : List.of("", MARKER + kubeRouter("--run-firewall=true"))) {
+      assertThat(clean(setUp)).isEmpty();
+    }
+  }
+
+  @Test
+  void theControllerIsReadyOnlyAfterACompleteSynchronization() throws Exception {
+    String probe =
+        PolicyManifest.of(Fixture.spec(1, 0), "image")
+            .text()
+            .replaceFirst("(?s).*\\[/bin/sh, -c, \"(.*?)\"].*", "$1");
+    Result result =
+        sandbox(
+            NODE
+                + """
+                accept='-m mark --mark 0x20000/0x20000 -j ACCEPT'
+                for rule in "KUBE-NWPLCY-TAIL $accept" "KUBE-ROUTER-FORWARD $accept" 'KUBE-ROUTER-FORWARD -j KUBE-NWPLCY-TAIL'; do
+                  echo "-A $rule" > /run/filter
+                  %s && echo ready || echo starting
+                done
+                """
+                    .formatted(probe));
+    assertThat(result.out().lines()).containsExactly("starting", "ready", "ready");
+  }
+}

@@ -1,0 +1,62 @@
+package dev.mainstay.cluster.nodes.reconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.ScriptSandbox;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** The script that gives a worker's pods the host's new address. */
+final class MoveWorkerIT extends ScriptSandbox {
+  /** Runs it where a dry run of a new pod is answered with {@code answer}; returns the calls. */
+  private String calls(String answer) throws IOException, InterruptedException {
+    Result result =
+        sandbox(
+            """
+            mkdir -p /run/mainstay
+            cat > /usr/local/bin/kubectl <<'EOF'
+            #!/bin/bash
+            case $* in
+              *' get node '*addresses*) echo 127.0.0.1 ;;
+              *' get node '*uid*) echo 4711 ;;
+              *' get pods '*) cat /run/pods ;;
+              *' create --dry-run=server '*) cat > /dev/null; cat /run/answer >&2; exit 1 ;;
+              *' delete pod '*) echo "delete $9" >> /run/calls; sed -i "/ $9\\$/d" /run/pods ;;
+            esac
+            EOF
+            cat > /usr/local/bin/crictl <<'EOF'
+            #!/bin/bash
+            case $* in
+              'pods -q --namespace kube-system --name ^kube-proxy-a$') echo sandbox ;;
+              'ps -q --pod sandbox') echo container ;;
+              stop*) echo "crictl $*" >> /run/calls ;;
+            esac
+            EOF
+            chmod 755 /usr/local/bin/*
+            printf '%%s\\n' 'kube-flannel flannel-a' 'kube-system kube-proxy-a' > /run/pods
+            echo '%s' > /run/answer
+            %s w1.demo.internal 127.0.0.1 && grep -E '^(delete|crictl)' /run/calls
+            """
+                .formatted(answer, script("nodes/reconfigure/move-worker")));
+    assertThat(result.err()).isEmpty();
+    return result.out();
+  }
+
+  @Test
+  void deletesPodsThatComeBack() throws Exception {
+    assertThat(calls("error: pods \"x\" is forbidden"))
+        .isEqualTo("delete flannel-a\ndelete kube-proxy-a\n");
+  }
+
+  @Test
+  void restartsPodsInPlaceWhereAWebhookLetsNoNewOnesIn() throws Exception {
+    assertThat(
+            calls(
+                "Error from server (InternalError): Internal error occurred: failed calling webhook"
+                    + " \"policy.example\": failed to call webhook"))
+        .contains(
+            "webhook policy.example does not respond and blocks new pods in kube-system",
+            "crictl stop -t 2 container")
+        .doesNotContain("delete");
+  }
+}
