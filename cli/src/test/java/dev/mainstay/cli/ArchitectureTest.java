@@ -19,10 +19,10 @@ import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.changes.Planner;
 import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.encryption.RotateKey;
-import dev.mainstay.cluster.etcd.DefragmentEtcd;
-import dev.mainstay.cluster.etcd.RecoverEtcd;
-import dev.mainstay.cluster.etcd.RestoreEtcd;
-import dev.mainstay.cluster.etcd.UndoEtcd;
+import dev.mainstay.cluster.etcd.members.DefragmentEtcd;
+import dev.mainstay.cluster.etcd.restore.RecoverEtcd;
+import dev.mainstay.cluster.etcd.restore.RestoreEtcd;
+import dev.mainstay.cluster.etcd.restore.UndoEtcd;
 import dev.mainstay.cluster.nodes.remove.ResetCluster;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.rotation.RotateCas;
@@ -296,9 +296,10 @@ final class ArchitectureTest {
     return type.isAssignableTo(Feature.class)
         ? method.matches("paths|validate|warnings|tasks|assess")
             || (method.equals("files") && access.isDeclaredInLambda())
-        : type.getSimpleName()
-            .matches(
-                "Planner|ChangeGuard|UpgradePath|Preflight|AssessStatus|Plan(Adoption|Charts|Drill|Encryption|Recovery|Renewal|Restore|Rotation)");
+        : type.getName().startsWith("dev.mainstay.cluster.")
+            && type.getSimpleName()
+                .matches(
+                    "Planner|ChangeGuard|UpgradePath|Preflight|AssessStatus|Plan(Adoption|Charts|Drill|Encryption|Recovery|Renewal|Restore|Rotation)");
   }
 
   /**

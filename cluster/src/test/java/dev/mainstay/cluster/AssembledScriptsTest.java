@@ -87,7 +87,7 @@ final class AssembledScriptsTest {
               "network/dns/could-move",
               "certificates/(certificates|master-serves|shared-files)",
               "certificates/serving/(kubelets|reported-names|requests)",
-              "etcd/(authorities|backups|look|others|read-backup)",
+              "etcd/(authorities|backups|members/look|restore/others|read-backup)",
               "nodes/(master-healthy|settings/edits|cloud/initialized-nodes)",
               "nodes/drain/(budgets|lone-pods)",
               "steps/(answers|members-healthy|ready)",
@@ -127,7 +127,7 @@ final class AssembledScriptsTest {
     }
     assertThat(FakeHosts.Vocabulary.NAMES)
         .filteredOn(READ_ONLY_SCRIPTS.asMatchPredicate())
-        .contains("observe/observe", "etcd/look")
+        .contains("observe/observe", "etcd/members/look")
         .allSatisfy(name ->
             assertThat(changing.keySet())
                 .as(name)

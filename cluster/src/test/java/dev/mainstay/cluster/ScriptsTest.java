@@ -67,12 +67,12 @@ final class ScriptsTest {
           "network/dns/without-forwarding", // likewise
           "hosts/delivery/share", // has a folder of its own
           "hosts/delivery/stop-sharing", // likewise
-          "etcd/compact", // what it changes is the cluster
-          "etcd/disarm", // likewise
+          "etcd/members/compact", // what it changes is the cluster
+          "etcd/members/disarm", // likewise
           "etcd/backups",
           "etcd/read-backup",
-          "etcd/look", // waits for the step lock, and takes it shared
-          "etcd/others",
+          "etcd/members/look", // waits for the step lock, and takes it shared
+          "etcd/restore/others",
           "etcd/snapshot", // writes into a scratch folder of its own
           "etcd/verify", // likewise
           "changes/fingerprints",

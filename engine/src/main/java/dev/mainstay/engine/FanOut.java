@@ -8,11 +8,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
 /** Applies a task to many items in parallel, on virtual threads. */
 public final class FanOut {
   private FanOut() {}
+
+  /** Blocking work on one item. */
+  @FunctionalInterface
+  public interface Task<T, R> {
+    R apply(T item) throws InterruptedException;
+  }
 
   /**
    * Applies {@code task} to every item, at most {@code window} at a time.
@@ -20,7 +25,7 @@ public final class FanOut {
    * @return one result an item, in the items' order
    * @throws RuntimeException the first one that a task threw, once all tasks have ended
    */
-  public static <T, R> List<R> map(Collection<T> items, int window, Function<T, R> task)
+  public static <T, R> List<R> map(Collection<T> items, int window, Task<T, R> task)
       throws InterruptedException {
     Semaphore permits = new Semaphore(window);
     List<Future<R>> futures = new ArrayList<>();

@@ -2,7 +2,7 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.DefragmentEtcd;
+import dev.mainstay.cluster.etcd.members.DefragmentEtcd;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PreparedPlan;

@@ -2,7 +2,7 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.UndoEtcd;
+import dev.mainstay.cluster.etcd.restore.UndoEtcd;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.run.ManagedCluster;

@@ -5,7 +5,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 
 /**
  * Logs in to hosts ahead of work with a short timeout, because the user may have to confirm a host
@@ -26,8 +25,6 @@ public final class LogIn {
             return hosts.login(node).label();
           } catch (Failure lost) {
             return lost.text();
-          } catch (InterruptedException interrupted) {
-            throw new CancellationException();
           }
         });
   }

@@ -36,14 +36,7 @@ import java.util.stream.Collectors;
  * describes it. The file may have more nodes, labels, mirrors and certificate names, and keys that
  * do not concern the running components.
  */
-public final class AdoptionGuard {
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public AdoptionGuard(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
+public record AdoptionGuard(Hosts hosts, Clock clock) {
 
   /**
    * What the plan needs from the inspection.

@@ -6,7 +6,6 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.Cidr;
-import dev.mainstay.model.CloudProvider;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
@@ -164,15 +163,7 @@ final class DescribeCluster {
     }
     file.put("kubeProxy", kubeProxy());
     file.put("certificates", certificates(domain));
-    long inCloud = cluster.hosts().stream().filter(UnitFiles::usesCloudProvider).count();
-    if (inCloud == cluster.hosts().size()) {
-      file.put("cloudProvider", CloudProvider.EXTERNAL.word());
-    } else if (inCloud > 0) {
-      findings.refuse(
-          "cluster",
-          "only some kubelets run with --cloud-provider=external",
-          "Set the flag on all nodes or on none.");
-    }
+    UnitFiles.describe(cluster.hosts(), file, findings);
     return KubernetesYaml.of(withoutEmpty(file));
   }
 

@@ -12,18 +12,11 @@ import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CancellationException;
 
 /** Inspects the nodes of a kubeadm cluster over SSH, in parallel. Changes nothing. */
-final class InspectHosts {
+record InspectHosts(Hosts hosts) {
   private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(3);
-
-  private final Hosts hosts;
-
-  InspectHosts(Hosts hosts) {
-    this.hosts = hosts;
-  }
 
   /**
    * The hosts, in the order of {@code logins}.
@@ -40,11 +33,7 @@ final class InspectHosts {
         logins,
         WINDOW,
         login -> {
-          try {
-            return one(login);
-          } catch (InterruptedException interrupted) {
-            throw new CancellationException();
-          }
+          return one(login);
         });
   }
 

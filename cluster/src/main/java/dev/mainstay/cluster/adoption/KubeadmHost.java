@@ -161,8 +161,7 @@ record KubeadmHost(
   /** All Nodes by name; empty unless it {@link #servesApi}. */
   Map<String, ClusterApi.KubeNode> nodes() {
     Map<String, ClusterApi.KubeNode> nodes = new TreeMap<>();
-    ClusterAnswers.nodes(JsonMapper.shared().readTree(text("nodes")))
-        .forEach(node -> nodes.put(node.name(), node));
+    ClusterAnswers.nodes(text("nodes")).forEach(node -> nodes.put(node.name(), node));
     return nodes;
   }
 

@@ -1,8 +1,10 @@
 package dev.mainstay.cluster.adoption;
 
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.CloudProvider;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -150,10 +152,6 @@ final class UnitFiles {
     }
   }
 
-  static boolean usesCloudProvider(KubeadmHost host) {
-    return kubeletFlags(host).anyMatch(CLOUD::equals);
-  }
-
   /** Each as {@code --NAME=VALUE}. */
   static Stream<String> kubeletFlags(KubeadmHost host) {
     return paths(host, "kubelet").stream().flatMap(path -> flags(host, path));
@@ -182,5 +180,19 @@ final class UnitFiles {
     return lines(host, path)
         .flatMap(line -> FLAG.matcher(line).results())
         .map(match -> match.group().replace(' ', '='));
+  }
+
+  /** Adds the keys of the cluster file that follow from the kubelets' flags. */
+  static void describe(List<KubeadmHost> hosts, Map<String, Object> file, Findings findings) {
+    long inCloud =
+        hosts.stream().filter(host -> kubeletFlags(host).anyMatch(CLOUD::equals)).count();
+    if (inCloud == hosts.size()) {
+      file.put("cloudProvider", CloudProvider.EXTERNAL.word());
+    } else if (inCloud > 0) {
+      findings.refuse(
+          "cluster",
+          "only some kubelets run with --cloud-provider=external",
+          "Set the flag on all nodes or on none.");
+    }
   }
 }

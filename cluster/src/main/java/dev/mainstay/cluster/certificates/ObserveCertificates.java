@@ -61,13 +61,11 @@ public final class ObserveCertificates {
     record Nothing(NodeName node, Failure why) implements Seen {}
   }
 
-  private Seen look(NodeSpec node) {
+  private Seen look(NodeSpec node) throws InterruptedException {
     try {
       return new Seen.Certificates(node.name(), of(node));
     } catch (Failure failure) {
       return new Seen.Nothing(node.name(), failure);
-    } catch (InterruptedException interrupted) {
-      throw new java.util.concurrent.CancellationException();
     }
   }
 

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.certificates;
 import dev.mainstay.cluster.certificates.CertificateAction.RenewCertificates.Afterwards;
 import dev.mainstay.cluster.certificates.CertificateAction.RenewCertificates.Share;
 import dev.mainstay.cluster.certificates.KubeadmCertificate.Authority;
-import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Disruption;

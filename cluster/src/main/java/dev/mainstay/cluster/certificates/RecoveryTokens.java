@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -108,17 +107,13 @@ public final class RecoveryTokens {
     }
   }
 
-  private String store(NodeSpec worker, Secret token) {
-    try {
-      return remote.feed(
-          worker,
-          "storing the recovery token",
-          "certificates/store-token",
-          token,
-          List.of(),
-          DEADLINE);
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
-    }
+  private String store(NodeSpec worker, Secret token) throws InterruptedException {
+    return remote.feed(
+        worker,
+        "storing the recovery token",
+        "certificates/store-token",
+        token,
+        List.of(),
+        DEADLINE);
   }
 }

@@ -96,7 +96,7 @@ final class RenewMaster {
             mainstay("status")));
   }
 
-  private Optional<String> silence(NodeSpec other) {
+  private Optional<String> silence(NodeSpec other) throws InterruptedException {
     try {
       Output output =
           remote.tryRun(other, "certificates/master-serves", List.of(), Stdin.EMPTY, SHORT);
@@ -107,8 +107,6 @@ final class RenewMaster {
       throw lost;
     } catch (Failure unreachable) {
       return Optional.of(String.valueOf(unreachable.getMessage()));
-    } catch (InterruptedException interrupted) {
-      throw new java.util.concurrent.CancellationException();
     }
   }
 }

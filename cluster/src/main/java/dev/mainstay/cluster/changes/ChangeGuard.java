@@ -4,8 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.certificates.CertificateHealth;
-import dev.mainstay.cluster.etcd.EtcdError;
-import dev.mainstay.cluster.etcd.PlanRestore;
+import dev.mainstay.cluster.etcd.members.EtcdError;
+import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
@@ -257,7 +257,7 @@ final class ChangeGuard {
       throw new Failure.Refused(
           EtcdError.RESTORE_UNFINISHED,
           "an etcd restore or recovery has not finished on " + names,
-          Message.of("Nothing was changed. %s", PlanRestore.GO_ON));
+          Message.of("Nothing was changed. %s", EtcdFacts.FINISH_RESTORE));
     }
   }
 

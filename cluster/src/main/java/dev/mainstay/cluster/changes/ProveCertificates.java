@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /**
@@ -172,14 +171,13 @@ public final class ProveCertificates {
     return name.startsWith("ca.") || name.startsWith("front-proxy-ca.") || name.startsWith("sa.");
   }
 
-  private static Map<String, String> look(RemoteScripts remote, NodeSpec node) {
+  private static Map<String, String> look(RemoteScripts remote, NodeSpec node)
+      throws InterruptedException {
     try {
       Output output = remote.look(node, "changes/fingerprints", List.of(), SHORT);
       return output.isSuccess() ? HostFacts.fingerprints(output.stdout()) : Map.of();
     } catch (Failure lost) {
       return Map.of();
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
     }
   }
 }

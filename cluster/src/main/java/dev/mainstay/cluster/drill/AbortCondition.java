@@ -2,7 +2,7 @@ package dev.mainstay.cluster.drill;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.model.Failure;

@@ -256,6 +256,6 @@ final class DrillTurn {
         notReady,
         observers.reports(moments),
         broken,
-        observers.virtualIpReport(moments));
+        observers.externalReport(moments));
   }
 }

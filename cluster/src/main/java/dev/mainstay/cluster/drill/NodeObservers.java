@@ -10,10 +10,15 @@ import dev.mainstay.cluster.drill.RunDrill.View;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.endpoint.Route;
+import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.EndpointSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Role;
+import dev.mainstay.model.SshSpec;
 import dev.mainstay.ssh.Hosts;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,6 +43,11 @@ final class NodeObservers implements AutoCloseable {
       log.close();
     }
   }
+
+  /**
+   * A client on the control machine that opens a new connection for each request, as kubectl does.
+   */
+  private record VirtualIpObserver(Address address, String holder, Watcher watcher) {}
 
   private final List<Client> clients = new ArrayList<>();
   private final List<Beacon> beacons = new ArrayList<>();
@@ -83,7 +93,7 @@ final class NodeObservers implements AutoCloseable {
   private void observeVirtualIp(ClusterStatus status, SSLContext tls, Stopwatch stopwatch)
       throws InterruptedException {
     try {
-      virtualIp = VirtualIpObserver.start(status, tls, NAMESPACE, NAME, stopwatch);
+      virtualIp = connect(status, tls, stopwatch);
     } catch (IOException noPort) {
       throw noLocalPort(noPort);
     }
@@ -93,6 +103,27 @@ final class NodeObservers implements AutoCloseable {
           "the API does not respond through the virtual IP",
           Message.of("No fault was injected. Run %s to check the cluster.", mainstay("status")));
     }
+  }
+
+  /** Starts the client; empty if the virtual IP did not respond when {@code status} was taken. */
+  private static Optional<VirtualIpObserver> connect(
+      ClusterStatus status, SSLContext tls, Stopwatch stopwatch) throws IOException {
+    Optional<Address> address = status.spec().endpoints().virtualIp();
+    Optional<String> holder =
+        status.addresses().stream()
+            .filter(ClusterStatus.ApiAddress::responds)
+            .flatMap(one -> one.holders().stream())
+            .findFirst();
+    if (address.isEmpty() || holder.isEmpty()) {
+      return Optional.empty();
+    }
+    // A route needs a node, so the virtual IP stands in for the address of its holder.
+    NodeSpec virtual =
+        new NodeSpec(new NodeName(holder.get()), Role.MASTER, address.get(), SshSpec.DEFAULT);
+    Watcher watcher =
+        Watcher.ofNewConnections(
+            virtual, new Route.Direct(EndpointSpec.API_PORT), tls, NAMESPACE, NAME, stopwatch);
+    return Optional.of(new VirtualIpObserver(address.get(), holder.get(), watcher));
   }
 
   private static Beacon beacon(NodeSpec master, Hosts hosts, SSLContext tls)
@@ -180,8 +211,13 @@ final class NodeObservers implements AutoCloseable {
         .toList();
   }
 
-  Optional<DrillReport.VirtualIpReport> virtualIpReport(Moments moments) {
-    return virtualIp.map(observer -> observer.report(moments));
+  /** What was seen from the control machine. */
+  Optional<DrillReport.VirtualIpReport> externalReport(Moments moments) {
+    return virtualIp.map(observer ->
+        new DrillReport.VirtualIpReport(
+            observer.address(),
+            observer.holder(),
+            NodeFigures.of(observer.watcher().samples(), List.of(), moments)));
   }
 
   @Override

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.drill;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static java.util.stream.Collectors.joining;
 
-import dev.mainstay.cluster.etcd.Peers;
-import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.etcd.members.Peers;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Member;

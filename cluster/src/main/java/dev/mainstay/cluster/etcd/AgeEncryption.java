@@ -6,6 +6,7 @@ import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFac
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Secret;
@@ -21,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Streaming encryption and decryption in the format of {@code age}, for X25519 recipients. */
-final class AgeEncryption {
+public final class AgeEncryption {
   private static final byte[] MAGIC = "age-encryption.org/v1\n".getBytes(StandardCharsets.US_ASCII);
   private static final String IDENTITY = "AGE-SECRET-KEY-1";
 
@@ -40,7 +41,8 @@ final class AgeEncryption {
    * @param recipients as {@code age-keygen} prints them: {@code age1...}
    * @throws Failure.Usage if one of them is none
    */
-  static OutputStream encrypting(OutputStream out, List<String> recipients) throws IOException {
+  public static OutputStream encrypting(OutputStream out, List<String> recipients)
+      throws IOException {
     List<RecipientStanzaWriter> writers = new ArrayList<>();
     for (String recipient : recipients) {
       writers.add(writer(recipient));

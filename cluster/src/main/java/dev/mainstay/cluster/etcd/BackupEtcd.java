@@ -2,6 +2,9 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.etcd.members.EtcdError;
+import dev.mainstay.cluster.etcd.members.EtcdView;
+import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
@@ -26,12 +27,12 @@ import java.util.Optional;
  * @param record the record next to it; empty if that is missing or truncated
  * @param identities the age identities, required if it is encrypted
  */
-record BackupFile(
+public record BackupFile(
     Path path, Optional<BackupRecord> record, boolean encrypted, List<Secret> identities) {
   private static final int BUFFER = 256 * 1024;
   private static final int CHECKSUM = 32;
 
-  BackupFile {
+  public BackupFile {
     identities = List.copyOf(identities);
   }
 
@@ -41,10 +42,10 @@ record BackupFile(
    * @param size bytes of the snapshot, decrypted
    * @param sha256 of the snapshot, decrypted
    */
-  record Checked(long size, String sha256) {}
+  public record Checked(long size, String sha256) {}
 
   /** Where the record of the snapshot in {@code file} lies. */
-  static Path recordOf(Path file) {
+  public static Path recordOf(Path file) {
     return file.resolveSibling(file.getFileName() + ".json");
   }
 
@@ -59,7 +60,7 @@ record BackupFile(
    * @param identity the file of age's identities
    * @throws Failure.Usage if there is no such file, or if it is encrypted and there is no identity
    */
-  static BackupFile open(Path path, Optional<Path> identity) {
+  public static BackupFile open(Path path, Optional<Path> identity) {
     String name = String.valueOf(path.getFileName());
     if (name.endsWith(".json") || name.endsWith(".pki")) {
       throw new Failure.Usage(
@@ -156,7 +157,7 @@ record BackupFile(
    *
    * @throws Failure.Refused instead
    */
-  Checked verified() {
+  public Checked verified() {
     try {
       return check();
     } catch (Failure.Failed broken) {
@@ -174,7 +175,7 @@ record BackupFile(
         "Do not rely on this file. Use another backup, or take a new one.");
   }
 
-  static MessageDigest sha256() {
+  public static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (java.security.NoSuchAlgorithmException never) {

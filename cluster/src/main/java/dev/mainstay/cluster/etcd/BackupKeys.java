@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.components.EncryptionFile;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
  * Secrets if the cluster has any. It has the CA keys and the line {@code domain NAME} only if the
  * backup is encrypted.
  */
-final class BackupKeys {
+public final class BackupKeys {
   private static final String PKI = "/etc/kubernetes/pki/";
 
   private static final String MANIFESTS = "/etc/kubernetes/manifests/";
@@ -93,7 +94,7 @@ final class BackupKeys {
    *
    * @throws Failure.Refused if the backup needs one, and it is missing
    */
-  static Optional<Secret> encryptionConfigOf(BackupFile file, String clusterId) {
+  public static Optional<Secret> encryptionConfigOf(BackupFile file, String clusterId) {
     Path path = BackupFile.keysOf(file.path());
     boolean isNeeded =
         file.record()

@@ -1,14 +1,13 @@
 package dev.mainstay.cluster.etcd;
 
-import java.time.DateTimeException;
+import dev.mainstay.cluster.remote.GoJson;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
+import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -103,7 +102,7 @@ public record BackupRecord(
   }
 
   /** Whether the snapshot is from before the adoption of its cluster, which had no ID then. */
-  boolean precedesAdoption() {
+  public boolean precedesAdoption() {
     return clusterId.isEmpty();
   }
 
@@ -131,71 +130,20 @@ public record BackupRecord(
   public Map<String, Object> document() {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("format", FORMAT);
-    document.put("cluster", cluster);
-    document.put("clusterId", clusterId);
-    document.put("etcdCluster", etcdCluster);
-    document.put("from", from);
-    document.put("role", role);
-    document.put("at", at.toString());
-    document.put("etcd", etcd);
-    document.put("revision", revision);
-    document.put("compacted", compacted);
-    document.put("hash", hash);
-    document.put("keys", keys);
-    document.put("members", members);
-    document.put("size", size);
-    document.put("sha256", sha256);
-    encrypted.ifPresent(sealed -> {
-      Map<String, Object> one = new LinkedHashMap<>();
-      one.put("recipients", sealed.recipients());
-      one.put("sha256", sealed.sha256());
-      document.put("encrypted", one);
-    });
-    encryptionConfig.ifPresent(digest -> document.put("encryptionConfig", digest));
+    document.putAll(JSON.convertValue(this, new TypeReference<Map<String, Object>>() {}));
+    document.values().removeIf(Objects::isNull);
     return document;
   }
 
-  String text() {
+  public String text() {
     return JSON.writeValueAsString(document()) + "\n";
   }
 
-  /** Reads {@code text}; empty where it is torn, or of a later format. */
+  /** Reads {@code text}; empty if it is truncated, or has a later format. */
   static Optional<BackupRecord> parse(String text) {
-    try {
-      JsonNode tree = JSON.readTree(text);
-      if (tree.path("format").asInt(0) != FORMAT || tree.path("sha256").asString("").isEmpty()) {
-        return Optional.empty();
-      }
-      return Optional.of(
-          new BackupRecord(
-              tree.path("cluster").asString(""),
-              tree.path("clusterId").asString(""),
-              tree.path("etcdCluster").asString(""),
-              tree.path("from").asString(""),
-              tree.path("role").asString(""),
-              Instant.parse(tree.path("at").asString("")),
-              tree.path("etcd").asString(""),
-              tree.path("revision").asLong(),
-              tree.path("compacted").asLong(),
-              tree.path("hash").asLong(),
-              tree.path("keys").asLong(),
-              tree.path("members").asInt(),
-              tree.path("size").asLong(),
-              tree.path("sha256").asString(""),
-              encrypted(tree.path("encrypted")),
-              Optional.of(tree.path("encryptionConfig").asString(""))
-                  .filter(digest -> !digest.isEmpty())));
-    } catch (JacksonException | DateTimeException torn) {
-      return Optional.empty();
-    }
-  }
-
-  private static Optional<Encrypted> encrypted(JsonNode tree) {
-    if (!tree.isObject()) {
-      return Optional.empty();
-    }
-    List<String> recipients = new ArrayList<>();
-    tree.path("recipients").forEach(one -> recipients.add(one.asString("")));
-    return Optional.of(new Encrypted(recipients, tree.path("sha256").asString("")));
+    record Head(int format, String at, String sha256) {}
+    return GoJson.tryRead(text, Head.class)
+        .filter(head -> head.format() == FORMAT && !head.at().isEmpty() && !head.sha256().isEmpty())
+        .flatMap(_ -> GoJson.tryRead(text, BackupRecord.class));
   }
 }

@@ -4,6 +4,10 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.ListBackups.Backup;
 import dev.mainstay.cluster.etcd.bucket.Bucket;
+import dev.mainstay.cluster.etcd.members.EtcdError;
+import dev.mainstay.cluster.etcd.members.EtcdFacts;
+import dev.mainstay.cluster.etcd.members.EtcdView;
+import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterHome;

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.ListBackups.Backup;
+import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import java.time.Duration;
@@ -16,14 +17,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Chooses the entry of the backup list that the user means. Pure functions. */
-final class ChooseBackup {
+public final class ChooseBackup {
   /** How far the clocks of the masters and the control machine may differ. */
   private static final Duration SKEW = Duration.ofHours(1);
 
   private ChooseBackup() {}
 
   /** The backup that has {@code name} as its name, path or reference; the nearest copy wins. */
-  static Optional<Backup> named(List<Backup> backups, String name) {
+  public static Optional<Backup> named(List<Backup> backups, String name) {
     return backups.stream()
         .filter(backup ->
             List.of(backup.name(), backup.file(), backup.reference()).contains(name)
@@ -43,7 +44,7 @@ final class ChooseBackup {
    * @param unfinished the SHA-256 of each snapshot whose restore is unfinished
    * @throws Failure.Refused if the backups belong to several clusters with the same name
    */
-  static Optional<Backup> latest(List<Backup> backups, Set<String> unfinished, Instant now) {
+  public static Optional<Backup> latest(List<Backup> backups, Set<String> unfinished, Instant now) {
     Comparator<Backup> preferred =
         Comparator.comparing((Backup backup) -> unfinished.contains(backup.record().sha256()))
             .thenComparing(backup -> backup.record().at().isBefore(now.plus(SKEW)))

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
@@ -23,10 +24,10 @@ public final class ClusterBackup {
   public static final String REBUILD = "rebuild-";
 
   private final BackupRecord record;
-  private final EtcdSteps.Snapshot snapshot;
+  private final Snapshot snapshot;
   private final BackupKeys files;
 
-  private ClusterBackup(BackupRecord record, EtcdSteps.Snapshot snapshot, BackupKeys files) {
+  private ClusterBackup(BackupRecord record, Snapshot snapshot, BackupKeys files) {
     this.record = record;
     this.snapshot = snapshot;
     this.files = files;
@@ -60,9 +61,7 @@ public final class ClusterBackup {
     }
     // the first master gets the encryption keys for Secrets together with the CA keys
     return new ClusterBackup(
-        record,
-        new EtcdSteps.Snapshot(VerifyBackup.stream(file), checked, record.clusterId()),
-        files);
+        record, new Snapshot(VerifyBackup.stream(file), checked, record.clusterId()), files);
   }
 
   private static Failure keysMissing(String but) {
@@ -118,15 +117,13 @@ public final class ClusterBackup {
   public void sendTo(NodeSpec master, String id, ClusterSpec spec, RemoteScripts remote)
       throws InterruptedException {
     KubernetesName name = spec.kubernetesName(master);
-    EtcdSteps.prepare(
-        remote,
-        snapshot,
-        new EtcdAction.Prepare(
-            master,
-            id,
-            name.value(),
-            "%s=https://%s:2380".formatted(name, spec.dnsName(master)),
-            // nobody knows what workers have seen: more than any restore before
-            System.currentTimeMillis() * 1000));
+    snapshot.prepareOn(
+        master,
+        id,
+        name.value(),
+        "%s=https://%s:2380".formatted(name, spec.dnsName(master)),
+        // nobody knows what workers have seen: more than any restore before
+        System.currentTimeMillis() * 1000,
+        remote);
   }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.hosts.DiskUsage;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;

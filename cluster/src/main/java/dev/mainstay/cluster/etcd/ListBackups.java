@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /**
@@ -120,7 +119,7 @@ public final class ListBackups {
   }
 
   /** Those of the masters' backups and of {@code others} that belong to the cluster. */
-  Listed list(ClusterSpec spec, List<Backup> others) throws InterruptedException {
+  public Listed list(ClusterSpec spec, List<Backup> others) throws InterruptedException {
     List<Backup> backups = new ArrayList<>();
     List<Failure> unreachable = new ArrayList<>();
     Set<String> ids = new HashSet<>();
@@ -165,15 +164,12 @@ public final class ListBackups {
     }
   }
 
-  private static Optional<Backup> described(Bucket bucket, String name) {
-    try {
-      return bucket
-          .read(name + ".json")
-          .flatMap(BackupRecord::parse)
-          .map(record -> new Backup(Optional.empty(), bucket.url(name), record, Location.BUCKET));
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
-    }
+  private static Optional<Backup> described(Bucket bucket, String name)
+      throws InterruptedException {
+    return bucket
+        .read(name + ".json")
+        .flatMap(BackupRecord::parse)
+        .map(record -> new Backup(Optional.empty(), bucket.url(name), record, Location.BUCKET));
   }
 
   /** The backups in a local directory, newest first. */
@@ -196,7 +192,7 @@ public final class ListBackups {
   /** The response of one master. */
   record Said(Optional<String> clusterId, List<Backup> backups, Optional<Failure> failure) {}
 
-  private Said on(NodeSpec master) {
+  private Said on(NodeSpec master) throws InterruptedException {
     try {
       Output output =
           hosts
@@ -208,8 +204,6 @@ public final class ListBackups {
       return parse(master.name(), output.stdout());
     } catch (Failure lost) {
       return new Said(Optional.empty(), List.of(), Optional.of(lost));
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
     }
   }
 

@@ -4,6 +4,11 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.EtcdMembers.Role;
 import dev.mainstay.cluster.etcd.EtcdMembers.Row;
+import dev.mainstay.cluster.etcd.members.EtcdError;
+import dev.mainstay.cluster.etcd.members.EtcdFacts;
+import dev.mainstay.cluster.etcd.members.EtcdView;
+import dev.mainstay.cluster.etcd.members.ObserveEtcd;
+import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.hosts.DiskUsage;
 import dev.mainstay.cluster.hosts.EtcdCrash;
 import dev.mainstay.cluster.hosts.Stage;
@@ -106,6 +111,10 @@ public final class ListMembers {
                     EtcdView.removalOf(member.name()), mainstay("apply"))));
       }
     }
+    return withQuorum(view, rows, problems);
+  }
+
+  private static EtcdMembers withQuorum(EtcdView view, List<Row> rows, List<Problem> problems) {
     Set<String> healthy =
         rows.stream()
             .filter(row -> row.healthy() && row.role() != Role.LEARNER && row.role() != Role.NONE)
@@ -125,7 +134,7 @@ public final class ListMembers {
     // also of those that take no part in a quorum, as this may be why
     problems.addAll(peers.problems(answering, view.quorum()));
     return new EtcdMembers(
-        spec.name(),
+        view.spec().name(),
         rows,
         view.voters(),
         healthy.size(),
@@ -241,7 +250,7 @@ public final class ListMembers {
                 EtcdError.RESTORE_UNFINISHED,
                 master.name().value(),
                 restore.id() + " has not finished on this master",
-                PlanRestore.GO_ON));
+                EtcdFacts.FINISH_RESTORE));
   }
 
   /** Masters that were dead while the others were recovered, and came back with their old data. */

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.etcd;
 
+import dev.mainstay.cluster.etcd.members.EtcdError;
+import dev.mainstay.cluster.etcd.members.EtcdView;
+import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
@@ -60,9 +63,9 @@ public final class VerifyBackup {
    * @param on the master that restored it
    * @param clusters the cluster IDs found in the snapshot; empty if it has none
    */
-  record Restored(
+  public record Restored(
       NodeSpec on, long revision, long compacted, long hash, long keys, List<String> clusters) {
-    Restored {
+    public Restored {
       clusters = List.copyOf(clusters);
     }
   }
@@ -166,7 +169,7 @@ public final class VerifyBackup {
    *
    * @throws Failure.Failed if it cannot be restored
    */
-  Optional<Restored> restore(EtcdView view, BackupFile file, BackupFile.Checked checked)
+  public Optional<Restored> restore(EtcdView view, BackupFile file, BackupFile.Checked checked)
       throws InterruptedException {
     Optional<Failure> cannot = Optional.empty();
     for (NodeSpec master : candidates(view)) {
@@ -240,7 +243,7 @@ public final class VerifyBackup {
     return candidates;
   }
 
-  static Stdin stream(BackupFile file) {
+  public static Stdin stream(BackupFile file) {
     return out -> {
       try (InputStream in = file.snapshot()) {
         in.transferTo(out);

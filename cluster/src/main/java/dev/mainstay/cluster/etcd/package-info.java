@@ -1,5 +1,6 @@
 /**
- * etcd membership, quorum, backups, restore and recovery. It does not know how nodes join or leave.
+ * Creates, lists and verifies etcd backups, and lists the members. Its released classes keep this
+ * package.
  */
 @NullMarked
 package dev.mainstay.cluster.etcd;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.nodes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -15,25 +15,14 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 
 /**
  * The safety check before a master is disrupted: the other masters must be healthy and must form a
  * quorum without it.
  */
-public final class OtherMasters {
+public record OtherMasters(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote) {
   private static final Duration GATE = Duration.ofMinutes(2);
   private static final Duration GATE_PAUSE = Duration.ofMillis(250);
-
-  private final ClusterSpec spec;
-  private final ClusterFacts facts;
-  private final RemoteScripts remote;
-
-  public OtherMasters(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote) {
-    this.spec = spec;
-    this.facts = facts;
-    this.remote = remote;
-  }
 
   /**
    * Waits until the other masters that can be reached serve.
@@ -64,12 +53,8 @@ public final class OtherMasters {
         others,
         spec.masters().size(),
         other -> {
-          try {
-            awaitOne(node, other);
-            return spec.dnsName(other);
-          } catch (InterruptedException interrupted) {
-            throw new CancellationException();
-          }
+          awaitOne(node, other);
+          return spec.dnsName(other);
         });
   }
 

@@ -221,13 +221,11 @@ public final class Observe {
     return found > peers.size() / 2;
   }
 
-  private Seen look(ClusterSpec spec, NodeSpec node) {
+  private Seen look(ClusterSpec spec, NodeSpec node) throws InterruptedException {
     try {
       return new Seen(node.name(), Optional.of(host(spec, node)), Optional.empty());
     } catch (Failure failure) {
       return new Seen(node.name(), Optional.empty(), Optional.of(failure));
-    } catch (InterruptedException interrupted) {
-      throw new java.util.concurrent.CancellationException();
     }
   }
 

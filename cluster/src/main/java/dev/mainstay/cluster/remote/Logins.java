@@ -9,7 +9,6 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Logs in to many hosts in parallel, so that their round trips do not add up. */
@@ -31,8 +30,6 @@ public final class Logins {
           } catch (Failure lost) {
             refused.put(node.name(), lost);
             return lost.text();
-          } catch (InterruptedException interrupted) {
-            throw new CancellationException();
           }
         });
     return refused;

@@ -30,7 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /** Rotates the Kubernetes, etcd and front-proxy CAs. {@link PlanRotation} has the stages. */
@@ -98,7 +97,7 @@ public final class RotateCas {
     return states.stream().flatMap(node -> node.all(key).stream());
   }
 
-  private NodeRotation look(NodeSpec node, RotationRequest request) {
+  private NodeRotation look(NodeSpec node, RotationRequest request) throws InterruptedException {
     try {
       List<String> arguments = List.of(request.serviceAccountKey() ? "tokens" : "-");
       Output output = new RemoteScripts(hosts).look(node, "rotation/look", arguments, DEADLINE);
@@ -114,8 +113,6 @@ public final class RotateCas {
                   + " connect to the cluster. If a node is permanently lost, delete it from the"
                   + " cluster file and run %s.",
               mainstay("apply --remove " + node.name())));
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
     }
   }
 

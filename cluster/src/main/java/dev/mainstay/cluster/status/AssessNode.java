@@ -4,8 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateHealth;
 import dev.mainstay.cluster.certificates.HostCertificates;
-import dev.mainstay.cluster.etcd.EtcdError;
-import dev.mainstay.cluster.etcd.PlanRestore;
+import dev.mainstay.cluster.etcd.members.EtcdError;
+import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
@@ -216,7 +216,7 @@ final class AssessNode {
                     where,
                     "an etcd restore or recovery has not finished on this master"
                         + (seen.traces().isHeld() ? "; its kubelet is kept stopped" : ""),
-                    PlanRestore.GO_ON)));
+                    EtcdFacts.FINISH_RESTORE)));
   }
 
   private void checkBackups() {

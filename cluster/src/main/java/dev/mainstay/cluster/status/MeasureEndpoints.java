@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 
@@ -78,11 +77,7 @@ public final class MeasureEndpoints implements AutoCloseable {
             // all at once: those that are dead must not keep the others from their answer
             spec.nodes().size(),
             node -> {
-              try {
-                return ask(node, context);
-              } catch (InterruptedException interrupted) {
-                throw new CancellationException();
-              }
+              return ask(node, context);
             });
     for (int i = 0; i < measured.size(); i++) {
       NodeName name = spec.nodes().get(i).name();

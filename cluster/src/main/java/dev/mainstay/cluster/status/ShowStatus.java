@@ -30,7 +30,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -161,17 +160,14 @@ public final class ShowStatus {
         master -> questions.take(master.name(), limit).flatMap(answer -> answer));
   }
 
-  private Seen seeWithin(ClusterSpec spec, NodeSpec node, Duration patience) {
+  private Seen seeWithin(ClusterSpec spec, NodeSpec node, Duration patience)
+      throws InterruptedException {
     Duration expected = responseTimes.getOrDefault(node.name(), Duration.ZERO).multipliedBy(2);
     Duration limit =
         Duration.ofMillis(
             Math.max(patience.toMillis(), Math.min(expected.toMillis(), SLOW_HOST.toMillis())));
     looks.begin(node.name(), () -> see(spec, node));
-    try {
-      return looks.take(node.name(), limit).orElseGet(() -> Seen.nothing(late(node, limit)));
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
-    }
+    return looks.take(node.name(), limit).orElseGet(() -> Seen.nothing(late(node, limit)));
   }
 
   private Optional<ClusterApi> askWithPatience(ClusterSpec spec, NodeSpec master)

@@ -11,23 +11,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 
 /** Runs the actions that the plans of several features share. */
-public final class CommonSteps {
+public record CommonSteps(ClusterSpec spec, RemoteScripts remote, Clock clock) {
   /** A moment as names of files and folders have it: {@code 20261125T050000Z}. */
   public static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
   private static final Duration REGISTERING = Duration.ofMinutes(15);
   private static final Duration KEEPING = Duration.ofMinutes(12);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-  private final Clock clock;
-
-  public CommonSteps(ClusterSpec spec, RemoteScripts remote, Clock clock) {
-    this.spec = spec;
-    this.remote = remote;
-    this.clock = clock;
-  }
 
   /** Lets {@code node} register its Node again where the cluster has none; false where it has. */
   public boolean register(NodeSpec node) throws InterruptedException {

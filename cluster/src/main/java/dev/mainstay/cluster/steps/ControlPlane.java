@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
@@ -169,8 +168,6 @@ public final class ControlPlane {
                             master, "checking the etcd peer connections", output));
               } catch (Failure.Unreachable away) {
                 return Optional.empty();
-              } catch (InterruptedException interrupted) {
-                throw new CancellationException();
               }
             });
     Optional<Failure> first = failures.stream().flatMap(Optional::stream).findFirst();

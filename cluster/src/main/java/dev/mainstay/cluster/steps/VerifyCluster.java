@@ -158,11 +158,7 @@ public final class VerifyCluster {
             List.<Look>of(() -> unwell(api), () -> silentProxies(routes)),
             2,
             look -> {
-              try {
-                return look.lacks();
-              } catch (InterruptedException interrupted) {
-                throw new java.util.concurrent.CancellationException();
-              }
+              return look.lacks();
             });
     if (!both.getFirst().isEmpty()) {
       return both.getFirst();
@@ -199,7 +195,8 @@ public final class VerifyCluster {
     return silent;
   }
 
-  private Optional<String> silence(NodeSpec node, Map<NodeName, List<String>> routes) {
+  private Optional<String> silence(NodeSpec node, Map<NodeName, List<String>> routes)
+      throws InterruptedException {
     try {
       Output output = remote.tryRun(node, "steps/answers", List.of(), Stdin.EMPTY, SHORT);
       routes.put(
@@ -217,8 +214,6 @@ public final class VerifyCluster {
       throw lost;
     } catch (Failure unreachable) {
       return Optional.of(String.valueOf(unreachable.getMessage()));
-    } catch (InterruptedException interrupted) {
-      throw new java.util.concurrent.CancellationException();
     }
   }
 }

@@ -1,7 +1,7 @@
 # Takes the fault of a drill out of this host again, and prints "healed" the moment that it is gone; where there is none it
 # changes nothing and prints nothing. Run again where it failed: each part looks at what is left, and the fault is forgotten
 # last. $1: "timer" where the host's own timer runs it.
-# Needs: drill/filters units
+# Needs: drill/filters nodes/hooks units
 folder=/run/mainstay/drill
 mkdir -p /run/mainstay
 # a fault that is only being put in would be left there half
@@ -24,7 +24,7 @@ case $(cat $folder/fault) in
       rules=$($filter -w 5 -S)
       case $rules in *"-j MAINSTAY-DRILL-"*) die "the firewall still drops packets; see '$filter -S'" ;; esac
     done
-    [ ! -e /etc/mainstay/virtual-ip.conf ] || systemctl start --no-block mainstay-virtual-ip.service || true
+    after_network_is_back
     tell_healed
     for filter in $(packet_filters); do
       for chain in INPUT OUTPUT FORWARD; do

@@ -1,7 +1,7 @@
 # Puts a fault into this host, and before that a timer that heals it whatever becomes of the control machine. $2: the
 # fault. $3: seconds until the timer heals it. $4: the port of sshd as we know it. Standard input: the script that heals.
 # Prints "striking" at the moment that times are counted from.
-# Needs: clients drill/filters input node step-lock units
+# Needs: clients drill/filters input node nodes/hooks step-lock units
 take_input "$1"
 # no longer than who told us to waits for the answer
 one_at_a_time 20
@@ -83,8 +83,7 @@ case $2 in
     for chain in OUTPUT FORWARD INPUT; do
       for filter in $(packet_filters); do $filter -w 5 -I $chain -j MAINSTAY-DRILL-$chain; done
     done
-    # keepalived announces the virtual IP with ARP, which these rules do not drop.
-    [ ! -d /run/mainstay-virtual-ip ] || stop_units mainstay-virtual-ip.service
+    after_network_is_cut
     ;;
   master-frozen) kill -STOP $pids ;;
   etcd-leader) kill -KILL $pids ;;

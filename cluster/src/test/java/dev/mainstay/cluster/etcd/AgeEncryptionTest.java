@@ -17,8 +17,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class AgeEncryptionTest {
-  static final String RECIPIENT = "age1ctsqh3r2x5cetkk4qkgxnnlhukn5hdz7pknau2f4q569qlrh2qgsd6wtyq";
+public final class AgeEncryptionTest {
+  public static final String RECIPIENT =
+      "age1ctsqh3r2x5cetkk4qkgxnnlhukn5hdz7pknau2f4q569qlrh2qgsd6wtyq";
   static final String IDENTITY =
       """
       # created: 2026-11-25T05:23:05Z

@@ -38,7 +38,7 @@ final class BackupEtcdTest {
 
   @BeforeEach
   void etcdIsWell() {
-    hosts.answer("etcd/look", new Output(0, look(), ""));
+    hosts.answer("etcd/members/look", new Output(0, look(), ""));
   }
 
   /** As every master answers here: a follower of another one. */

@@ -15,11 +15,11 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class BackupFileTest {
+public final class BackupFileTest {
   @TempDir Path folder = Path.of("");
 
   /** As etcd's: pages, and at their end their checksum. */
-  static byte[] snapshot(int size) {
+  public static byte[] snapshot(int size) {
     byte[] body = new byte[size];
     new Random(3).nextBytes(body);
     byte[] whole = Arrays.copyOf(body, size + 32);
@@ -35,7 +35,7 @@ final class BackupFileTest {
     return BackupFile.open(path, Optional.empty());
   }
 
-  static BackupRecord record(byte[] bytes) {
+  public static BackupRecord record(byte[] bytes) {
     return new BackupRecord(
         "demo",
         Fixture.ID,

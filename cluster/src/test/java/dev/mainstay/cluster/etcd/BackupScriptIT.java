@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.etcd.restore.RestoreScriptsIT;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.model.EtcdBackupSpec;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.etcd.EtcdMembers.Role;
+import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.fixture.FakeEtcd;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;

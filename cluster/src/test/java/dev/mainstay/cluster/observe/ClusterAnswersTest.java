@@ -310,4 +310,13 @@ public final class ClusterAnswersTest {
       assertThat(ClusterAnswers.parse(WHOLE.substring(0, cut))).isNotNull();
     }
   }
+
+  /** Whether a plan expects that CoreDNS can run on a Node with {@code spec}. */
+  public static boolean acceptsDns(String spec) {
+    return !ClusterAnswers.parse(WHOLE + line("nodes", "{\"items\": [{\"spec\": " + spec + "}]}"))
+        .orElseThrow()
+        .dns()
+        .candidates()
+        .isEmpty();
+  }
 }

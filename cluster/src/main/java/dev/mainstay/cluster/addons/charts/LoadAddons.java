@@ -29,17 +29,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads the charts, manifests, values and secrets that the add-ons of a cluster file refer to. */
-public final class LoadAddons {
-
-  private final ClusterSpec spec;
-  private final AddonSupply supply;
-  private final Bundle bundle;
-
-  public LoadAddons(ClusterSpec spec, AddonSupply supply, Bundle bundle) {
-    this.spec = spec;
-    this.supply = supply;
-    this.bundle = bundle;
-  }
+public record LoadAddons(ClusterSpec spec, AddonSupply supply, Bundle bundle) {
 
   /** The add-ons that have a release, in the order of their installation. */
   public static List<AddonSpec> withRelease(ClusterSpec spec) {

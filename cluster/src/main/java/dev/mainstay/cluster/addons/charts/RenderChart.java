@@ -137,30 +137,7 @@ public record RenderChart(Path helm, KubernetesVersion kubernetes, boolean trust
     }
     arguments.add("--values=-");
 
-    List<KubeObject> crds =
-        wanted.chart() instanceof Chart.OnDisk
-            ? Manifests.parse(
-                helm(scratch, "", List.of("show", "crds"), List.of(chart.toString())),
-                name.namespace())
-            : List.of();
-    if (!crds.isEmpty()) {
-      // Only this command omits the CRDs of disabled subcharts. It prints the others first.
-      api.offer(crds);
-      Set<ObjectId> ids = crds.stream().map(KubeObject::id).collect(Collectors.toSet());
-      crds =
-          Manifests.parse(
-                  helm(
-                      scratch,
-                      wanted.secretValues(),
-                      List.of(
-                          "template", "--include-crds", "--no-hooks", "--is-upgrade=" + isUpgrade),
-                      arguments),
-                  name.namespace())
-              .stream()
-              .takeWhile(object -> ids.contains(object.id()))
-              .toList();
-      api.offer(crds);
-    }
+    List<KubeObject> crds = crds(wanted, api, scratch, chart, arguments, isUpgrade);
     JsonNode release =
         JsonMapper.shared()
             .readTree(
@@ -195,6 +172,42 @@ public record RenderChart(Path helm, KubernetesVersion kubernetes, boolean trust
                 Base64.getEncoder().encodeToString(Files.readAllBytes(archive(chart, scratch))))
             : Optional.empty(),
         api.context(revision, isUpgrade));
+  }
+
+  /** The CRDs in the chart's crds directories, which {@code api} then offers to its templates. */
+  private List<KubeObject> crds(
+      WantedRelease wanted,
+      TemplateApi api,
+      Path scratch,
+      Path chart,
+      List<String> arguments,
+      boolean isUpgrade)
+      throws IOException, InterruptedException, LocalProgram.Failed {
+    List<KubeObject> crds =
+        wanted.chart() instanceof Chart.OnDisk
+            ? Manifests.parse(
+                helm(scratch, "", List.of("show", "crds"), List.of(chart.toString())),
+                wanted.name().namespace())
+            : List.of();
+    if (!crds.isEmpty()) {
+      // Only this command omits the CRDs of disabled subcharts. It prints the others first.
+      api.offer(crds);
+      Set<ObjectId> ids = crds.stream().map(KubeObject::id).collect(Collectors.toSet());
+      crds =
+          Manifests.parse(
+                  helm(
+                      scratch,
+                      wanted.secretValues(),
+                      List.of(
+                          "template", "--include-crds", "--no-hooks", "--is-upgrade=" + isUpgrade),
+                      arguments),
+                  wanted.name().namespace())
+              .stream()
+              .takeWhile(object -> ids.contains(object.id()))
+              .toList();
+      api.offer(crds);
+    }
+    return crds;
   }
 
   private static RenderedChart named(WantedRelease wanted, RenderedChart rendered) {

@@ -40,20 +40,12 @@ import java.util.Set;
  * Hands a cluster back to its owner. The nodes keep their names, local proxies and binaries, and
  * nothing restarts. Mainstay's timers and its stored configuration are removed.
  */
-public final class ReleaseCluster {
+public record ReleaseCluster(Hosts hosts, Clock clock) {
   private static final String PHASE = "nodes/release";
   private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(15);
 
   private record Release(NodeSpec node) implements Action {}
-
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public ReleaseCluster(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
 
   /**
    * One step for each node that Mainstay still manages.

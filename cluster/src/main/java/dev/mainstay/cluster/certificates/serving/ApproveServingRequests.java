@@ -18,26 +18,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
 
 /** Approves genuine requests for serving certificates until each awaited kubelet has one. */
-final class ApproveServingRequests {
+record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock clock) {
   private static final int WINDOW = 64;
   private static final int NAMES_SHOWN = 5;
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration DEADLINE = Duration.ofMinutes(10);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-  private final Clock clock;
-
-  ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock clock) {
-    this.spec = spec;
-    this.remote = remote;
-    this.clock = clock;
-  }
 
   /**
    * Returns whether it approved a request.
@@ -58,7 +47,9 @@ final class ApproveServingRequests {
       approvedAny |= approved.orElse(0) > 0;
       waiting =
           FanOut.map(
-                  waiting, WINDOW, node -> Optional.of(node).filter(_ -> !isServed(requests, node)))
+                  waiting,
+                  WINDOW,
+                  node -> isServed(requests, node) ? Optional.<NodeSpec>empty() : Optional.of(node))
               .stream()
               .flatMap(Optional::stream)
               .toList();
@@ -133,15 +124,13 @@ final class ApproveServingRequests {
     return Optional.empty();
   }
 
-  private boolean isServed(ServingRequests requests, NodeSpec node) {
+  private boolean isServed(ServingRequests requests, NodeSpec node) throws InterruptedException {
     try {
       Output output = remote.look(node, "certificates/certificates", List.of("disk"), DEADLINE);
       return output.isSuccess()
           && requests.isServed(node, HostCertificates.parse(output.stdout()), clock.instant());
     } catch (Failure.Unreachable unreachable) {
       return false;
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
     }
   }
 }

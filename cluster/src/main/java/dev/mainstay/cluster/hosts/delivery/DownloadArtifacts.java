@@ -20,22 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Makes hosts download artifacts from the mirror that the cluster file specifies. */
-final class DownloadArtifacts {
+record DownloadArtifacts(DeliverySpec delivery, Bundle bundle, RemoteScripts remote) {
   /** For one artifact, and for the host's lock before it. */
   private static final Duration DOWNLOADING = Duration.ofMinutes(20);
 
   /** A mirror may lack a file or two; after so many failures it is given up for that host. */
   private static final int MOST_FAILURES = 3;
-
-  private final DeliverySpec delivery;
-  private final Bundle bundle;
-  private final RemoteScripts remote;
-
-  DownloadArtifacts(DeliverySpec delivery, Bundle bundle, RemoteScripts remote) {
-    this.delivery = delivery;
-    this.bundle = bundle;
-    this.remote = remote;
-  }
 
   /**
    * Downloads {@code artifacts} to {@code node}; none where no mirror is in use.

@@ -12,24 +12,17 @@ import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.RemoteCommand;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Measures how long the masters' disks take to sync a write, which etcd waits for on every change.
  */
-public final class CheckDisks {
+public record CheckDisks(Hosts hosts) {
   private static final int WINDOW = 64;
   private static final Pattern SYNCED = Pattern.compile("synced ([0-9]{1,12})\n");
   // etcd asks for less than 10 ms (https://etcd.io/docs/v3.6/faq/); our measure has some of its own
   private static final long MOST_MICROS = 20_000;
-
-  private final Hosts hosts;
-
-  public CheckDisks(Hosts hosts) {
-    this.hosts = hosts;
-  }
 
   /** A warning for each master whose disk is slow. */
   public List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
@@ -42,7 +35,7 @@ public final class CheckDisks {
         .toList();
   }
 
-  private String measure(NodeSpec master) {
+  private String measure(NodeSpec master) throws InterruptedException {
     try {
       return hosts
           .login(master)
@@ -50,8 +43,6 @@ public final class CheckDisks {
           .stdout();
     } catch (Failure lost) {
       return "";
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
     }
   }
 

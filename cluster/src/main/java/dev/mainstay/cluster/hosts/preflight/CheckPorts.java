@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
  * Finds firewalls between hosts. Each host probes the ports that its node will need on the others.
  * On a host that is not a node yet, a temporary listener responds on those ports.
  */
-public final class CheckPorts {
+public record CheckPorts(Hosts hosts) {
   /** The process of listen.sh, also of another run's. */
   static final String LISTENER = "mainstay-listen";
 
@@ -39,12 +38,6 @@ public final class CheckPorts {
   private static final Port KUBELET = new Port("tcp", 10250);
   private static final List<Port> API = List.of(new Port("tcp", 6443), new Port("tcp", 7444));
   private static final List<Port> ETCD = List.of(new Port("tcp", 2379), new Port("tcp", 2380));
-
-  private final Hosts hosts;
-
-  public CheckPorts(Hosts hosts) {
-    this.hosts = hosts;
-  }
 
   /** A port in the notation of the scripts, such as {@code tcp/6443}. */
   record Port(String protocol, int number) {
@@ -227,8 +220,6 @@ public final class CheckPorts {
             return new Said(node, output.isSuccess() ? output.stdout() : "");
           } catch (Failure lost) {
             return new Said(node, "");
-          } catch (InterruptedException interrupted) {
-            throw new CancellationException();
           }
         });
   }

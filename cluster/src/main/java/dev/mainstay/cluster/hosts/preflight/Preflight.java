@@ -97,57 +97,67 @@ public final class Preflight {
             seen.isNode() && facts.host(namesake.name()).filter(HostFacts::isNode).isPresent();
         problems.add(nodes ? same.asWarning() : same);
       }
-      List<Problem> ofMachine = new ArrayList<>();
-      checkMachine(spec, node, seen, where, ofMachine);
-      HostAddresses.checkFamilies(spec, node, seen, where, ofMachine);
-      seen.settings()
-          .nameserversGone()
-          .filter(seen.settings().resolvConf()::equals)
-          .filter(_ -> !spec.settingsOf(node).kubelet().containsKey("resolvConf"))
-          .ifPresent(gone ->
-              ofMachine.add(
-                  Problem.error(
-                      ProvisionError.RESOLV_CONF_MISSING,
-                      where,
-                      gone + " does not exist, and the kubelet cannot start pods without it",
-                      "Recreate the file with one `nameserver ADDRESS` line for each"
-                          + " nameserver.")));
-      if (seen.hasOwnResolvConf(spec)) {
-        checkOwnResolvConf(spec, seen, where, ofMachine);
-      } else {
-        checkNameservers(seen, isLeftOut(spec, seen, facts), where, ofMachine);
-      }
-      if (node.isMaster()) {
-        ApiServerPaths.checkFiles(spec, seen, where, ofMachine);
-        ApiServerPaths.checkVolumes(spec, seen, where, ofMachine);
-      }
-      // a node that is there must not keep the others from being repaired
-      ofMachine.forEach(problem -> problems.add(seen.isNode() ? problem.asWarning() : problem));
-      RuntimeBinaries.missing(spec, node, seen).forEach(problems::add);
-      checkWay(node, seen, where, problems);
-      if (seen.stage() == Stage.EMPTY || node.ssh().name().isPresent()) {
-        HostAddresses.checkAddress(node, seen, where, problems);
-      }
-      if (seen.awaitsAdoption(spec)) {
-        checkRoom(node, seen, where, problems);
-        checkPorts(PROXY_PORTS, seen, where, problems);
-      } else if (seen.stage() == Stage.EMPTY) {
-        checkRoom(node, seen, where, problems);
-        if (seen.kubernetes().foreignNode().isEmpty()) {
-          checkPorts(node.isMaster() ? MASTER_PORTS : WORKER_PORTS, seen, where, problems);
-        }
-        HostHazards.check(spec, seen, where, problems);
-        if (seen.os().wantsReboot()) {
-          problems.add(
-              Problem.warning(
-                  ProvisionError.REBOOT_BEFORE_JOIN,
-                  where,
-                  "package updates require a reboot of the host",
-                  "Reboot the host before it joins the cluster. A later reboot requires a drain."));
-        }
-      }
+      checkHost(spec, facts, node, seen, where, problems);
     }
     return problems;
+  }
+
+  private static void checkHost(
+      ClusterSpec spec,
+      ClusterFacts facts,
+      NodeSpec node,
+      HostFacts seen,
+      String where,
+      List<Problem> problems) {
+    List<Problem> ofMachine = new ArrayList<>();
+    checkMachine(spec, node, seen, where, ofMachine);
+    HostAddresses.checkFamilies(spec, node, seen, where, ofMachine);
+    seen.settings()
+        .nameserversGone()
+        .filter(seen.settings().resolvConf()::equals)
+        .filter(_ -> !spec.settingsOf(node).kubelet().containsKey("resolvConf"))
+        .ifPresent(gone ->
+            ofMachine.add(
+                Problem.error(
+                    ProvisionError.RESOLV_CONF_MISSING,
+                    where,
+                    gone + " does not exist, and the kubelet cannot start pods without it",
+                    "Recreate the file with one `nameserver ADDRESS` line for each"
+                        + " nameserver.")));
+    if (seen.hasOwnResolvConf(spec)) {
+      checkOwnResolvConf(spec, seen, where, ofMachine);
+    } else {
+      checkNameservers(seen, isLeftOut(spec, seen, facts), where, ofMachine);
+    }
+    if (node.isMaster()) {
+      ApiServerPaths.checkFiles(spec, seen, where, ofMachine);
+      ApiServerPaths.checkVolumes(spec, seen, where, ofMachine);
+    }
+    // a node that is there must not keep the others from being repaired
+    ofMachine.forEach(problem -> problems.add(seen.isNode() ? problem.asWarning() : problem));
+    RuntimeBinaries.missing(spec, node, seen).forEach(problems::add);
+    checkWay(node, seen, where, problems);
+    if (seen.stage() == Stage.EMPTY || node.ssh().name().isPresent()) {
+      HostAddresses.checkAddress(node, seen, where, problems);
+    }
+    if (seen.awaitsAdoption(spec)) {
+      checkRoom(node, seen, where, problems);
+      checkPorts(PROXY_PORTS, seen, where, problems);
+    } else if (seen.stage() == Stage.EMPTY) {
+      checkRoom(node, seen, where, problems);
+      if (seen.kubernetes().foreignNode().isEmpty()) {
+        checkPorts(node.isMaster() ? MASTER_PORTS : WORKER_PORTS, seen, where, problems);
+      }
+      new HostHazards(spec, seen, where, problems).check();
+      if (seen.os().wantsReboot()) {
+        problems.add(
+            Problem.warning(
+                ProvisionError.REBOOT_BEFORE_JOIN,
+                where,
+                "package updates require a reboot of the host",
+                "Reboot the host before it joins the cluster. A later reboot requires a drain."));
+      }
+    }
   }
 
   private static void checkMachine(

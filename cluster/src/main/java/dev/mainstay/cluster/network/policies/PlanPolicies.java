@@ -18,21 +18,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Plans the installation, update or removal of the NetworkPolicy controller. */
-public final class PlanPolicies {
+public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, PlanDraft draft) {
   public static final String PHASE = "cluster/policies";
   public static final String TITLE = "change the enforcement of NetworkPolicies";
-
-  private final ClusterSpec spec;
-  private final ClusterFacts facts;
-  private final Bundle bundle;
-  private final PlanDraft draft;
-
-  public PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, PlanDraft draft) {
-    this.spec = spec;
-    this.facts = facts;
-    this.bundle = bundle;
-    this.draft = draft;
-  }
 
   /**
    * Adds steps that wait for all earlier ones, so that every node has joined and has the image. If

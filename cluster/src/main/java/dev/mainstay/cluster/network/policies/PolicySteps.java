@@ -20,20 +20,10 @@ import java.util.Map;
 import java.util.Set;
 
 /** Runs the {@link PolicyAction}s. */
-final class PolicySteps {
+record PolicySteps(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane) {
   private static final Duration SHORT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int NODES_SHOWN = 10;
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-  private final ControlPlane controlPlane;
-
-  PolicySteps(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane) {
-    this.spec = spec;
-    this.remote = remote;
-    this.controlPlane = controlPlane;
-  }
 
   /** Runs {@code action}, and returns true because every action changes something. */
   boolean run(PolicyAction action, Progress progress) throws InterruptedException {

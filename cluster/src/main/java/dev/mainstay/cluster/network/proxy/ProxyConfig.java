@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.network.proxy;
 
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
@@ -140,103 +141,7 @@ public final class ProxyConfig {
 
   private static String relay(ClusterSpec spec, NodeSpec node) {
     String check = "ca-file " + AUTHORITY + " verify required verifyhost kubernetes no-ssl-reuse";
-    return """
-
-    # the way of the patient questions to the own apiserver: a connection each, 503 where there is none, 504 for a late answer
-    listen patient
-        mode http
-        bind unix@/run/mainstay-proxy/patient.sock mode 600
-        timeout connect 6s
-        timeout client 15s
-        timeout server 6s
-        retries 0
-        http-reuse never
-        server self 127.0.0.1:6443 ssl CHECK sni str(kubernetes)
-
-    # does it answer at once? By the handshake: it waits in no queue
-    backend prompt
-        timeout check 250ms
-        option tcp-check
-        tcp-check connect ssl sni kubernetes
-        server self 127.0.0.1:6443 check CHECK inter 200ms fastinter 50ms downinter 500ms fall 2 rise 2
-
-    # does its process use the processor? mainstay-apiserver-watch says so here: what is slow does, what is frozen does not
-    backend progress
-        server self 127.0.0.1:6443
-
-    # does it answer at all? etcd is no part of this question
-    backend alive
-        timeout check 5s
-        option httpchk
-        http-check send meth GET uri /livez?exclude=etcd ver HTTP/1.1 hdr host kubernetes
-        http-check expect status 200-499
-        server self unix@/run/mainstay-proxy/patient.sock check inter 500ms fastinter 100ms downinter 500ms fall 2 rise 2
-
-    # does it serve? Who answers late gets no new connections, and keeps those that it has
-    backend ready
-        timeout check 13s
-        option httpchk
-        http-check send meth GET uri /readyz ver HTTP/1.1 hdr host kubernetes
-        # a graceful stop drains; any other failure takes the master out. 401: it serves, and tells strangers no more. 403 says so,
-        # too, but also whoever has just begun and does not know yet who may do what: everybody is refused then
-        http-check expect error-status L7OKC ! string "[-]shutdown"
-        http-check expect error-status L7OKC ! status 504
-        http-check expect error-status L7OKC ! status 403
-        http-check expect status 200,401
-        server self unix@/run/mainstay-proxy/patient.sock check inter 500ms fastinter 1s downinter 500ms fall 2 rise 2
-
-    # does /readyz call its etcd failed? It takes it up to 4 s to say so
-    backend etcd
-        timeout check 13s
-        option httpchk
-        http-check send meth GET uri /readyz ver HTTP/1.1 hdr host kubernetes
-        http-check expect ! string "[-]etcd"
-        server self unix@/run/mainstay-proxy/patient.sock check inter 1s downinter 500ms fall 1 rise 1
-
-    # has its etcd a leader? Without one requests would hang. mainstay-etcd-watch says so here, by the member's own word
-    backend leader
-        server self 127.0.0.1:2381
-
-    # do the other masters' hosts answer at all? Where too few do, mainstay-etcd-watch does not wait for the end of an election
-    backend others
-        timeout connect 500ms
-        timeout check 500ms
-        option httpchk
-        http-check send meth GET uri / ver HTTP/1.0
-        http-check expect status 200-599
-        default-server check port PORT inter 500ms fall 1 rise 1
-    OTHERS
-    frontend health
-        mode http
-        option httplog
-        maxconn 2000
-        timeout client 2s
-        timeout http-request 1s
-        bind :PORT
-    IPV6    acl node src 127.0.0.1
-    NODES    tcp-request connection reject unless node
-        acl late nbsrv(prompt) eq 0
-        acl still nbsrv(progress) eq 0
-        acl dead nbsrv(alive) eq 0
-        acl leaderless nbsrv(leader) eq 0
-        acl etcdless nbsrv(etcd) eq 0
-        http-request return status 503 if dead
-        http-request return status 503 if late still
-        http-request return status 503 if leaderless
-        http-request return status 503 if etcdless !{ srv_is_up(ready/self) }
-        http-request return status 404 if late
-        http-request return status 200 if { nbsrv(ready) ge 1 }
-        http-request return status 404 if { srv_is_up(ready/self) }
-        http-request return status 503
-        # the word for others' last resorts, which take it as an agent's
-        http-after-response set-status 200 reason up if { status 200 }
-        http-after-response set-status 404 reason up if { status 404 }
-        http-after-response set-status 503 reason up if { status 503 }
-        http-after-response set-status 503 reason down if { status 503 } dead
-        http-after-response set-status 503 reason down if { status 503 } late still
-        http-after-response set-status 503 reason down if { status 503 } leaderless
-        http-after-response set-status 503 reason down if { status 503 } etcdless
-    """
+    return Scripts.resource("network/proxy/relay.cfg")
         .replace("IPV6", isIpv6(spec) ? "    bind :::PORT v6only\n" : "")
         .replace("PORT", String.valueOf(HEALTH_PORT))
         .replace("NODES", nodes(spec))

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Drains and uncordons nodes. */
-public final class DrainNode {
+public record DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane) {
   /** What to do about pods that stay. */
   public static final String ADVICE =
       "Make room for the remaining pods on other nodes, add replicas, relax their"
@@ -27,16 +27,6 @@ public final class DrainNode {
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int BLOCKED = 76;
   private static final int TRY_AGAIN = 75;
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-  private final ControlPlane controlPlane;
-
-  public DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane) {
-    this.spec = spec;
-    this.remote = remote;
-    this.controlPlane = controlPlane;
-  }
 
   /**
    * Empties a node. kubectl is asked again and again, for a while each time: whether the node's

@@ -20,25 +20,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Initializes the first master, and finishes provisioning every master after kubeadm has run. */
-final class CreateMaster {
+record CreateMaster(
+    ClusterSpec spec,
+    KubeadmConfig.HostTraits traits,
+    RemoteScripts remote,
+    ControlPlane controlPlane) {
   private static final Duration KUBEADM = Duration.ofMinutes(20);
   private static final Duration FINISHING = Duration.ofMinutes(15);
-
-  private final ClusterSpec spec;
-  private final KubeadmConfig.HostTraits traits;
-  private final RemoteScripts remote;
-  private final ControlPlane controlPlane;
-
-  CreateMaster(
-      ClusterSpec spec,
-      KubeadmConfig.HostTraits traits,
-      RemoteScripts remote,
-      ControlPlane controlPlane) {
-    this.spec = spec;
-    this.traits = traits;
-    this.remote = remote;
-    this.controlPlane = controlPlane;
-  }
 
   boolean initialise(NodeSpec node, Optional<Rebuild> rebuild) throws InterruptedException {
     StringBuilder files =

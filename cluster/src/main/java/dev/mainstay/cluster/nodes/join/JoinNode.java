@@ -23,26 +23,14 @@ import java.util.List;
  * 30 minutes and, for a master, the CA keys. They pass through the memory of this process and reach
  * the host on standard input, so they never appear in a command line, log or journal.
  */
-final class JoinNode {
+record JoinNode(
+    ClusterSpec spec,
+    KubeadmConfig.HostTraits traits,
+    RemoteScripts remote,
+    ControlPlane controlPlane) {
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration CLEANING = Duration.ofMinutes(13);
   private static final Duration KUBEADM = Duration.ofMinutes(20);
-
-  private final ClusterSpec spec;
-  private final KubeadmConfig.HostTraits traits;
-  private final RemoteScripts remote;
-  private final ControlPlane controlPlane;
-
-  JoinNode(
-      ClusterSpec spec,
-      KubeadmConfig.HostTraits traits,
-      RemoteScripts remote,
-      ControlPlane controlPlane) {
-    this.spec = spec;
-    this.traits = traits;
-    this.remote = remote;
-    this.controlPlane = controlPlane;
-  }
 
   boolean joinMaster(NodeSpec node, Progress progress) throws InterruptedException {
     controlPlane.awaitSettledMembers(progress);

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.nodes.join;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.ClusterBackup;
-import dev.mainstay.cluster.etcd.EtcdError;
+import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;

@@ -10,8 +10,8 @@ import static dev.mainstay.cluster.pipeline.Milestone.NODES_UPDATED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 import static dev.mainstay.cluster.pipeline.Milestone.WORKERS_JOINED;
 
-import dev.mainstay.cluster.etcd.Peers;
-import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.etcd.members.Peers;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.nodes.drain.FindBlockingBudgets;
 import dev.mainstay.cluster.nodes.drain.FindLonePods;
 import dev.mainstay.cluster.nodes.join.PlanJoins;

@@ -108,70 +108,17 @@ public record NodeDrift(
         movedFrom(spec, node, host, api).map(from -> new Move(from, node.address().value()));
     List<HostFile> manifests = new ArrayList<>();
     Set<String> containers = new TreeSet<>(bindings.amending());
-    String etcd = bindings.manifests().getOrDefault("etcd", "");
     boolean isAdopted = awaitsFirstRestart(host);
     if (node.isMaster()) {
-      String apiserver = bindings.manifests().getOrDefault("kube-apiserver", "");
       ComponentSettings before =
           api.flatMap(ClusterApi::recorded)
               .map(ClusterSpec::settings)
               .orElse(ComponentSettings.NONE);
-      ApiServerSettings wanted = ApiServerSettings.of(spec, before.apiServer().keySet());
-      ApiServerSettings settings =
-          keepsFiles ? wanted.withFiles(StaticPod.filesOf(apiserver)) : wanted;
-      StaticPod.apiserver(
-              apiserver, node.address(), isAdopted ? settings.withShutdownDelay() : settings)
-          .ifPresent(text -> {
-            boolean hasOtherFiles = !StaticPod.filesOf(apiserver).equals(settings.digest());
-            if (hasOtherFiles) {
-              manifests.addAll(ApiServerSettings.files(spec));
-            }
-            manifests.add(new HostFile(StaticPod.path("kube-apiserver"), "600", text));
-            containers.add("kube-apiserver");
-            List<String> flags = StaticPod.changedFlags(apiserver, text);
-            if (move.isEmpty()) {
-              differs.add(
-                  !flags.isEmpty()
-                      ? otherSettings("kube-apiserver", flags)
-                      : hasOtherFiles
-                          ? "a file that kube-apiserver reads has changed"
-                          : "the kube-apiserver manifest has an outdated address, or outdated"
-                              + " probes or volumes");
-            }
-          });
-      for (Controller controller : Controller.values()) {
-        String component = controller.component();
-        String manifest = bindings.manifests().getOrDefault(component, "");
-        StaticPod.controller(
-                manifest, ComponentFlags.of(controller, spec, before.of(controller).keySet()))
-            .ifPresent(text -> {
-              manifests.add(new HostFile(StaticPod.path(component), "600", text));
-              containers.add(component);
-              differs.add(otherSettings(component, StaticPod.changedFlags(manifest, text)));
-            });
-      }
-      Optional<String> unbound = StaticPod.etcdByName(etcd, spec.dnsName(node));
-      Optional<String> named =
-          StaticPod.etcd(
-                  unbound.orElse(etcd),
-                  spec.dnsName(node),
-                  ComponentFlags.ofEtcd(spec, before.etcd().keySet()))
-              .or(() -> unbound);
-      named.ifPresent(text -> {
-        List<String> flags = StaticPod.changedFlags(etcd, text);
-        differs.add(
-            flags.isEmpty()
-                ? "the etcd manifest is missing the /etc/hosts mount or the node name"
-                : otherSettings("etcd", flags));
-      });
-      Optional<String> joining = StaticPod.etcdThatFoundsNothing(named.orElse(etcd));
-      joining.ifPresent(_ -> differs.add(FOUNDS));
-      joining
-          .or(() -> named)
-          .ifPresent(text -> {
-            manifests.add(new HostFile(StaticPod.path("etcd"), "600", text));
-            containers.add("etcd");
-          });
+      ManifestChanges changes =
+          new ManifestChanges(spec, node, bindings, before, manifests, containers, differs);
+      changes.apiServer(keepsFiles, isAdopted, move.isPresent());
+      changes.controllers();
+      changes.etcd();
       for (PodPatch patch : PodPatch.all(spec)) {
         if (apply(patch, bindings, manifests)) {
           containers.add(patch.component());
@@ -331,5 +278,85 @@ public record NodeDrift(
 
   List<String> phrasesOfKubeconfigs() {
     return kubeconfigs.stream().map(name -> name + ".conf points to the wrong server").toList();
+  }
+
+  /**
+   * Collects the new manifests of a master, the containers to restart, and a phrase for each
+   * difference.
+   */
+  private record ManifestChanges(
+      ClusterSpec spec,
+      NodeSpec node,
+      Bindings bindings,
+      ComponentSettings before,
+      List<HostFile> manifests,
+      Set<String> containers,
+      List<String> differs) {
+    void apiServer(boolean keepsFiles, boolean isAdopted, boolean hasMoved) {
+      String apiserver = bindings.manifests().getOrDefault("kube-apiserver", "");
+      ApiServerSettings wanted = ApiServerSettings.of(spec, before.apiServer().keySet());
+      ApiServerSettings settings =
+          keepsFiles ? wanted.withFiles(StaticPod.filesOf(apiserver)) : wanted;
+      StaticPod.apiserver(
+              apiserver, node.address(), isAdopted ? settings.withShutdownDelay() : settings)
+          .ifPresent(text -> {
+            boolean hasOtherFiles = !StaticPod.filesOf(apiserver).equals(settings.digest());
+            if (hasOtherFiles) {
+              manifests.addAll(ApiServerSettings.files(spec));
+            }
+            manifests.add(new HostFile(StaticPod.path("kube-apiserver"), "600", text));
+            containers.add("kube-apiserver");
+            List<String> flags = StaticPod.changedFlags(apiserver, text);
+            if (!hasMoved) {
+              differs.add(
+                  !flags.isEmpty()
+                      ? otherSettings("kube-apiserver", flags)
+                      : hasOtherFiles
+                          ? "a file that kube-apiserver reads has changed"
+                          : "the kube-apiserver manifest has an outdated address, or outdated"
+                              + " probes or volumes");
+            }
+          });
+    }
+
+    void controllers() {
+      for (Controller controller : Controller.values()) {
+        String component = controller.component();
+        String manifest = bindings.manifests().getOrDefault(component, "");
+        StaticPod.controller(
+                manifest, ComponentFlags.of(controller, spec, before.of(controller).keySet()))
+            .ifPresent(text -> {
+              manifests.add(new HostFile(StaticPod.path(component), "600", text));
+              containers.add(component);
+              differs.add(otherSettings(component, StaticPod.changedFlags(manifest, text)));
+            });
+      }
+    }
+
+    void etcd() {
+      String etcd = bindings.manifests().getOrDefault("etcd", "");
+      Optional<String> unbound = StaticPod.etcdByName(etcd, spec.dnsName(node));
+      Optional<String> named =
+          StaticPod.etcd(
+                  unbound.orElse(etcd),
+                  spec.dnsName(node),
+                  ComponentFlags.ofEtcd(spec, before.etcd().keySet()))
+              .or(() -> unbound);
+      named.ifPresent(text -> {
+        List<String> flags = StaticPod.changedFlags(etcd, text);
+        differs.add(
+            flags.isEmpty()
+                ? "the etcd manifest is missing the /etc/hosts mount or the node name"
+                : otherSettings("etcd", flags));
+      });
+      Optional<String> joining = StaticPod.etcdThatFoundsNothing(named.orElse(etcd));
+      joining.ifPresent(_ -> differs.add(FOUNDS));
+      joining
+          .or(() -> named)
+          .ifPresent(text -> {
+            manifests.add(new HostFile(StaticPod.path("etcd"), "600", text));
+            containers.add("etcd");
+          });
+    }
   }
 }

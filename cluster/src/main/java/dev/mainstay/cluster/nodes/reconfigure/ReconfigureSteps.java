@@ -13,7 +13,6 @@ import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 
 /** Runs the reconfigurations that restart no static pod. */
 record ReconfigureSteps(
@@ -75,8 +74,6 @@ record ReconfigureSteps(
                 StepContext.HOST_DEADLINE);
           } catch (Failure.Unreachable lost) {
             return new Output(1, "", String.valueOf(lost.getMessage()));
-          } catch (InterruptedException interrupted) {
-            throw new CancellationException();
           }
         });
     try {

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CancellationException;
 
 /**
  * Inspects the machines of the nodes to be removed: those that are no longer in the cluster file,
@@ -210,7 +209,8 @@ public final class FindRemovals {
         node.name(), node.role(), node.address(), logins.getOrDefault(node.name(), node.ssh()));
   }
 
-  private NodeRemoval look(ClusterSpec spec, ClusterFacts facts, NodeRemoval expected) {
+  private NodeRemoval look(ClusterSpec spec, ClusterFacts facts, NodeRemoval expected)
+      throws InterruptedException {
     if (expected.host().isPresent()
         || (expected.isForgotten() && !logins.containsKey(expected.node().name()))) {
       return expected; // its removal was finished, which deletes its login and host key
@@ -279,8 +279,6 @@ public final class FindRemovals {
             false);
       }
       return silent(expected, failure);
-    } catch (InterruptedException interrupted) {
-      throw new CancellationException();
     }
   }
 

@@ -4,8 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import dev.mainstay.cluster.etcd.Peers;
-import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.etcd.members.Peers;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterApi;

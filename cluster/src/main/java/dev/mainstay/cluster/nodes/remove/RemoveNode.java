@@ -2,7 +2,7 @@ package dev.mainstay.cluster.nodes.remove;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.Quorum;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.nodes.drain.DrainNode;

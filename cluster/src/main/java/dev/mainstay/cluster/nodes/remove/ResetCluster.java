@@ -38,17 +38,9 @@ import java.util.stream.Collectors;
 /**
  * Restores hosts to their state before Mainstay, which permanently destroys the cluster on them.
  */
-public final class ResetCluster {
+public record ResetCluster(Hosts hosts, Clock clock) {
   private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(20);
-
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public ResetCluster(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
 
   /**
    * A planned reset, with one step for each host that Mainstay has changed.

@@ -5,7 +5,7 @@
 #
 # Flags that a component refuses stop nothing. A master that served, has not moved, and does not serve with its new files gets the old
 # ones again.
-# Needs: address-change addresses clients components control-plane failures files health host-network-pods input kubelet-record node running step-lock
+# Needs: address-change addresses clients components control-plane failures files health host-network-pods input kubelet-record node nodes/hooks running step-lock
 take_input "$1"
 one_at_a_time
 name=$2 address=$3 was=$4 grace=$5 containers=${6//,/ }
@@ -42,7 +42,7 @@ announce() { echo "set server ready/self state $1" | timeout 5 socat -t 5 - UNIX
 swap() {
   local from=$1 path container drain=
   shift
-  case " $* " in *' kube-apiserver '* | *' etcd '*) hand_over_virtual_ip ;; esac
+  case " $* " in *' kube-apiserver '* | *' etcd '*) before_api_server_stops ;; esac
   [ "$was" != - ] || [ ${#others[@]} = 0 ] || [ -n "$(flag_of kube-apiserver shutdown-delay-duration)" ] || drain=yes
   trap 'rm -rf "$input" "$folder"; systemctl start kubelet.service' EXIT
   systemctl stop kubelet.service

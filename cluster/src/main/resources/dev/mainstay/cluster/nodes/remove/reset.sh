@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership network/policies/rules hosts/preparation/release private-files step-lock units network/virtualip/remove wipe
+# Needs: digest files hosts-file input leftovers node ownership network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -24,7 +24,7 @@ fi
 [ ! -e /etc/systemd/system/mainstay-mtu.service ] || systemctl disable -q --now mainstay-mtu.service || true
 stop_units mainstay-drill-heal.timer mainstay-drill-heal.service
 rm -rf /run/mainstay/drill
-remove_virtual_ip
+before_reset
 systemctl is-active -q containerd.service || systemctl start containerd.service 2>/dev/null || true
 if [ -x /usr/local/bin/kubeadm ] && [ -e /etc/mainstay/stage ]; then
   # the phase that is left out empties /var/lib/etcd, whosever it is, also on a worker

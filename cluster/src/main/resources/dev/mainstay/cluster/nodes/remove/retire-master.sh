@@ -1,10 +1,10 @@
 # Takes this master out of service, well: it gives the leadership of etcd away, its static pods but etcd end, its proxy
 # leads to the other masters. Standard input: that haproxy.cfg. return-master.sh undoes it.
-# Needs: control-plane files input node proxy step-lock
+# Needs: control-plane files input node nodes/hooks proxy step-lock
 take_input "$1"
 one_at_a_time
 check_proxy_config "$input"
-hand_over_virtual_ip
+before_api_server_stops
 yield_leadership
 retired=/var/lib/mainstay/retired
 mkdir -m 700 -p $retired

@@ -2,12 +2,19 @@ package dev.mainstay.cluster.hosts.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import dev.mainstay.cluster.hosts.HostsBlock;
+import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.remote.Scripts;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The script that repairs /etc/hosts when a host boots. */
@@ -116,5 +123,37 @@ final class HealHostsFileIT extends ScriptSandbox {
   void doesNotRestoreLinesThatWereDeletedBelowTheBlock() throws Exception {
     String shorter = WHOLE.substring(0, WHOLE.indexOf("10.9.9.9"));
     assertThat(healed(shorter)).isEqualTo(shorter);
+  }
+
+  /** Otherwise the host and an apply would keep undoing each other's repairs. */
+  @Test
+  void mergesAsAnApplyDoes() throws Exception {
+    HostsBlock wanted = HostsBlock.of(Fixture.spec(1, 0));
+    String block = WHOLE.substring(WHOLE.indexOf("# BEGIN"), WHOLE.indexOf("10.9.9.9"));
+    List<String> parts =
+        List.of(
+            block,
+            block.replace("10.77", "10.66"),
+            block.replace("# END mainstay demo\n", ""),
+            "127.0.1.1 M1 other\n",
+            "10.77.0.11 m1\n",
+            "::1 api.demo.internal # old\n",
+            "# 10.1.1.1 m1\n",
+            "10.1.1.1\tnas.example.com nas\n");
+    Random random = new Random(1);
+    List<String> files =
+        Stream.generate(() ->
+                random.ints(3, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining()))
+            .limit(16)
+            .toList();
+    Iterator<String> results = healed(files).iterator();
+    for (String file : files) {
+      String result = results.next();
+      assertThat(new HostsFile(result).isCurrent(wanted)).as(file).isTrue();
+      assertThat(result.lines())
+          .as(file)
+          .containsExactlyInAnyOrderElementsOf(
+              new HostsFile(file).withBlock(wanted, 2).text().lines().toList());
+    }
   }
 }

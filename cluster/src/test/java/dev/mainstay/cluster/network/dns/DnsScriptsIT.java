@@ -3,8 +3,11 @@ package dev.mainstay.cluster.network.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The scripts that spread the pods of CoreDNS over nodes. */
 final class DnsScriptsIT extends ScriptSandbox {
@@ -95,13 +98,6 @@ final class DnsScriptsIT extends ScriptSandbox {
     // the ready one stays
     assertThat(dns(List.of("|m1 a True", "|m1 b False"), List.of(master, "w1||")))
         .isEqualTo("could 0\ndelete pod b --wait=false\n");
-    for (String no :
-        List.of(
-            "w1|true|",
-            "w1||node.kubernetes.io/not-ready=NoSchedule ",
-            "w1||x=PreferNoSchedule ")) {
-      assertThat(dns(both, List.of(master, no))).isEqualTo("could 75\n");
-    }
     for (List<String> well :
         List.of(
             List.of("|m1 a True", "|m2 b True"),
@@ -112,5 +108,28 @@ final class DnsScriptsIT extends ScriptSandbox {
     for (List<String> unknown : List.of(List.of(""), List.of("|m1 a True", "|m1 c True", "| b "))) {
       assertThat(dns(unknown, List.of(master, "w1||"))).isEqualTo("could 75\n");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, node-role.kubernetes.io/control-plane, NoSchedule, true",
+    "true, node-role.kubernetes.io/control-plane, NoSchedule, false",
+    "false, node-role.kubernetes.io/control-plane, NoExecute, false",
+    "false, node.kubernetes.io/not-ready, NoSchedule, false",
+    "false, x, PreferNoSchedule, false"
+  })
+  void thePlanAndTheScriptAgreeOnWhereCorednsCanRun(
+      boolean cordoned, String key, String effect, boolean can) throws Exception {
+    assertThat(
+            ClusterAnswersTest.acceptsDns(
+                "{'unschedulable': %s, 'taints': [{'key': '%s', 'effect': '%s'}]}"
+                    .formatted(cordoned, key, effect)
+                    .replace('\'', '"')))
+        .isEqualTo(can);
+    assertThat(
+            dns(
+                List.of("|m1 a True", "|m1 b True"),
+                List.of("w1|%s|%s=%s ".formatted(cordoned, key, effect))))
+        .isEqualTo(can ? "could 0\ndelete pod a --wait=false\n" : "could 75\n");
   }
 }

@@ -1,0 +1,374 @@
+package dev.mainstay.cluster.etcd.restore;
+
+import dev.mainstay.cluster.etcd.members.EtcdFacts;
+import dev.mainstay.cluster.etcd.members.EtcdFacts.Restoring;
+import dev.mainstay.cluster.etcd.members.EtcdView;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Plans how a cluster continues with one surviving master after etcd has permanently lost its
+ * quorum. Pure.
+ *
+ * <pre>
+ * 1. {@link RecoveryGuard} refuses while a quorum exists or could exist. Before it changes
+ *    anything, the survivor probes the masters that the control machine cannot reach.
+ * 2. Choose the survivor with the newest data. Members apply only what a quorum has committed,
+ *    so the longer log contains the shorter one.
+ * 3. Rebuild it as a single-member cluster, and keep its old data.
+ * 4. Stop the other survivors and move their data away. The next apply rejoins them.
+ * 5. Delete the Nodes of all other masters by name.
+ * </pre>
+ */
+final class PlanRecovery {
+  static final String REBUILD = "etcd/rebuild";
+  static final String FORGET = "etcd/forget";
+  static final String SET_ASIDE = "etcd/set-aside";
+  static final String ANSWER = "workers/answer";
+
+  private final EtcdView view;
+  private final ClusterSpec spec;
+  private final Set<NodeName> lost;
+  private final List<NodeSpec> workers;
+  private final String freshId;
+  private final RecoveryGuard guard;
+
+  /**
+   * Prepares a plan.
+   *
+   * @param lost masters that the user gives up although they can be reached
+   * @param answering workers through whose local proxy a ready API answers
+   * @param workers those that can be reached
+   */
+  PlanRecovery(
+      EtcdView view,
+      Set<NodeName> lost,
+      List<NodeSpec> answering,
+      List<NodeSpec> workers,
+      String freshId) {
+    this.view = view;
+    this.spec = view.spec();
+    this.lost = Set.copyOf(lost);
+    this.workers = List.copyOf(workers);
+    this.freshId = freshId;
+    this.guard = new RecoveryGuard(view, lost, answering);
+  }
+
+  /**
+   * A planned recovery.
+   *
+   * @param survivor the master that is rebuilt
+   * @param revision the revision of its data; 0 if that is unknown
+   * @param others the other survivors, which will rejoin
+   * @param givenUp the masters that are permanently lost
+   * @param fromFile whether its etcd does not respond, so that its database file may have to be
+   *     used
+   * @param goesOn whether it continues an interrupted recovery
+   * @param startsOnly whether an earlier run rebuilt it, so that this run only starts it and the
+   *     next run finds its members
+   * @param unreached the unreachable masters that were not named as lost. The survivor probes them
+   *     and refuses if one is running
+   */
+  record Planned(
+      NodeSpec survivor,
+      long revision,
+      List<NodeSpec> others,
+      List<NodeSpec> givenUp,
+      boolean fromFile,
+      boolean goesOn,
+      boolean startsOnly,
+      List<NodeSpec> unreached,
+      Plan<Action> plan) {
+    Planned {
+      others = List.copyOf(others);
+      givenUp = List.copyOf(givenUp);
+      unreached = List.copyOf(unreached);
+    }
+  }
+
+  /**
+   * The plan.
+   *
+   * @throws Failure.Refused while a quorum is alive or could be, or where nothing survived
+   */
+  Planned plan() {
+    view.clusterId();
+    guard.refuseUnseen();
+    guard.refuseServing();
+    Optional<NodeSpec> begun = begun();
+    if (begun.isPresent() && isStarted(begun.get()) && view.status(begun.get()).isEmpty()) {
+      return startAlone(begun.get());
+    }
+    List<NodeSpec> rebuilt = begun.map(this::rebuiltWith).orElse(List.of());
+    List<NodeSpec> survivors = survivors();
+    if (begun.isPresent()) {
+      guard.refuseQuorumBeside(begun.get(), isStarted(begun.get()), rebuilt);
+    } else {
+      guard.refuseStrangers();
+      guard.refuseQuorum(survivors);
+      guard.refuseUnknown(survivors);
+      guard.refuseNone(survivors);
+    }
+    NodeSpec survivor = begun.orElseGet(() -> newest(survivors));
+    String id =
+        begun.flatMap(view::of).flatMap(EtcdFacts::restore).map(Restoring::id).orElse(freshId);
+    List<NodeSpec> others =
+        view.reachable().stream()
+            .filter(master -> !master.equals(survivor) && !rebuilt.contains(master))
+            .filter(master ->
+                view.of(master)
+                    .map(one -> one.hasData() || one.stage() != Stage.EMPTY)
+                    .orElse(false))
+            .toList();
+    List<NodeSpec> givenUp =
+        spec.masters().stream()
+            .filter(master -> !master.equals(survivor) && !others.contains(master))
+            .filter(master -> !rebuilt.contains(master))
+            .toList();
+    return new Planned(
+        survivor,
+        view.of(survivor).map(one -> one.revision().orElse(0)).orElse(0L),
+        others,
+        givenUp,
+        view.status(survivor).isEmpty(),
+        begun.isPresent(),
+        false,
+        unreached(),
+        new Plan<>(phases(survivor, id, others, givenUp)));
+  }
+
+  /**
+   * Starts it and leaves all others alone: while its etcd does not answer nobody can tell who is in
+   * its cluster. The next run sees that.
+   */
+  private Planned startAlone(NodeSpec begun) {
+    String id = view.of(begun).flatMap(EtcdFacts::restore).orElseThrow().id();
+    return new Planned(
+        begun,
+        0,
+        List.of(),
+        List.of(),
+        true,
+        true,
+        true,
+        List.of(),
+        new Plan<>(
+            List.of(
+                new Phase<>(
+                    REBUILD,
+                    "start the surviving master",
+                    List.of(
+                        step(
+                            REBUILD + "/" + begun.name(),
+                            begun.name().value(),
+                            "start etcd with the rebuilt data; the recovery then needs a second run"
+                                + " of this command",
+                            Disruption.NONE,
+                            Set.of(),
+                            new EtcdAction.Rebuild(
+                                begun,
+                                id,
+                                spec.kubernetesName(begun).value(),
+                                PlanRestore.BUMP,
+                                List.of())))))));
+  }
+
+  private List<NodeSpec> unreached() {
+    return spec.masters().stream()
+        .filter(master -> view.of(master).isEmpty() && !lost.contains(master.name()))
+        .toList();
+  }
+
+  /** The masters in the cluster that the recovery of {@code begun} has made, if it came so far. */
+  private List<NodeSpec> rebuiltWith(NodeSpec begun) {
+    Optional<String> cluster = view.status(begun).map(EtcdFacts.Status::clusterId);
+    if (!isStarted(begun) || cluster.isEmpty()) {
+      return List.of();
+    }
+    return view.reachable().stream()
+        .filter(master -> view.status(master).map(EtcdFacts.Status::clusterId).equals(cluster))
+        .toList();
+  }
+
+  private boolean isStarted(NodeSpec begun) {
+    return view.of(begun)
+        .flatMap(EtcdFacts::restore)
+        .filter(restore -> restore.step() == Restoring.Step.STARTED)
+        .isPresent();
+  }
+
+  private List<Phase<Action>> phases(
+      NodeSpec survivor, String id, List<NodeSpec> others, List<NodeSpec> givenUp) {
+    List<Phase<Action>> phases = new ArrayList<>();
+    // their data is needed if the survivor cannot be rebuilt, so they are stopped after it; unless
+    // they could form a quorum meanwhile: a majority of the members, or one that was rebuilt
+    boolean asideFirst =
+        others.size() >= view.quorum() || others.stream().anyMatch(other -> isRebuilt(view, other));
+    String rebuilding = REBUILD + "/" + survivor.name();
+    List<Step<Action>> aside = new ArrayList<>();
+    for (NodeSpec other : others) {
+      aside.add(
+          step(
+              SET_ASIDE + "/" + other.name(),
+              other.name().value(),
+              "stop the master, archive its old etcd data and run kubeadm reset so that the master"
+                  + " can rejoin",
+              Disruption.NODE,
+              asideFirst ? Set.of() : Set.of(rebuilding),
+              new EtcdAction.SetAside(other, id)));
+    }
+    if (asideFirst) {
+      phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
+    }
+    Step<Action> rebuild =
+        step(
+            rebuilding,
+            survivor.name().value(),
+            "create a single-member etcd cluster from this master's data, and keep a copy of that"
+                + " data",
+            Disruption.CONTROL_PLANE,
+            asideFirst ? aside.stream().map(Step::id).collect(Collectors.toSet()) : Set.of(),
+            new EtcdAction.Rebuild(
+                survivor,
+                id,
+                spec.kubernetesName(survivor).value(),
+                PlanRestore.BUMP,
+                unreached()));
+    phases.add(new Phase<>(REBUILD, "rebuild etcd on the surviving master", List.of(rebuild)));
+    if (!asideFirst) {
+      phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
+    }
+    List<String> names =
+        spec.masters().stream()
+            .filter(master -> others.contains(master) || givenUp.contains(master))
+            .map(spec::kubernetesName)
+            .map(KubernetesName::value)
+            .toList();
+    Set<String> last = aside.stream().map(Step::id).collect(Collectors.toSet());
+    last.add(rebuild.id());
+    if (!names.isEmpty()) {
+      // deleting a Node deletes its pods, so the other survivors are stopped first
+      Set<String> stopped = Set.copyOf(last);
+      last.add(FORGET);
+      phases.add(
+          new Phase<>(
+              FORGET,
+              "delete the Nodes of the other masters",
+              List.of(
+                  step(
+                      FORGET,
+                      "",
+                      "delete the Node objects of " + String.join(", ", names),
+                      Disruption.NONE,
+                      stopped,
+                      new EtcdAction.ForgetNodes(survivor, names)))));
+    }
+    phases.addAll(lastPhases(survivor, id, last, rebuild));
+    return phases;
+  }
+
+  private List<Phase<Action>> lastPhases(
+      NodeSpec survivor, String id, Set<String> last, Step<Action> rebuild) {
+    return List.of(
+        new Phase<>(
+            PlanRestore.FINISH,
+            "finish the recovery",
+            List.of(
+                step(
+                    PlanRestore.FINISH + "/" + survivor.name(),
+                    survivor.name().value(),
+                    "mark the recovery as finished; the old data is kept in"
+                        + " /var/lib/mainstay/backup",
+                    Disruption.NONE,
+                    last,
+                    new EtcdAction.Finish(survivor, id)))),
+        new Phase<>(
+            ANSWER,
+            "check API access from the workers",
+            workers.stream()
+                .map(worker ->
+                    step(
+                        ANSWER + "/" + worker.name(),
+                        worker.name().value(),
+                        "wait until the API responds through the local proxy",
+                        Disruption.NONE,
+                        Set.of(rebuild.id()),
+                        new EtcdAction.Answer(worker)))
+                .toList()));
+  }
+
+  private static Step<Action> step(
+      String id, String node, String what, Disruption disrupts, Set<String> after, Action action) {
+    return new Step<>(id, node, StepReason.QUORUM_LOST, what, disrupts, after, action);
+  }
+
+  /** Whether an unfinished recovery has made it a cluster of its own. */
+  static boolean isRebuilt(EtcdView view, NodeSpec master) {
+    return view.of(master)
+        .flatMap(EtcdFacts::restore)
+        .filter(one -> one.isUnfinished() && one.isRecovery())
+        .map(one -> one.step().compareTo(Restoring.Step.SWAPPED) >= 0)
+        .orElse(false);
+  }
+
+  /** The master whose recovery an earlier run began and did not finish; not one that is lost. */
+  private Optional<NodeSpec> begun() {
+    List<NodeSpec> begun = new ArrayList<>();
+    for (NodeSpec master : view.reachable()) {
+      if (lost.contains(master.name())) {
+        continue; // it is removed like any other
+      }
+      Optional<Restoring> restore = view.of(master).flatMap(EtcdFacts::restore);
+      if (restore.isEmpty()
+          || !restore.get().isUnfinished()
+          // its etcd may have gone on since, so the prepared data is outdated
+          || restore.get().step() == Restoring.Step.PREPARED) {
+        continue;
+      }
+      if (!restore.get().isRecovery()) {
+        if (restore.get().step() == Restoring.Step.STARTED) {
+          continue; // the restored data is its data now
+        }
+        throw RecoveryGuard.unfinishedRestore(master, restore.get());
+      }
+      begun.add(master);
+    }
+    RecoveryGuard.refuseSeveral(begun);
+    return begun.stream().findFirst();
+  }
+
+  /** The masters that have data and are not given up, in the file's order. */
+  private List<NodeSpec> survivors() {
+    return view.reachable().stream()
+        .filter(master -> view.of(master).map(EtcdFacts::hasData).orElse(false))
+        .filter(master -> !lost.contains(master.name()))
+        .toList();
+  }
+
+  private NodeSpec newest(List<NodeSpec> survivors) {
+    return survivors.stream()
+        .max(
+            Comparator.comparingLong((NodeSpec master) ->
+                    view.of(master).map(one -> one.revision().orElse(-1)).orElse(-1L))
+                .thenComparingLong(
+                    master -> view.status(master).map(EtcdFacts.Status::applied).orElse(0L))
+                .thenComparingInt(master -> -survivors.indexOf(master)))
+        .orElseThrow();
+  }
+}
