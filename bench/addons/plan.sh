@@ -2,8 +2,9 @@
 # Compares an empty plan with 504 objects in eight add-ons to one without add-ons.
 # Usage: bench/addons/plan.sh [ROUNDS]; prints the table that bench/addons/RESULTS.md keeps.
 set -euo pipefail
-rounds=${1:-2} size=(--masters 1 --workers 0)
-. "$(dirname "$0")/cluster.sh"
+rounds=${1:-2} name=addons-bench
+. "$(dirname "$0")/../harness.sh"
+fresh_playground --masters 1 --workers 0
 cp -r "$(dirname "$0")/chart" "$out"
 cp "$file" "$out/without.yaml"
 # The cluster is busy right after a change.

@@ -2,8 +2,9 @@
 # Measures what the four built-in add-ons add to an apply and to an empty plan, on three masters and two workers.
 # Usage: bench/addons/run.sh [ROUNDS]; prints the table that bench/addons/RESULTS.md keeps.
 set -euo pipefail
-rounds=${1:-3} size=(--masters 3 --workers 2)
-. "$(dirname "$0")/cluster.sh"
+rounds=${1:-3} name=addons-bench
+. "$(dirname "$0")/../harness.sh"
+fresh_playground --masters 3 --workers 2
 cp "$file" "$out/without.yaml"
 subnet=$(sed -n 's/^  m1: \(.*\.\)[0-9]*$/\1/p' "$file")
 for round in $(seq "$rounds"); do

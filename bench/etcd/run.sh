@@ -3,21 +3,11 @@
 # from one survivor; requests to the API from a worker meanwhile, each 100 ms one, through its local proxy.
 # Usage: bench/etcd/run.sh [KEYS]; prints the lines that bench/etcd/RESULTS.md keeps.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
-keys=${1:-100000}
-for tool in jq bc time; do which $tool > /dev/null || apt-get install -y -qq $tool > /dev/null; done
 name=etcd-bench
-state=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
-out=$(mktemp -d)
-trap '"$root/mainstay" playground down --name $name > /dev/null 2>&1; rm -rf "$out"' EXIT
-on() {
-  local host=$1
-  shift
-  ssh -i "$state/id_ed25519" -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR \
-    "root@$(sed -n "s/^  $host: //p" "$state/cluster.yaml")" "export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/lib/mainstay/tools/bin; $*"
-}
-"$root/mainstay" playground down --name $name > /dev/null 2>&1 || true
-"$root/mainstay" playground up --name $name --workers 1 > "$out/up.log" 2>&1 || { tail "$out/up.log"; exit 1; }
+. "$(dirname "$0")/../harness.sh"
+keys=${1:-100000}
+on() { over_ssh "$@"; }
+fresh_playground --workers 1
 echo "load average at the start: $(cut -d' ' -f1 /proc/loadavg)"
 # each request has 3 s; a line TIME RESULT each
 on m1 cat /etc/kubernetes/admin.conf > "$out/admin.conf"
@@ -53,6 +43,6 @@ begin
 had=$(on m3 "$E get '' --from-key --count-only --consistency=s -w fields" | sed -n 's/^"Count" : //p')
 start=$(date +%s.%N)
 "$root/mainstay" etcd recover --yes --playground $name > /dev/null 2> "$out/recover" || { cat "$out/recover"; exit 1; }
-echo "recovery, whole process: $(echo "$(date +%s.%N) - $start" | bc) s; $(end); steps:"
+echo "recovery, whole process: $(seconds_since "$start") s; $(end); steps:"
 grep -E '^ +[0-9.]+ s  ' "$out/recover"
 echo "keys that the survivor had: $had; of /bench before and after: $keys $(on m3 "$E get /bench/ --prefix --count-only -w fields" | sed -n 's/^"Count" : //p')"

@@ -12,7 +12,8 @@
 # to /etc/mainstay/haproxy.cfg of every host is loaded first, to try a change before it is built. Prints the tables that
 # bench/failover/RESULTS.md keeps. Five rounds take about an hour.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
+name=failbench
+. "$(dirname "$0")/../harness.sh"
 here=$root/bench/failover
 peers=(kubespray-haproxy kubespray-nginx kubeadm-haproxy kubeasz-nginx)
 rounds=5 count=3 minutes=10 lasts=50 keep="" tune="" only=none,black-hole,kill,frozen,stop,two-killed,two-black-holed,alarms,load
@@ -30,22 +31,13 @@ while [ $# -gt 0 ]; do
   shift 2
 done
 which nft > /dev/null || apt-get install -y -qq nftables > /dev/null
-name=failbench
-state=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
-out=$(mktemp -d)
 masters=()
 for n in $(seq "$count"); do masters+=("m$n"); done
 hosts=("${masters[@]}" w1)
 run=/run/failbench # on w1
 
-on() { # HOST COMMAND
-  local host=$1
-  shift
-  ssh -i "$state/id_ed25519" -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR -o ControlMaster=auto \
-    -o ControlPath="$out/%C" -o ControlPersist=600 -o ConnectTimeout=5 "root@$(address "$host")" \
-    "export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/lib/mainstay/tools/bin; $*"
-}
-address() { sed -n "s/^  $1: //p" "$state/cluster.yaml"; }
+ssh_options=(-o ControlMaster=auto -o ControlPath="$out/%C" -o ControlPersist=600 -o ConnectTimeout=5)
+on() { over_ssh "$@"; }
 full() { printf '%s.%s.internal' "$1" $name; }
 each() { local fs=$1; shift; local all=""; for one in "$@"; do all=$all${all:+,}$($fs "$one"); done; echo "$all"; }
 say() { echo "bench/failover: $*" >&2; }

@@ -4,23 +4,12 @@
 # that bench/move/RESULTS.md keeps. A probe on w1 asks through its local proxy; times count from the start of `apply` (or
 # of the script), which begins as soon as the hosts have moved.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
-rounds=${1:-3}
 name=movebench
-for tool in jq bc; do which $tool > /dev/null || apt-get install -y -qq $tool > /dev/null; done
-state=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
-out=$(mktemp -d)
-mainstay() { "$root/mainstay" "$@"; }
-on() {
-  local host=$1
-  shift
-  mainstay playground exec --name $name "$host" -- bash -c "$*"
-}
-trap 'mainstay playground down --name $name > /dev/null 2>&1; rm -rf "$out"' EXIT
+. "$(dirname "$0")/../harness.sh"
+rounds=${1:-3}
 . "$root/bench/probe/probe.sh"
 build_probe
-mainstay playground up --name $name > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
-address() { sed -n "s/^  $1: //p" "$state/cluster.yaml"; }
+fresh_playground
 nodes() { for host in m1 m2 m3 w1 w2; do printf '%s%s.%s.internal=%s' "${sep:-}" $host $name "$(address $host)"; sep=,; done; }
 masters() { printf '%s,%s,%s' "$(address m1)" "$(address m2)" "$(address m3)"; }
 certificates() {
@@ -52,7 +41,7 @@ round() {
     *) bash "$root/bench/move/by-hand.sh" "$state" "$out/old.yaml" all 2> "$out/hand.err" || { cat "$out/hand.err"; exit 1; } ;;
   esac
   local took
-  took=$(echo "$(date +%s.%N) - $start" | bc)
+  took=$(seconds_since "$start")
   local limit=$((SECONDS + 240))
   until state_is_well "$start"; do
     [ $SECONDS -lt $limit ] || { echo "never well"; cat "$out/probe.out"; exit 1; }
@@ -60,7 +49,7 @@ round() {
   done
   sleep 1 # of stream after it
   end_probe
-  row "$label" "$kind" "$start" "$took"
+  probe_row "$label" "$kind" "$start" "$took"
   [ "$(certificates)" = "$before" ] || echo "    CERTIFICATES CHANGED"
   if [ "${label%% *}" != mainstay ]; then mainstay apply --yes --playground $name > /dev/null 2>&1; fi
 }
@@ -68,7 +57,7 @@ round() {
 state_is_well() {
   awk -v s="$1" '/^[0-9.]+ / {word = $2; sub(/^not-/, "", word); now[word] = $2; at[word] = $1} END {exit !(now["answers"] == "answers" && now["nodes-ready"] == "nodes-ready" && now["endpoints-clean"] == "endpoints-clean" && at["nodes-ready"] > s)}' "$out/probe.out"
 }
-row() {
+probe_row() {
   awk -v s="$3" -v label="$1" -v kind="$2" -v took="$4" '
     /^[0-9.]+ / && $1 > s {t = $1 - s
       if ($2 == "answers" && first == "") first = t

@@ -1,4 +1,4 @@
-# Sourced by benchmarks that run the probe on w1. They set root, out and name; mainstay and on are functions of theirs.
+# Sourced after harness.sh by the benchmarks that use the probe.
 
 build_probe() { (cd "$root/bench/probe" && CGO_ENABLED=0 go build -o "$out/probe" .); }
 

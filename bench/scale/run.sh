@@ -2,51 +2,47 @@
 # Time and memory of status and of an empty plan for large clusters. An SSH server in another process plays the hosts from answers
 # that it records on a playground first. Usage: bench/scale/run.sh [ROUNDS] [HOSTS]...  Prints the table of bench/scale/RESULTS.md.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
+name=scale
+. "$(dirname "$0")/../harness.sh"
 cd "$root"
 . dev/jdk.sh
-. dev/build.sh
 find_jdk
-find_tool /usr/bin/time time "to measure memory"
 rounds=${1:-3}
 sizes=("${@:2}")
 [ ${#sizes[@]} != 0 ] || sizes=(100 1000 5000)
-name=scale
-work=$(mktemp -d)
-playground=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name
-trap 'exec 8>&-; wait; ./mainstay playground down --name $name > /dev/null; rm -rf "$work"' EXIT
+trap 'exec 8>&-; wait; clean_up' EXIT
 
 # shellcheck disable=SC2086 # words
 mvn -q -pl e2e -am $UNCHECKED test-compile >&2
 ./mainstay playground up --name $name --masters 3 --workers 1 --hosts-only >&2
-echo 'network: {pods: 10.128.0.0/11}' >> "$playground/cluster.yaml"
+echo 'network: {pods: 10.128.0.0/11}' >> "$state/cluster.yaml"
 ./mainstay apply --playground $name --yes >&2
 
 # Starts a server for $1 hosts, which stops when descriptor 8 is closed. Sets $file to the cluster file of its hosts.
 serve() {
-  file=$work/$1/cluster.yaml
+  file=$out/$1/cluster.yaml
   exec 8> >(exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx4g -cp "e2e/target/test-classes:cli/target/lib/*" \
-    dev.mainstay.e2e.scale.ReplayServer "$playground/cluster.yaml" "$work/recorded" "$1" "$work/$1" >&2)
+    dev.mainstay.e2e.scale.ReplayServer "$state/cluster.yaml" "$out/recorded" "$1" "$out/$1" >&2)
   server=$!
   until [ -e "$file" ]; do kill -0 $server; sleep 0.2; done
 }
 stop() { exec 8>&-; wait "$server"; }
 
 # The baseline: OpenSSH logs in to every host and runs one empty command, 64 hosts at a time.
-cat > "$work/openssh" <<'SCRIPT'
+cat > "$out/openssh" <<'SCRIPT'
 #!/bin/sh
 grep -o '127\.77\.[0-9.]*' "$1" | xargs -P 64 -I HOST ssh -F none -i "$2" -p "$(sed -n 's/^ssh:.*port: \([0-9]*\).*/\1/p' "$1")" \
   -o KexAlgorithms=curve25519-sha256 -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR root@HOST true
 SCRIPT
-chmod +x "$work/openssh"
+chmod +x "$out/openssh"
 
 # Prints "median (worst)" of the seconds, and the largest resident size in MB, of $rounds runs. A run that fails stops the benchmark.
-measure() {
-  rm -f "$work/times"
+time_rounds() {
+  rm -f "$out/times"
   for _ in $(seq "$rounds"); do
-    /usr/bin/time -a -o "$work/times" -f '%e %M' "$@" > "$work/output" || { cat "$work/output" >&2; return 1; }
+    /usr/bin/time -a -o "$out/times" -f '%e %M' "$@" > "$out/output" || { cat "$out/output" >&2; return 1; }
   done
-  sort -n "$work/times" | awk '{s[NR] = $1; if ($2 > m) m = $2} END {printf "%.1f (%.1f) | %d", s[int((NR + 1) / 2)], s[NR], m / 1024}'
+  sort -n "$out/times" | awk '{s[NR] = $1; if ($2 > m) m = $2} END {printf "%.1f (%.1f) | %d", s[int((NR + 1) / 2)], s[NR], m / 1024}'
 }
 
 serve 4
@@ -62,10 +58,10 @@ for size in "${sizes[@]}"; do
   serve "$size"
   # the server prepares its answers, and its JVM warms up
   ./mainstay status -f "$file" > /dev/null || true
-  status=$(measure ./mainstay status -f "$file")
-  lines=$(wc -l < "$work/output")
-  plan=$(measure ./mainstay plan -f "$file")
-  openssh=$(rounds=1 measure "$work/openssh" "$file" "$playground/id_ed25519")
+  status=$(time_rounds ./mainstay status -f "$file")
+  lines=$(wc -l < "$out/output")
+  plan=$(time_rounds ./mainstay plan -f "$file")
+  openssh=$(rounds=1 time_rounds "$out/openssh" "$file" "$state/id_ed25519")
   echo "| $size | $status | $lines | $plan | ${openssh%% *} |"
   stop
 done

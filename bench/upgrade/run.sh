@@ -3,26 +3,20 @@
 # RESULTS.md describes the method.
 # Usage: bench/upgrade/run.sh [ROUNDS [ROUNDS_WITH_KUBEADM]]
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
+name=upgradebench
+. "$(dirname "$0")/../harness.sh"
 rounds=${1:-3}
 with_kubeadm=${2:-$rounds}
 workers=(w1 w2) # Mainstay drains a worker only if its pods have somewhere to go
-for tool in jq bc; do which $tool > /dev/null || apt-get install -y -qq $tool > /dev/null; done
-name=upgradebench new=1.37.2
-out=$(mktemp -d)
-trap '"$root/mainstay" playground down --name $name > /dev/null 2>&1; rm -rf "$out"' EXIT
-file=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name/cluster.yaml
+new=1.37.2
 . "$root/bench/probe/probe.sh"
 build_probe
 (cd "$root/bench/upgrade/web" && CGO_ENABLED=0 go build -o "$out/web" .)
-mainstay() { "$root/mainstay" "$@"; }
-on() { mainstay playground exec --name $name "$1" -- bash -c "$2"; }
 kubectl() { on m1 "kubectl --kubeconfig /etc/kubernetes/admin.conf $*"; }
 bundle=$(mainstay bundle build --kubernetes $new -o json 2> /dev/null | jq -r '.[0].directory')
 binary() { jq -r --arg name "$1" '.artifacts[] | select(.name == $name and (.kind | ascii_downcase) == "binary") | .file' "$bundle/manifest.json"; }
 make() {
-  mainstay playground down --name $name > /dev/null 2>&1 || true
-  mainstay playground up --name $name --workers ${#workers[@]} > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
+  fresh_playground --workers ${#workers[@]}
   sed -i "s/^kubernetes: .*/kubernetes: $new/" "$file"
   delivery=$SECONDS
   mainstay apply --yes --only hosts/deliver --playground $name > "$out/deliver.log" 2>&1 || { cat "$out/deliver.log"; exit 1; }
@@ -49,8 +43,8 @@ failures() {
       before[$pod]=$failed
     done
 }
-row() {
-  took=$(echo "$(date +%s.%N) - $began" | bc)
+probe_row() {
+  took=$(seconds_since "$began")
   local now
   now=$(pods)
   local -A before=()
@@ -68,14 +62,14 @@ for round in $(seq "$rounds"); do
   begin
   began=$(date +%s.%N)
   mainstay apply --yes --playground $name -o json > "$out/apply.json" 2> "$out/apply.err" || { cat "$out/apply.err"; exit 1; }
-  row "\`mainstay apply\`"
+  probe_row "\`mainstay apply\`"
   { echo "round $round: delivery before it $delivery s"; jq -r '.phases[].steps[] | [(.seconds | tostring), .id] | join("  ")' "$out/apply.json"; } >> "$out/steps"
   [ "$round" -le "$with_kubeadm" ] || continue
   make
   begin
   began=$(date +%s.%N)
   bash "$root/bench/upgrade/by-hand.sh" v$new $name m1 m2 m3 -- "${workers[@]}" 2> "$out/by-hand.log" || { cat "$out/by-hand.log"; exit 1; }
-  row "kubeadm alone"
+  probe_row "kubeadm alone"
 done
 echo "Mainstay's steps (seconds):"
 cat "$out/steps"

@@ -3,16 +3,13 @@
 # RESULTS.md describes the method.
 # Usage: bench/virtual-ip/run.sh [POWER_LOSSES]
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
+name=vipbench
+. "$(dirname "$0")/../harness.sh"
 losses=${1:-3}
-name=vipbench new=1.37.2
-out=$(mktemp -d)
-trap '"$root/mainstay" playground down --name $name > /dev/null 2>&1; rm -rf "$out"' EXIT
-file=${XDG_DATA_HOME:-$HOME/.local/share}/mainstay/playground/$name/cluster.yaml
+new=1.37.2
 . "$root/bench/probe/probe.sh"
 build_probe
-mainstay() { "$root/mainstay" "$@"; }
-apply() { mainstay apply --yes --playground $name "$@" > "$out/apply.log" 2>&1 || { cat "$out/apply.log"; exit 1; }; }
+apply() { run apply --yes --playground $name "$@"; }
 # Waits until the cluster is healthy, and sets $holder to the master that holds the virtual IP.
 find_holder() {
   local deadline=$((SECONDS + 120))
@@ -24,8 +21,7 @@ find_holder() {
 }
 
 mainstay bundle build --kubernetes $new > /dev/null 2>&1
-mainstay playground down --name $name > /dev/null 2>&1 || true
-mainstay playground up --name $name --workers 0 --hosts-only > "$out/up.log" 2>&1 || { cat "$out/up.log"; exit 1; }
+fresh_playground --workers 0 --hosts-only
 subnet=$(sed -n 's/^  m1: [^0-9]*\([0-9.]*\)[.]11.*/\1/p' "$file")
 echo "virtualIP: $subnet.10" >> "$file"
 apply
@@ -35,7 +31,7 @@ for part in certificate-authority:ca.crt client-certificate:client.crt client-ke
 done
 
 # Runs the command $2... while the probe uses the virtual IP, and prints a row with the title $1.
-measure() {
+probe_during() {
   local title=$1 probe
   shift
   rm -f "$out/fifo" "$out/probe.out"
@@ -66,14 +62,14 @@ echo "| Event | Failed new connections | Longest time without an answer | Failed
 echo "|---|---|---|---|"
 sed -i "s/^kubernetes: .*/kubernetes: $new/" "$file"
 apply --only hosts/deliver
-measure "upgrade to $new" apply
+probe_during "upgrade to $new" apply
 for _ in $(seq "$losses"); do
   find_holder
   [ "$holder" = "$(jq -r .etcd.leader "$out/status.json")" ] && role="the etcd leader" || role="an etcd follower"
-  measure "power loss of $holder, $role" lose_power "$holder"
+  probe_during "power loss of $holder, $role" lose_power "$holder"
   mainstay playground heal --name $name "$holder" > /dev/null 2>&1
   mainstay playground start --name $name "$holder" > /dev/null 2>&1
 done
 find_holder
 sed -i "/^  $holder: /d" "$file"
-measure "removal of $holder" apply --remove "$holder"
+probe_during "removal of $holder" apply --remove "$holder"

@@ -49,7 +49,7 @@ final class PlainCluster {
         PlaygroundProgress.SILENT);
   }
 
-  /** {@code options} are the variables of bench/adopt/plain-cluster.sh. */
+  /** {@code options} are the variables of e2e/plain-cluster/plain-cluster.sh. */
   void create(Map<String, String> options, String... hosts) {
     String bundle =
         BundleCache.ofUser(System.getenv())
@@ -62,7 +62,7 @@ final class PlainCluster {
             options,
             _ ->
                 List.of(
-                    "../bench/adopt/plain-cluster.sh",
+                    "plain-cluster/plain-cluster.sh",
                     file().resolveSibling("").toString(),
                     bundle));
     Result created = script.start(hosts).await();

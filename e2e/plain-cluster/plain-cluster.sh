@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Creates a cluster with kubeadm alone on empty playground hosts, for the tests and the benchmark of adoption.
+# Creates a cluster with kubeadm alone on empty playground hosts, for the tests of adoption.
 # Usage: plain-cluster.sh PLAYGROUND-DIRECTORY BUNDLE-DIRECTORY HOST...      (hosts named m* become masters; m1 comes first)
 # If the playground lists IPv6 addresses, the cluster is dual-stack with IPv6 first. Each kubelet then needs --node-ip=IPV6,IPV4.
 # Optional variables:
