@@ -16,12 +16,14 @@ public enum BundleError implements ErrorCode {
   BUNDLE_FORMAT_UNSUPPORTED,
   BUNDLE_VERSION_UNSUPPORTED,
   DEBIAN_MIRROR_INCOMPLETE,
+  /** A file of the Debian archive has no valid signature from Debian's keys. */
   DEBIAN_SIGNATURE_INVALID,
   DOWNLOAD_CHECKSUM_MISMATCH,
   DOWNLOAD_NOT_FOUND,
   DOWNLOAD_DENIED,
   DOWNLOAD_TLS_FAILED,
   DOWNLOAD_FAILED,
+  /** A server kept responding with HTTP 429 for about ten minutes. */
   DOWNLOAD_RATE_LIMITED,
   PROXY_SETTING_INVALID,
   CA_FILE_INVALID,

@@ -58,5 +58,6 @@ public enum ClusterFileError implements ErrorCode {
   FILE_LIMIT_EXCEEDED,
   INVALID_YAML,
   DUPLICATE_KEY,
+  /** A key is misspelled or is indented under the wrong parent. */
   UNKNOWN_KEY
 }

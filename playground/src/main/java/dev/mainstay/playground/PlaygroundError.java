@@ -19,6 +19,7 @@ public enum PlaygroundError implements ErrorCode {
   PLAYGROUND_ADDRESS_UNAVAILABLE,
   PLAYGROUND_HOST_EXISTS,
   PLAYGROUND_HOST_NOT_FOUND,
+  /** Another process holds the lock on the playground. */
   PLAYGROUND_BUSY,
   PLAYGROUND_STATE_UNUSABLE,
   PLAYGROUND_REQUIRES_LINUX,

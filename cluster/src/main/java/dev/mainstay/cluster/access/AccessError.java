@@ -12,7 +12,9 @@ public enum AccessError implements ErrorCode {
   IDENTITY_RESERVED,
   KUBECONFIG_INVALID,
   KUBECONFIG_LOCKED,
+  /** The kubeconfig has an entry with this name that Mainstay did not create. */
   KUBECONFIG_NAME_TAKEN,
+  /** An entry belongs to a cluster with the same name but another CA. */
   KUBECONFIG_OTHER_CLUSTER,
   KUBECONFIG_PATH_UNEXPANDED,
   LOCAL_PORT_UNAVAILABLE,

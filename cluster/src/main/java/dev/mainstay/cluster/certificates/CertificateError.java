@@ -11,8 +11,10 @@ public enum CertificateError implements ErrorCode {
   CA_ROTATION_UNFINISHED,
   CERTIFICATE_EXPIRED,
   CERTIFICATE_EXPIRING,
+  /** A certificate, key or kubeconfig is missing, empty or truncated. */
   CERTIFICATE_FILE_DAMAGED,
   CERTIFICATE_NOT_LOADED,
+  /** Certificates cannot be renewed, usually because the CA has expired or has no key. */
   RENEWAL_NOT_POSSIBLE,
   RENEWAL_QUORUM_AT_RISK,
 

@@ -9,6 +9,7 @@ public enum ChangeError implements ErrorCode {
   DOMAIN_IMMUTABLE,
   INTERMEDIATE_UPGRADE,
   NODE_NOT_IN_FILE,
+  /** The plan covers only the first part of the work, for example because the API is down. */
   PLAN_INCOMPLETE,
   PREFLIGHT_FAILED,
   REBOOT_NEEDS_UPGRADE,

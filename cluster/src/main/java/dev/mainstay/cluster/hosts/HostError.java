@@ -11,5 +11,6 @@ public enum HostError implements ErrorCode {
   ETCD_CRASHING,
   ETCD_DATA_CORRUPT,
   ETCD_DATA_LOST,
+  /** A control plane manifest or the kubelet's configuration was edited by hand. */
   FILE_EDITED_MANUALLY
 }

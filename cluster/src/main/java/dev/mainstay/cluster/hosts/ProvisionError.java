@@ -6,6 +6,7 @@ import dev.mainstay.model.ErrorCode;
 public enum ProvisionError implements ErrorCode {
   HOST_BEHIND_ROUTER,
   ADDRESSES_BEHIND_ROUTER,
+  /** The node's address is not configured on its host, usually because of NAT. */
   ADDRESS_NOT_ON_HOST,
   APISERVER_FILE_MISSING,
   AUTOMATIC_REBOOTS_ENABLED,
@@ -34,6 +35,7 @@ public enum ProvisionError implements ErrorCode {
   KUBELET_FLAGS_OVERRIDE,
   LEFTOVER_CLUSTER_FILES,
   MEMORY_CGROUP_DISABLED,
+  /** A host could not download an artifact from {@code artifactMirror}. */
   MIRROR_DOWNLOAD_FAILED,
   MOUNT_OPTIONS_UNSUITABLE,
   MTU_ABOVE_INTERFACE,

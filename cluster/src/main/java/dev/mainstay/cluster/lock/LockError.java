@@ -8,5 +8,6 @@ public enum LockError implements ErrorCode {
   CLUSTER_LOCK_LOST,
   LOCK_NEEDS_MAJORITY,
   LOCK_NO_RESPONSE,
+  /** Mainstay cannot log in to any master. The message lists their errors. */
   NO_MASTER_REACHABLE
 }

@@ -7,8 +7,10 @@ public enum ObservationError implements ErrorCode {
   ADOPTION_PENDING,
   API_HAS_STALE_DATA,
   CLUSTER_RELEASED,
+  /** Two machines are running as the same node. */
   DUPLICATE_NODE_MACHINE,
   ETCD_SPLIT_BRAIN,
+  /** The command needs hosts that it cannot log in to. The message lists their errors. */
   HOSTS_UNREACHABLE,
   HOST_INSPECTION_FAILED,
   LARGE_PACKETS_DROPPED,

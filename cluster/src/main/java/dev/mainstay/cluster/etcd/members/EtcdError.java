@@ -44,5 +44,6 @@ public enum EtcdError implements ErrorCode {
   UNDO_MASTERS_UNREACHABLE,
   UNDO_TOO_LATE,
   UNKNOWN_ETCD_MEMBER,
+  /** etcd was recovered, but a worker did not reach the API within two minutes. */
   WORKER_API_UNREACHABLE
 }
