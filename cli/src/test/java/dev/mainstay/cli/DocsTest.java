@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,8 +17,7 @@ import picocli.CommandLine;
 /** The links and commands in the README and the manual. */
 final class DocsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final Pattern LINK = Pattern.compile("]\\(([^)\\s#]*)(?:#([^)\\s]+))?\\)");
-  private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
+  private static final Pattern FILE_LINK = Pattern.compile("]\\(([^)\\s#:]+)(?<![.]md)\\)");
 
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
@@ -46,7 +44,7 @@ final class DocsTest {
       Matcher command = COMMAND.matcher(Files.readString(page).replaceAll("\\\\\n *", ""));
       while (command.find()) {
         String line = command.group(1).strip();
-        if (line.matches(".*([.][.][.]|[\\[<]).*") || !line.matches("[a-z-].*")) {
+        if (line.matches(".*([.][.][.]|[\\[<…]).*") || !line.matches("[a-z-].*")) {
           continue; // a pattern of some, or a sentence
         }
         commands++;
@@ -75,36 +73,37 @@ final class DocsTest {
     }
   }
 
-  /** As GitHub makes them of headings. */
-  private static List<String> anchors(Path page) throws IOException {
-    return HEADING
-        .matcher(Files.readString(page))
-        .results()
-        .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
-        .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").strip().replace(' ', '-'))
-        .toList();
+  @Test
+  void theManualHasAtMost45000HandwrittenWords() throws IOException {
+    long words = 0;
+    for (Path page : pages()) {
+      String text = Files.readString(page);
+      if ((page.startsWith(ROOT.resolve("docs")) || page.equals(ROOT.resolve("README.md")))
+          && !text.contains("\n<!-- Generated ")) {
+        words += Pattern.compile("\\S+").matcher(text).results().count();
+      }
+    }
+    assertThat(words).isBetween(1L, 45_000L);
   }
 
   @Test
-  void linksLeadToPagesAndHeadingsThatAreThere() throws IOException {
-    List<String> broken = new ArrayList<>();
-    int links = 0;
+  void theNavigationListsEveryPage() throws IOException {
+    assertThat(
+            Pattern.compile("\\S+[.]md")
+                .matcher(Files.readString(ROOT.resolve("mkdocs.yml")))
+                .results()
+                .map(match -> ROOT.resolve(match.group())))
+        .containsExactlyInAnyOrderElementsOf(pages());
+  }
+
+  /** The site's generator checks only the links to pages. */
+  @Test
+  void linkedImagesAndFilesExist() throws IOException {
     for (Path page : pages()) {
-      Matcher link = LINK.matcher(Files.readString(page));
-      while (link.find()) {
-        String path = link.group(1);
-        if (path.startsWith("http")) {
-          continue;
-        }
-        links++;
-        Path target = path.isEmpty() ? page : page.resolveSibling(path).normalize();
-        String anchor = link.group(2);
-        if (!Files.exists(target) || (anchor != null && !anchors(target).contains(anchor))) {
-          broken.add(ROOT.relativize(page) + ": " + link.group());
-        }
-      }
+      FILE_LINK
+          .matcher(Files.readString(page))
+          .results()
+          .forEach(link -> assertThat(page.resolveSibling(link.group(1))).exists());
     }
-    assertThat(links).isPositive();
-    assertThat(broken).isEmpty();
   }
 }

@@ -26,7 +26,7 @@ final class CommandReferenceTest {
 
       <!-- Generated from the help texts by CommandReferenceTest. -->
 
-      `mainstay COMMAND --help` shows the same information. A master is a control plane node.
+      `mainstay COMMAND --help` shows the same information.
       See also [exit codes and JSON output](output.md).
 
       ## Common options
@@ -57,7 +57,7 @@ final class CommandReferenceTest {
             page.append(
                     line.startsWith("  ")
                         ? "* `" + line.strip().replaceFirst(" {2,}", "`: ")
-                        : code(line))
+                        : code(line) + (line.endsWith(":") ? "\n" : ""))
                 .append('\n'));
     boolean hasCommon = spec.optionsMap().keySet().containsAll(common);
     List<ArgSpec> arguments = new ArrayList<>(spec.positionalParameters());

@@ -36,7 +36,7 @@ final class ReferencePageTest {
 
         <!-- Generated from the key declarations in model/src/main/java/dev/mainstay/model/file by ReferencePageTest (-Dgolden=update). -->
 
-        The cluster file, `cluster.yaml`, describes the desired state of a cluster. A master is a control plane node.
+        The cluster file, `cluster.yaml`, describes the desired state of a cluster.
 
         ```yaml
         name: demo

@@ -8,7 +8,7 @@ import java.util.Locale;
 /**
  * The small programs that run the health checks that a master's local proxy cannot run itself, and
  * report the results to it. There is one for each monitored component. See
- * docs/decisions/0012-relay.md for the reasons.
+ * docs/design/health-checks.md for the reasons.
  */
 public enum MasterWatch {
   /** Whether its apiserver makes progress. */

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * Renders the local proxy's haproxy.cfg. Each master's proxy checks its own API server and reports
  * the result on port 7444: 200 (ready), 404 (draining or slow) or 503 (down or not ready, with the
- * reason "down" if even the fallback must skip it). docs/decisions/0012-relay.md explains these
+ * reason "down" if even the fallback must skip it). docs/design/health-checks.md explains these
  * checks.
  *
  * <p>The other proxies query that port instead of the API server, so the load on the API server

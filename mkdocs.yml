@@ -1,0 +1,160 @@
+# The site of the manual. Build it with dev/docs.sh, which copies the pages to docs_dir.
+site_name: Mainstay
+docs_dir: pages
+extra_css: [docs/site.css]
+theme:
+  font: false # The default fonts come from a CDN.
+  features: [navigation.tabs, navigation.footer, content.code.copy]
+markdown_extensions:
+  - tables
+  - toc: {permalink: true}
+  - pymdownx.highlight: {pygments_lang_class: true}
+  - pymdownx.superfences
+  - pymdownx.magiclink
+validation:
+  invalid_links: true
+  invalid_link_anchors: true
+nav:
+  - Start:
+      - Overview: README.md
+      - docs/getting-started.md
+      - Contents: docs/README.md
+      - docs/glossary.md
+  - Tasks:
+      - Set up:
+          - docs/tasks/install.md
+          - docs/tasks/ssh.md
+          - docs/tasks/adopt.md
+          - docs/tasks/air-gap.md
+          - docs/tasks/access.md
+          - docs/tasks/api-address.md
+          - docs/tasks/terraform.md
+          - docs/tasks/cloud-provider.md
+          - docs/tasks/ci.md
+          - docs/tasks/large-clusters.md
+          - examples/README.md
+      - Configure the network:
+          - docs/tasks/networks.md
+          - docs/tasks/network-policies.md
+          - docs/tasks/dns.md
+      - Run applications:
+          - docs/tasks/built-in-addons.md
+          - docs/tasks/addons.md
+          - docs/tasks/registries.md
+          - docs/tasks/runtimes.md
+      - Manage nodes:
+          - docs/tasks/add-nodes.md
+          - docs/tasks/pools.md
+          - docs/tasks/prepare-hosts.md
+          - docs/tasks/remove-nodes.md
+          - docs/tasks/replace-nodes.md
+          - docs/tasks/reboot.md
+          - docs/tasks/change-addresses.md
+      - Maintain the cluster:
+          - docs/tasks/review-changes.md
+          - docs/tasks/upgrade.md
+          - docs/tasks/change-settings.md
+          - docs/tasks/certificates.md
+          - docs/tasks/rotate-ca.md
+          - docs/tasks/monitoring.md
+          - docs/tasks/self-repair.md
+          - docs/tasks/encrypt-secrets.md
+          - docs/tasks/release.md
+      - Prepare for failures:
+          - docs/tasks/back-up-and-restore.md
+          - docs/tasks/upload-backups.md
+          - docs/tasks/recover-etcd.md
+          - docs/tasks/drills.md
+      - Use the server:
+          - docs/tasks/server.md
+          - docs/tasks/server-changes.md
+          - docs/tasks/server-monitoring.md
+          - docs/tasks/server-api.md
+          - docs/tasks/server-postgresql.md
+  - Reference:
+      - docs/reference/requirements.md
+      - docs/reference/cluster-file.md
+      - docs/reference/commands.md
+      - docs/reference/output.md
+      - docs/reference/files.md
+      - docs/reference/bundles.md
+      - docs/security.md
+      - docs/library.md
+      - CHANGELOG.md
+      - SECURITY.md
+  - Troubleshooting:
+      - Guides by symptom: docs/troubleshooting/README.md
+      - docs/troubleshooting/codes.md
+      - Catalog:
+          - docs/troubleshooting/access.md
+          - docs/troubleshooting/addons.md
+          - docs/troubleshooting/adoption.md
+          - docs/troubleshooting/apply.md
+          - docs/troubleshooting/bundles.md
+          - docs/troubleshooting/certificates.md
+          - docs/troubleshooting/cluster-file.md
+          - docs/troubleshooting/drills.md
+          - docs/troubleshooting/etcd.md
+          - docs/troubleshooting/general.md
+          - docs/troubleshooting/hosts.md
+          - docs/troubleshooting/networks.md
+          - docs/troubleshooting/nodes.md
+          - docs/troubleshooting/playground.md
+          - docs/troubleshooting/secrets.md
+          - docs/troubleshooting/server.md
+          - docs/troubleshooting/ssh.md
+          - docs/troubleshooting/status.md
+          - docs/troubleshooting/upgrades.md
+          - Earlier etcd messages: docs/etcd.md
+  - Design:
+      - docs/design/architecture.md
+      - docs/design/local-proxies.md
+      - docs/design/names.md
+      - docs/design/runs.md
+      - docs/design/health-checks.md
+      - docs/design/connect.md
+      - docs/design/joins.md
+      - docs/design/comparison.md
+  - Benchmarks:
+      - bench/README.md
+      - bench/addons/RESULTS.md
+      - bench/etcd/RESULTS.md
+      - bench/failover/RESULTS.md
+      - bench/move/RESULTS.md
+      - bench/provision/RESULTS.md
+      - bench/scale/RESULTS.md
+      - bench/start/RESULTS.md
+      - bench/upgrade/RESULTS.md
+      - bench/virtual-ip/RESULTS.md
+  - Contributing:
+      - CONTRIBUTING.md
+      - STYLE.md
+      - Decisions:
+          - docs/decisions/README.md
+          - docs/decisions/0001-build-and-libraries.md
+          - docs/decisions/0002-scripts-over-ssh.md
+          - docs/decisions/0003-bundle.md
+          - docs/decisions/0004-playground.md
+          - docs/decisions/0005-aot-cache.md
+          - docs/decisions/0007-nodes-come-and-go.md
+          - docs/decisions/0008-etcd-backups.md
+          - docs/decisions/0014-packages.md
+          - docs/decisions/0015-upgrades.md
+          - docs/decisions/0016-packages-for-users.md
+          - docs/decisions/0017-ip-families.md
+          - docs/decisions/0018-any-patch-release.md
+          - docs/decisions/0019-host-tools-without-apt.md
+          - docs/decisions/0020-ssh-configuration.md
+          - docs/decisions/0021-backups-in-s3.md
+          - docs/decisions/0022-defaults-for-new-clusters.md
+          - docs/decisions/0023-secret-encryption.md
+          - docs/decisions/0024-automatic-renewal.md
+          - docs/decisions/0025-files-of-add-ons.md
+          - docs/decisions/0026-network-policies.md
+          - docs/decisions/0027-addons-are-helm-releases.md
+          - docs/decisions/0028-virtual-ip.md
+          - docs/decisions/0029-file-diffs.md
+          - docs/decisions/0030-registry-logins.md
+          - docs/decisions/0031-server.md
+          - docs/decisions/0032-adoption.md
+          - docs/decisions/0033-manual.md
