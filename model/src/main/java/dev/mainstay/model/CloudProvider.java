@@ -7,6 +7,9 @@ public enum CloudProvider {
   NONE,
   EXTERNAL;
 
+  /** Its key in the cluster file. */
+  public static final String KEY = "cloudProvider";
+
   /** As the cluster file spells it. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);

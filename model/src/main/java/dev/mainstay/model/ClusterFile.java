@@ -1,5 +1,6 @@
 package dev.mainstay.model;
 
+import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.model.file.ClusterReader;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Optional;
  */
 public final class ClusterFile {
   /** The value of {@code apiVersion}. */
-  public static final String API_VERSION = "mainstay.dev/v1";
+  public static final String API_VERSION = ClusterFileText.API_VERSION;
 
   /**
    * The result of reading a cluster file.
@@ -44,7 +45,7 @@ public final class ClusterFile {
 
   /** The same for a file whose paths and secrets are resolved by {@code references}. */
   public static Decoded read(Path file, References references, NameResolver resolver) {
-    return ClusterReader.read(file, references, resolver, true);
+    return decoded(ClusterReader.read(file, references, resolver, true));
   }
 
   /**
@@ -57,12 +58,12 @@ public final class ClusterFile {
 
   /** The same for a file whose paths and secrets are resolved by {@code references}. */
   public static Decoded validate(Path file, References references, NameResolver resolver) {
-    return ClusterReader.read(file, references, resolver, false);
+    return decoded(ClusterReader.read(file, references, resolver, false));
   }
 
   /** Reads {@code text} as the content of {@code file}. Files that it refers to are not checked. */
   public static Decoded decode(String text, Path file, Path home) {
-    return ClusterReader.decode(text, file, home);
+    return decoded(ClusterReader.decode(text, file, home));
   }
 
   /**
@@ -72,5 +73,9 @@ public final class ClusterFile {
    */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
     return ClusterReader.decodeStored(text, file, home);
+  }
+
+  private static Decoded decoded(ClusterReader.Result result) {
+    return new Decoded(result.spec(), result.problems());
   }
 }

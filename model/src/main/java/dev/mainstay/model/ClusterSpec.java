@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param host the preparation of every host
  * @param pools by name
  * @param adopt the SHA-256 of the CA certificate file of the kubeadm cluster that may be adopted
+ * @param features the values for {@link #get} that are not defaults, by key
  */
 public record ClusterSpec(
     ClusterName name,
@@ -31,9 +32,9 @@ public record ClusterSpec(
     HostSpec host,
     Map<String, PoolSpec> pools,
     EndpointSpec endpoints,
-    CloudProvider cloudProvider,
     NodeNaming nodeNames,
-    Optional<String> adopt) {
+    Optional<String> adopt,
+    Map<String, Object> features) {
 
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
@@ -56,9 +57,51 @@ public record ClusterSpec(
     nodes = Nodes.of(nodes);
     addons = List.copyOf(addons);
     pools = Overrides.sorted(pools);
+    features = Overrides.sorted(features);
     if (nodes.stream().noneMatch(NodeSpec::isMaster)) {
       throw new IllegalArgumentException("a cluster needs a master");
     }
+  }
+
+  /** For programs that were written before {@link #features} existed. */
+  public ClusterSpec(
+      ClusterName name,
+      Domain domain,
+      KubernetesVersion kubernetes,
+      List<NodeSpec> nodes,
+      NetworkSpec network,
+      ComponentSettings settings,
+      CertificateSpec certificates,
+      EtcdBackupSpec etcdBackup,
+      UpgradeSpec upgrade,
+      DeliverySpec delivery,
+      SecuritySpec security,
+      List<AddonSpec> addons,
+      HostSpec host,
+      Map<String, PoolSpec> pools,
+      EndpointSpec endpoints,
+      CloudProvider cloudProvider,
+      NodeNaming nodeNames,
+      Optional<String> adopt) {
+    this(
+        name,
+        domain,
+        kubernetes,
+        nodes,
+        network,
+        settings,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery,
+        security,
+        addons,
+        host,
+        pools,
+        endpoints,
+        nodeNames,
+        adopt,
+        cloudProvider == CloudProvider.NONE ? Map.of() : Map.of(CloudProvider.KEY, cloudProvider));
   }
 
   /** With the defaults of all other keys. */
@@ -116,6 +159,16 @@ public record ClusterSpec(
         DeliverySpec.DEFAULT);
   }
 
+  /** The value of a feature's key, or its default. */
+  @SuppressWarnings("unchecked") // The setting's own reader has produced the value.
+  public <T> T get(Setting<T> setting) {
+    return (T) features.getOrDefault(setting.name(), setting.absent());
+  }
+
+  public CloudProvider cloudProvider() {
+    return (CloudProvider) features.getOrDefault(CloudProvider.KEY, CloudProvider.NONE);
+  }
+
   /** The same cluster with {@code version}. */
   public ClusterSpec with(KubernetesVersion version) {
     return copy(nodes, version, settings, security, addons, endpoints);
@@ -164,9 +217,9 @@ public record ClusterSpec(
         host,
         pools,
         addresses,
-        cloudProvider,
         nodeNames,
-        adopt);
+        adopt,
+        features);
   }
 
   /**

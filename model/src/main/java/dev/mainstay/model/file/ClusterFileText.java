@@ -21,6 +21,9 @@ import org.snakeyaml.engine.v2.common.FlowStyle;
  * only concerns the control machine: SSH keys and the paths of local files.
  */
 public final class ClusterFileText {
+  /** The value of {@code apiVersion}. */
+  public static final String API_VERSION = "mainstay.dev/v1";
+
   private static final Pattern USER = Pattern.compile("(?<=://)[^/]*@");
 
   private ClusterFileText() {}

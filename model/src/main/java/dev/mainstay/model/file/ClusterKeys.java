@@ -4,7 +4,6 @@ import static dev.mainstay.model.file.Key.key;
 import static dev.mainstay.model.file.Key.section;
 
 import dev.mainstay.model.CertificateSpec;
-import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Domain;
 import dev.mainstay.model.GoDuration;
@@ -13,6 +12,7 @@ import dev.mainstay.model.UpgradeSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Declares the top level of the cluster file. The stored configuration lists keys in the order of
@@ -94,16 +94,16 @@ final class ClusterKeys {
                       .onChange("The change takes effect immediately.")
                       .storedAs(spec -> spec.upgrade().maxUnavailable())));
 
-  static final List<Key<ClusterSpec>> ALL =
+  private static final List<Key<ClusterSpec>> CORE =
       List.of(
           key(
                   "apiVersion",
-                  Type.choice(List.of(ClusterFile.API_VERSION)),
+                  Type.choice(List.of(ClusterFileText.API_VERSION)),
                   "The version of the file format.")
-              .byDefault(ClusterFile.API_VERSION)
-              .example("apiVersion: " + ClusterFile.API_VERSION)
+              .byDefault(ClusterFileText.API_VERSION)
+              .example("apiVersion: " + ClusterFileText.API_VERSION)
               .onChange("Adding or removing the key has no effect.")
-              .storedAs(_ -> Optional.of(ClusterFile.API_VERSION)),
+              .storedAs(_ -> Optional.of(ClusterFileText.API_VERSION)),
           key(
                   "kind",
                   Type.choice(List.of("Cluster")),
@@ -168,10 +168,12 @@ final class ClusterKeys {
           DeliveryKeys.UPSTREAM,
           SecurityKeys.SECRETS,
           SecurityKeys.PROFILE,
-          AddonKeys.ADDONS,
-          EndpointKeys.EXTERNAL,
-          EndpointKeys.VIRTUAL_IP,
-          NodeKeys.CLOUD_PROVIDER,
+          AddonKeys.ADDONS);
+
+  /** Add the key of a new feature here, anywhere in the list. */
+  private static final List<Key<ClusterSpec>> FEATURES =
+      List.of(
+          CloudKeys.PROVIDER.key(),
           PoolKeys.POOLS,
           HostKeys.HOST,
           VolumeKeys.API_SERVER,
@@ -194,6 +196,9 @@ final class ClusterKeys {
               .example("adopt: sha256:" + "0123456789abcdef".repeat(4))
               .onChange("You can remove the key once the cluster is adopted.")
               .notStored());
+
+  static final List<Key<ClusterSpec>> ALL =
+      Stream.of(CORE, EndpointKeys.ALL, FEATURES).flatMap(List::stream).toList();
 
   private ClusterKeys() {}
 }

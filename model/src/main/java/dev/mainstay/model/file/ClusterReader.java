@@ -5,9 +5,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.CertificateSpec;
-import dev.mainstay.model.CloudProvider;
-import dev.mainstay.model.ClusterFile;
-import dev.mainstay.model.ClusterFile.Decoded;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
@@ -52,7 +49,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Mutable: reads one cluster file. Programs call it through {@link ClusterFile}. */
+/** Mutable: reads one cluster file. Programs call it through {@code ClusterFile}. */
 public final class ClusterReader {
   // a /24, which kubeadm gives each node, without its own two addresses and that of the bridge
   private static final int ADDRESSES_OF_NODE = 253;
@@ -74,6 +71,9 @@ public final class ClusterReader {
    */
   private record Source(String text, Path file, References references, boolean isOnDisk) {}
 
+  /** The cluster, if none of the problems is an error. */
+  public record Result(Optional<ClusterSpec> spec, List<Problem> problems) {}
+
   private ClusterReader(
       YamlFile yaml, YamlFile componentYaml, Source source, NamedAddresses named) {
     this.yaml = yaml;
@@ -83,17 +83,17 @@ public final class ClusterReader {
   }
 
   /**
-   * Implements {@link ClusterFile#read}.
+   * Reads {@code file}, and checks the files that it refers to.
    *
    * @param mustResolve whether a node name without an address is an error or only a warning
    */
-  public static Decoded read(
+  public static Result read(
       Path file, References references, NameResolver resolver, boolean mustResolve) {
     try {
       return YamlText.read(file, FileLimits.MAX_BYTES)
           .map(text -> decode(new Source(text, file, references, true), resolver, mustResolve))
           .orElseGet(() ->
-              new Decoded(
+              new Result(
                   Optional.empty(),
                   List.of(
                       Problem.error(
@@ -122,14 +122,14 @@ public final class ClusterReader {
     }
   }
 
-  /** Implements {@link ClusterFile#decode}. */
-  public static Decoded decode(String text, Path file, Path home) {
+  /** Reads {@code text} without checking the files that it refers to. */
+  public static Result decode(String text, Path file, Path home) {
     return decode(
         new Source(text, file, References.local(file, home), false), NameResolver.SYSTEM, true);
   }
 
-  private static Decoded decode(Source source, NameResolver resolver, boolean mustResolve) {
-    Decoded written = decode(source, NamedAddresses.UNRESOLVED);
+  private static Result decode(Source source, NameResolver resolver, boolean mustResolve) {
+    Result written = decode(source, NamedAddresses.UNRESOLVED);
     if (written.spec().isEmpty()) {
       return withStrayCharacters(source, written);
     }
@@ -143,30 +143,30 @@ public final class ClusterReader {
   }
 
   /** The problems of a file with errors, explained by its stray characters where those matter. */
-  private static Decoded withStrayCharacters(Source source, Decoded written) {
+  private static Result withStrayCharacters(Source source, Result written) {
     if (source.text().chars().allMatch(character -> character < 0x80)) {
       return written;
     }
     StrayCharacters stray = StrayCharacters.in(source.file().toString(), source.text());
-    Decoded meant =
+    Result meant =
         decode(
             new Source(stray.meant(), source.file(), source.references(), source.isOnDisk()),
             NamedAddresses.UNRESOLVED);
     if (meant.problems().equals(written.problems())) {
       return written;
     }
-    return new Decoded(
+    return new Result(
         Optional.empty(),
         YamlFile.inLineOrder(
             Stream.concat(stray.problems().stream(), meant.problems().stream()).toList()));
   }
 
-  private static Decoded decode(Source source, NamedAddresses named) {
+  private static Result decode(Source source, NamedAddresses named) {
     YamlFile yaml = new YamlFile(source.file().toString());
     return new ClusterReader(yaml, yaml, source, named).decode();
   }
 
-  /** Implements {@link ClusterFile#decodeStored}. */
+  /** Reads a stored configuration, and drops its invalid kubelet and kube-proxy fields. */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
     YamlFile components = new YamlFile(file.toString());
     Source source = new Source(text, file, References.local(file, home), false);
@@ -178,10 +178,10 @@ public final class ClusterReader {
         .filter(spec -> NamedAddresses.queries(spec).isEmpty());
   }
 
-  private Decoded decode() {
+  private Result decode() {
     Optional<ClusterSpec> spec = yaml.parse(source.text()).flatMap(this::cluster);
     boolean sound = yaml.problems().stream().noneMatch(Problem::isError);
-    return new Decoded(sound ? spec : Optional.empty(), YamlFile.inLineOrder(yaml.problems()));
+    return new Result(sound ? spec : Optional.empty(), YamlFile.inLineOrder(yaml.problems()));
   }
 
   private Optional<ClusterSpec> cluster(Value top) {
@@ -216,10 +216,7 @@ public final class ClusterReader {
                 .map(node ->
                     poolsReader.complete(node, nodesReader.entriesOf(node), pools, settings))
                 .toList());
-    CloudProvider cloud =
-        entries.text("cloudProvider").filter("external"::equals).isPresent()
-            ? CloudProvider.EXTERNAL
-            : CloudProvider.NONE;
+    Map<String, Object> features = entries.features();
     HostSpec host = new HostReader(yaml, fields, network).read(entries);
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
@@ -227,7 +224,7 @@ public final class ClusterReader {
     DeliverySpec delivery = new DeliveryReader(yaml, source.references()).read(entries);
     SecuritySpec security = new SecurityReader(yaml).read(entries);
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
-    EndpointSpec endpoints = new EndpointReader(yaml, nodes, network, addons).read(entries);
+    EndpointSpec endpoints = new EndpointKeys(yaml, nodes, network, addons).read(entries);
     nodesReader.refuseLoopback(nodes);
     NodeNaming naming =
         entries.text("nodeNames").filter("short"::equals).isPresent()
@@ -258,9 +255,9 @@ public final class ClusterReader {
             host,
             pools,
             endpoints,
-            cloud,
             naming,
-            adopt));
+            adopt,
+            features));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

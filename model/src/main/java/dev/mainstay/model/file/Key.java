@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -17,6 +18,7 @@ import java.util.function.Function;
  * @param foreignNames what other installers call this key, in lower case and without hyphens or
  *     underscores
  * @param stored returns the value for the stored configuration; empty for a key that is not stored
+ * @param reader returns the value of a {@link FeatureKey}; empty for its default and for other keys
  */
 record Key<S>(
     String name,
@@ -25,7 +27,9 @@ record Key<S>(
     Optional<Object> defaultValue,
     Docs docs,
     List<String> foreignNames,
-    Optional<Function<S, ?>> stored) {
+    Optional<Function<S, ?>> stored,
+    Function<Section, Optional<?>> reader) {
+
   /**
    * The text of the reference page, in Markdown. An empty example or {@code onChange} is inherited
    * from the enclosing key.
@@ -89,6 +93,7 @@ record Key<S>(
     private String example = "";
     private String onChange = "";
     private List<String> foreignNames = List.of();
+    private Function<Section, Optional<?>> reader = _ -> Optional.empty();
 
     private Builder(String name, Type type, String description) {
       this.name = name;
@@ -140,6 +145,21 @@ record Key<S>(
       return build(Optional.of(value));
     }
 
+    /**
+     * Ends the declaration of a feature's top-level key, as in {@code readAs("", Section::text,
+     * text -> text)}. Once {@link ClusterKeys} lists the key, it is validated, documented and
+     * stored, and {@code ClusterSpec.get} returns its value.
+     *
+     * @param absent the value if the file omits the key; it is not stored
+     * @param read gets the top level and the key's name, and reports an invalid value
+     * @param stored converts the value to plain YAML, which must not contain a secret
+     */
+    <T> FeatureKey<T> readAs(
+        T absent, BiFunction<Section, String, Optional<T>> read, Function<T, ?> stored) {
+      reader = top -> read.apply(top, name).filter(value -> !value.equals(absent));
+      return new FeatureKey<>(this, absent, stored);
+    }
+
     /** Ends the declaration of a secret, or of a key that only concerns the control machine. */
     <S> Key<S> notStored() {
       return build(Optional.empty());
@@ -165,7 +185,8 @@ record Key<S>(
           defaultValue,
           new Docs(description, defaultRule, example, onChange),
           foreignNames,
-          stored);
+          stored,
+          reader);
     }
   }
 }

@@ -79,8 +79,6 @@ final class NetworkReader {
 
   /** The network of the file whose top level has {@code entries}. */
   NetworkSpec read(Section entries, List<NodeSpec> nodes) {
-    NetworkSpec.Plugin plugin = NetworkSpec.Plugin.FLANNEL;
-    List<Path> manifests = new ArrayList<>();
     Optional<Value> network = entries.get("network");
     Section its = entries.section("network");
     Optional<Networks> givenPods = its.get("pods").flatMap(this::networks);
@@ -98,42 +96,8 @@ final class NetworkReader {
                     : NetworkSpec.DEFAULT_PODS);
     Networks pods = givenPods.orElseGet(() -> usual("pods", like));
     Networks services = givenServices.orElseGet(() -> usual("services", like));
-    for (Value value : its.get("plugin").stream().toList()) {
-      String word = yaml.text(value).orElse("flannel");
-      switch (word) {
-        case "flannel" -> plugin = NetworkSpec.Plugin.FLANNEL;
-        case "cilium" -> plugin = NetworkSpec.Plugin.CILIUM;
-        case "none" -> plugin = NetworkSpec.Plugin.NONE;
-        default ->
-            yaml.error(
-                ClusterFileError.INVALID_VALUE,
-                value,
-                "\"" + word + "\" is not a supported network plugin",
-                "Use `flannel` or `cilium`. For another pod network, use `none` and list its chart"
-                    + " or manifests under `addons`.");
-      }
-    }
-    for (Value value : its.get("manifests").stream().toList()) {
-      for (Value item : yaml.items(value)) {
-        Optional<Path> file = yaml.text(item).map(path);
-        file.ifPresent(manifests::add);
-        if (isOnDisk && file.isPresent() && !Files.isRegularFile(file.get())) {
-          yaml.error(
-              ClusterFileError.REFERENCED_FILE_UNUSABLE,
-              item,
-              file.get() + (Files.isDirectory(file.get()) ? " is a directory" : " does not exist"),
-              "Specify a manifest file. Paths are relative to the cluster file.");
-        }
-      }
-      if (plugin != NetworkSpec.Plugin.NONE) {
-        yaml.error(
-            ClusterFileError.MANIFESTS_NEED_PLUGIN_NONE,
-            value,
-            "this key is only for a pod network that you provide, and requires `plugin: none`",
-            "Move these manifests to `addons`, as in `addons: {mine: {manifests: PATH}}`. Set"
-                + " network.plugin to none only if they install a pod network.");
-      }
-    }
+    NetworkSpec.Plugin plugin = plugin(its);
+    List<Path> manifests = manifests(its, plugin);
     if (isRead) {
       checkNetworks(network, its, pods, services, nodes);
       checkWidths(its, "pods", pods, plugin);
@@ -169,6 +133,52 @@ final class NetworkReader {
         policies(its, plugin),
         hasKubeProxy(entries, plugin),
         new DnsReader(yaml, dnsDomain, services).read(entries));
+  }
+
+  private NetworkSpec.Plugin plugin(Section its) {
+    NetworkSpec.Plugin plugin = NetworkSpec.Plugin.FLANNEL;
+    for (Value value : its.get("plugin").stream().toList()) {
+      String word = yaml.text(value).orElse("flannel");
+      switch (word) {
+        case "flannel" -> plugin = NetworkSpec.Plugin.FLANNEL;
+        case "cilium" -> plugin = NetworkSpec.Plugin.CILIUM;
+        case "none" -> plugin = NetworkSpec.Plugin.NONE;
+        default ->
+            yaml.error(
+                ClusterFileError.INVALID_VALUE,
+                value,
+                "\"" + word + "\" is not a supported network plugin",
+                "Use `flannel` or `cilium`. For another pod network, use `none` and list its chart"
+                    + " or manifests under `addons`.");
+      }
+    }
+    return plugin;
+  }
+
+  private List<Path> manifests(Section its, NetworkSpec.Plugin plugin) {
+    List<Path> manifests = new ArrayList<>();
+    for (Value value : its.get("manifests").stream().toList()) {
+      for (Value item : yaml.items(value)) {
+        Optional<Path> file = yaml.text(item).map(path);
+        file.ifPresent(manifests::add);
+        if (isOnDisk && file.isPresent() && !Files.isRegularFile(file.get())) {
+          yaml.error(
+              ClusterFileError.REFERENCED_FILE_UNUSABLE,
+              item,
+              file.get() + (Files.isDirectory(file.get()) ? " is a directory" : " does not exist"),
+              "Specify a manifest file. Paths are relative to the cluster file.");
+        }
+      }
+      if (plugin != NetworkSpec.Plugin.NONE) {
+        yaml.error(
+            ClusterFileError.MANIFESTS_NEED_PLUGIN_NONE,
+            value,
+            "this key is only for a pod network that you provide, and requires `plugin: none`",
+            "Move these manifests to `addons`, as in `addons: {mine: {manifests: PATH}}`. Set"
+                + " network.plugin to none only if they install a pod network.");
+      }
+    }
+    return manifests;
   }
 
   /**

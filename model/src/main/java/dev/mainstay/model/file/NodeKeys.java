@@ -176,19 +176,7 @@ final class NodeKeys {
                   """)
               .onChange("The node gets the settings of its new pool. It is not drained.")
               .storedAs(member -> member.node().pool()),
-          key(
-                  NodeSpec.PROVIDER_ID,
-                  Type.matching("text without spaces", "^\\S+$"),
-                  "The ID of the node's machine at the [cloud"
-                      + " provider](../tasks/cloud-provider.md), in the format that the provider's"
-                      + " controller expects. The kubelet registers the Node with this ID.")
-              .defaultRule("The cloud controller manager sets the ID, if there is one.")
-              .example("masters:\n  m1: {address: 192.0.2.11, providerID: \"example://42\"}")
-              .onChange(
-                  "Mainstay adds the ID to a Node that has none. Kubernetes does not allow an ID to"
-                      + " change, so `mainstay apply` refuses a different one unless you replace"
-                      + " the node.")
-              .storedAs(member -> member.node().providerId()));
+          CloudKeys.PROVIDER_ID);
 
   static final List<Key<Member>> NODE =
       Stream.concat(
@@ -253,22 +241,6 @@ final class NodeKeys {
           .example("workers:\n  w1: 192.0.2.21\n  w2: {address: 192.0.2.22, labels: {zone: a}}")
           .onChange(JOIN_OR_LEAVE)
           .storedAs(spec -> write(spec.workers(), spec));
-
-  static final Key<ClusterSpec> CLOUD_PROVIDER =
-      key(
-              "cloudProvider",
-              Type.choice(List.of("none", "external")),
-              "With `external`, a [cloud controller manager](../tasks/cloud-provider.md)"
-                  + " initializes each node before the node accepts pods. List that controller"
-                  + " under `addons`.")
-          .byDefault("none")
-          .elsewhereCalled("cloud", "externalcloudprovider", "cloudcontrollermanager")
-          .example("cloudProvider: external")
-          .onChange(
-              "Mainstay restarts the kubelets in turn, and pods keep running. After a change to"
-                  + " `external`, the controller initializes the existing nodes, which stay"
-                  + " schedulable.")
-          .storedAs(spec -> spec.cloudProvider().word());
 
   private NodeKeys() {}
 

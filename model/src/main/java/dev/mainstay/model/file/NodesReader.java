@@ -64,33 +64,7 @@ final class NodesReader {
       }
       Map<String, Value> members = yaml.entries(group.get());
       members.forEach((name, value) -> {
-        if (NodeName.isValid(name.replace('.', '-')) && name.contains(".")) {
-          yaml.error(
-              ClusterFileError.INVALID_NAME,
-              value,
-              "a node name must not contain dots",
-              "Use a short name, such as m1. Mainstay appends the value of the `domain` key to form"
-                  + " the node's Kubernetes name.");
-          return;
-        }
-        if (!NodeName.isValid(name)) {
-          notALabel(yaml, value, name);
-          return;
-        }
-        if (name.equals("api")) {
-          yaml.error(
-              ClusterFileError.RESERVED_NODE_NAME,
-              value,
-              "the name \"api\" is reserved for the cluster's API endpoint",
-              "Choose another node name.");
-          return;
-        }
-        if (name.equals("localhost")) {
-          yaml.error(
-              ClusterFileError.RESERVED_NODE_NAME,
-              value,
-              "the name \"localhost\" is reserved for the loopback address",
-              "Choose another node name.");
+        if (!acceptsName(name, value)) {
           return;
         }
         NodeName node = new NodeName(name);
@@ -139,6 +113,35 @@ final class NodesReader {
       }
     }
     return nodes;
+  }
+
+  /** Reports a node name that is invalid or reserved. */
+  private boolean acceptsName(String name, Value value) {
+    if (NodeName.isValid(name.replace('.', '-')) && name.contains(".")) {
+      yaml.error(
+          ClusterFileError.INVALID_NAME,
+          value,
+          "a node name must not contain dots",
+          "Use a short name, such as m1. Mainstay appends the value of the `domain` key to form"
+              + " the node's Kubernetes name.");
+    } else if (!NodeName.isValid(name)) {
+      notALabel(yaml, value, name);
+    } else if (name.equals("api")) {
+      yaml.error(
+          ClusterFileError.RESERVED_NODE_NAME,
+          value,
+          "the name \"api\" is reserved for the cluster's API endpoint",
+          "Choose another node name.");
+    } else if (name.equals("localhost")) {
+      yaml.error(
+          ClusterFileError.RESERVED_NODE_NAME,
+          value,
+          "the name \"localhost\" is reserved for the loopback address",
+          "Choose another node name.");
+    } else {
+      return true;
+    }
+    return false;
   }
 
   /** The entries of a node that {@link #read} has returned. */

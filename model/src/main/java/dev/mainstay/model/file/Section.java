@@ -110,9 +110,9 @@ final class Section {
     Type type = key(name).type();
     Optional<String> text = get(name).flatMap(yaml::text);
     if (text.isPresent() && !type.accepts(text.get())) {
-      yaml.error(
+      error(
           ClusterFileError.INVALID_VALUE,
-          get(name).orElseThrow(),
+          name,
           "must be " + type.words() + ", not \"" + text.get() + "\"",
           "");
       return Optional.empty();
@@ -124,9 +124,9 @@ final class Section {
   Optional<Boolean> bool(String name) {
     Optional<String> text = get(name).flatMap(yaml::text);
     if (text.isPresent() && !text.get().matches("(?i)true|false")) {
-      yaml.error(
+      error(
           ClusterFileError.INVALID_VALUE,
-          get(name).orElseThrow(),
+          name,
           "must be true or false, not \"" + text.get() + "\"",
           "");
       return Optional.empty();
@@ -142,5 +142,17 @@ final class Section {
   /** The same, where other settings require a higher minimum than the declared one. */
   Optional<Integer> number(String name, int minimum) {
     return get(name).flatMap(value -> yaml.number(value, minimum, key(name).type().maximum()));
+  }
+
+  /** Reports an error at the key {@code name}, which the file must set. */
+  void error(ClusterFileError code, String name, String what, String advice) {
+    yaml.error(code, get(name).orElseThrow(), what, advice);
+  }
+
+  /** Reads every {@link FeatureKey}. Returns the values that are not defaults, by key. */
+  Map<String, Object> features() {
+    Map<String, Object> values = new LinkedHashMap<>();
+    keys.forEach(key -> key.reader().apply(this).ifPresent(value -> values.put(key.name(), value)));
+    return values;
   }
 }
