@@ -1,12 +1,10 @@
 package dev.mainstay.bundle;
 
-import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * this file reveals that a release was replaced later.
  *
  * <p>Entries are per artifact, not per bundle, so they stay valid across mirrors and Mainstay
- * versions. The archives of host tools and keepalived have no entry: Debian signs their packages.
+ * versions. Archives of Debian programs have no entry: Debian signs their packages.
  */
 public final class ArtifactLock {
   private static final int FORMAT = 1;
@@ -98,7 +96,8 @@ public final class ArtifactLock {
   }
 
   private synchronized void verify(Artifact artifact, String advice) {
-    if (List.of(HostToolPins.ARTIFACT, Keepalived.NAME).contains(artifact.name())) {
+    if (artifact.name().equals(HostToolPins.ARTIFACT)
+        || (artifact.kind() == Kind.ARCHIVE && artifact.origin().startsWith("Debian "))) {
       return;
     }
     String name = entry(artifact.name(), artifact.version(), artifact.arch());

@@ -2,57 +2,99 @@ package dev.mainstay.bundle;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Role;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
+import java.util.Optional;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and writes {@code manifest.json}. The same manifest always produces the same bytes, because
  * the digest of a bundle is computed from them.
  */
 final class ManifestJson {
-  /** Raised when a reader of the old form could not use the new one. */
+  /** Format 1 had Debian packages for hosts, and format 2 had a file for each artifact. */
   private static final int FORMAT = 3;
 
-  /** Had a file for each artifact. */
-  private static final int SECOND = 2;
+  private record Header(int format) {}
 
-  /** Had Debian packages for hosts. */
-  private static final int FIRST = 1;
+  private record OfBundle(
+      int format,
+      String kubernetes,
+      String arch,
+      Source source,
+      String pins,
+      List<Artifact> artifacts) {}
+
+  private record OfAddon(String name, Source source, List<Artifact> artifacts) {}
+
+  /** The JSON form of an {@link Artifact}. */
+  @JsonPropertyOrder({
+    "name",
+    "version",
+    "arch",
+    "kind",
+    "file",
+    "offset",
+    "sha256",
+    "size",
+    "destination",
+    "roles",
+    "origin"
+  })
+  interface ArtifactForm {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    long offset();
+
+    @JsonProperty(required = true)
+    long size();
+  }
+
+  interface WordForm {
+    @JsonValue
+    String word();
+  }
 
   private static final JsonMapper JSON =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+      JsonMapper.builder()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .addMixIn(Artifact.class, ArtifactForm.class)
+          .addMixIn(Kind.class, WordForm.class)
+          .addMixIn(Role.class, WordForm.class)
+          .addMixIn(Source.class, WordForm.class)
+          .build();
 
   private ManifestJson() {}
 
   static byte[] write(Manifest manifest) {
-    ObjectNode root = JSON.createObjectNode();
-    root.put("format", FORMAT);
-    root.put("kubernetes", manifest.kubernetes().tag());
-    root.put("arch", manifest.arch());
-    root.put("source", manifest.source().word());
-    root.put("pins", manifest.pins());
-    return write(root, manifest.artifacts());
+    return bytes(
+        new OfBundle(
+            FORMAT,
+            manifest.kubernetes().tag(),
+            manifest.arch(),
+            manifest.source(),
+            manifest.pins(),
+            manifest.artifacts()));
   }
 
   /**
    * The manifest of {@link AddonFiles}. Its format is part of the key under which they are cached.
    */
   static byte[] write(String name, Source source, List<Artifact> artifacts) {
-    return write(JSON.createObjectNode().put("name", name).put("source", source.word()), artifacts);
+    return bytes(new OfAddon(name, source, artifacts));
   }
 
   /**
@@ -62,12 +104,8 @@ final class ManifestJson {
    */
   static AddonFiles read(byte[] bytes, Path directory) {
     try {
-      JsonNode root = JSON.readTree(bytes);
-      return new AddonFiles(
-          directory,
-          text(root, "name"),
-          Source.valueOf(text(root, "source").toUpperCase(Locale.ROOT)),
-          root.path("artifacts").valueStream().map(ManifestJson::artifact).toList());
+      OfAddon addon = parse(bytes, OfAddon.class);
+      return new AddonFiles(directory, addon.name(), addon.source(), addon.artifacts());
     } catch (JacksonException | IllegalArgumentException e) {
       throw new BundleException(
           BundleError.BUNDLE_CORRUPTED,
@@ -78,25 +116,7 @@ final class ManifestJson {
     }
   }
 
-  private static byte[] write(ObjectNode root, List<Artifact> all) {
-    ArrayNode artifacts = root.putArray("artifacts");
-    for (Artifact artifact : all) {
-      ObjectNode node = artifacts.addObject();
-      node.put("name", artifact.name());
-      node.put("version", artifact.version());
-      node.put("arch", artifact.arch());
-      node.put("kind", artifact.kind().word());
-      node.put("file", artifact.file());
-      if (!artifact.hasOwnFile()) {
-        node.put("offset", artifact.offset());
-      }
-      node.put("sha256", artifact.sha256());
-      node.put("size", artifact.size());
-      node.put("destination", artifact.destination());
-      ArrayNode roles = node.putArray("roles");
-      artifact.roles().forEach(role -> roles.add(role.word()));
-      node.put("origin", artifact.origin());
-    }
+  private static byte[] bytes(Record root) {
     return (JSON.writeValueAsString(root).replace("\r\n", "\n") + "\n")
         .getBytes(StandardCharsets.UTF_8);
   }
@@ -109,9 +129,8 @@ final class ManifestJson {
    */
   static Manifest read(byte[] bytes, String where) {
     try {
-      JsonNode root = JSON.readTree(bytes);
-      int format = root.path("format").asInt(0);
-      if (format != FORMAT && format != SECOND && format != FIRST) {
+      int format = parse(bytes, Header.class).format();
+      if (format < 1 || format > FORMAT) {
         throw new BundleException(
             BundleError.BUNDLE_FORMAT_UNSUPPORTED,
             where,
@@ -123,18 +142,15 @@ final class ManifestJson {
                 "Use the Mainstay release that created the bundle, or run %s to recreate it.",
                 mainstay("bundle build")));
       }
-      List<Artifact> artifacts = new ArrayList<>();
-      for (JsonNode node : root.path("artifacts")) {
-        artifacts.add(artifact(node));
-      }
-      String version = text(root, "kubernetes");
+      OfBundle bundle = parse(bytes, OfBundle.class);
+      String version = bundle.kubernetes();
       return new Manifest(
           KubernetesVersion.parse(version)
               .orElseThrow(() -> new IllegalArgumentException("not a version: " + version)),
-          text(root, "arch"),
-          Source.valueOf(text(root, "source").toUpperCase(Locale.ROOT)),
-          text(root, "pins"),
-          artifacts);
+          bundle.arch(),
+          bundle.source(),
+          bundle.pins(),
+          bundle.artifacts());
     } catch (JacksonException | IllegalArgumentException e) {
       throw new BundleException(
           BundleError.BUNDLE_CORRUPTED,
@@ -147,30 +163,18 @@ final class ManifestJson {
     }
   }
 
-  private static Artifact artifact(JsonNode node) {
-    Set<Role> roles = EnumSet.noneOf(Role.class);
-    for (JsonNode role : node.path("roles")) {
-      roles.add(Role.valueOf(role.asString().toUpperCase(Locale.ROOT)));
+  private static <T> T parse(byte[] bytes, Class<T> type) {
+    try {
+      return Optional.ofNullable(JSON.readValue(bytes, type))
+          .orElseThrow(() -> new IllegalArgumentException("it is empty"));
+    } catch (DatabindException e) {
+      // Jackson's own message names Java classes.
+      if (e.getCause() instanceof IllegalArgumentException invalid) {
+        throw invalid;
+      }
+      String key = e.getPath().isEmpty() ? null : e.getPath().getLast().getPropertyName();
+      throw new IllegalArgumentException(
+          (key == null ? "a value" : "the key \"" + key + "\"") + " is missing or invalid", e);
     }
-    return new Artifact(
-        text(node, "name"),
-        text(node, "version"),
-        text(node, "arch"),
-        text(node, "sha256"),
-        node.path("size").asLong(-1),
-        text(node, "origin"),
-        Kind.valueOf(text(node, "kind").toUpperCase(Locale.ROOT)),
-        text(node, "file"),
-        node.path("offset").asLong(0),
-        text(node, "destination"),
-        roles);
-  }
-
-  private static String text(JsonNode node, String key) {
-    JsonNode value = node.path(key);
-    if (!value.isString()) {
-      throw new IllegalArgumentException("the key \"" + key + "\" is missing or is not a string");
-    }
-    return value.asString();
   }
 }

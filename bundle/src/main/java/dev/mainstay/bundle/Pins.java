@@ -10,9 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -81,15 +78,10 @@ public record Pins(
             .filter(one -> one.compareTo(version) <= 0)
             .findFirst()
             .orElse(minor.getFirst());
-    JsonNode root = JsonMapper.shared().readTree(resource(nearest.tag() + ".json"));
+    PinsFile file =
+        JsonMapper.shared().readValue(resource(nearest.tag() + ".json"), PinsFile.class);
     return Optional.of(
-        new Pins(
-                version,
-                texts(root.path("modules")),
-                texts(root.path("images")),
-                texts(root.path("releases")),
-                Map.of(),
-                Map.of())
+        new Pins(version, file.modules(), file.images(), file.releases(), Map.of(), Map.of())
             .with("kubernetes", version.toString()));
   }
 
@@ -239,22 +231,15 @@ public record Pins(
     return version;
   }
 
-  private static Map<String, String> texts(JsonNode node) {
-    return node.properties().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().asString()));
-  }
+  private record PinsFile(
+      Map<String, String> modules, Map<String, String> images, Map<String, String> releases) {}
 
   private static byte[] resource(String path) {
-    byte @Nullable [] bytes = resourceOrNull(path);
-    if (bytes == null) {
-      throw new IllegalStateException("Mainstay was built without " + FOLDER + path);
-    }
-    return bytes;
-  }
-
-  private static byte @Nullable [] resourceOrNull(String path) {
     try (InputStream in = Pins.class.getResourceAsStream(FOLDER + path)) {
-      return in == null ? null : in.readAllBytes();
+      if (in == null) {
+        throw new IllegalStateException("Mainstay was built without " + FOLDER + path);
+      }
+      return in.readAllBytes();
     } catch (IOException e) {
       throw new IllegalStateException("cannot read " + FOLDER + path + " of Mainstay itself", e);
     }

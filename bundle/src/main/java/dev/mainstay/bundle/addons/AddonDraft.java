@@ -9,8 +9,8 @@ import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.image.ImageName;
+import dev.mainstay.bundle.tools.DebianPack;
 import dev.mainstay.bundle.tools.HostTools;
-import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.storage.FileModes;
@@ -101,26 +101,19 @@ final class AddonDraft {
         Set.of(Role.MASTER));
   }
 
-  /** Downloads keepalived. */
-  interface KeepalivedSource {
-    Keepalived download(Path work, Parts.Part part) throws IOException, InterruptedException;
-  }
-
-  void addKeepalived(Architecture architecture, KeepalivedSource source)
-      throws IOException, InterruptedException {
-    String file = Keepalived.NAME + ".tar.gz";
-    HostTools.Archive archive =
-        parts.run(
-            Keepalived.NAME,
-            part -> source.download(scratch(), part).write(directory.resolve(file)));
+  /** Moves the archive of {@code pack} into the entry, for masters. */
+  void addDebian(DebianPack pack, Architecture architecture, HostTools.Archive archive)
+      throws IOException {
+    String file = pack.name() + ".tar.gz";
+    Files.move(archive.file(), directory.resolve(file));
     add(
-        Keepalived.NAME,
+        pack.name(),
         archive.version(),
         architecture.word(),
         archive.origin(),
         Kind.ARCHIVE,
         file,
-        Keepalived.FOLDER,
+        pack.directory(),
         Set.of(Role.MASTER));
   }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.bundle.addons;
 
+import dev.mainstay.bundle.tools.DebianPack;
+import dev.mainstay.bundle.tools.Keepalived;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.BuiltInAddon;
@@ -7,6 +9,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -37,6 +40,11 @@ public enum Pack {
   /** Its name in messages and in the cache, such as {@code local-storage}. */
   String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Present if the pack consists of a Debian package. */
+  Optional<DebianPack> debian() {
+    return this == KEEPALIVED ? Optional.of(Keepalived.PACK) : Optional.empty();
   }
 
   /** The version of Cilium's chart. */

@@ -10,7 +10,7 @@ import dev.mainstay.bundle.image.ImageName;
 import dev.mainstay.bundle.image.ImageTools;
 import dev.mainstay.bundle.image.Layer;
 import dev.mainstay.bundle.image.OciArchive;
-import dev.mainstay.bundle.tools.Keepalived;
+import dev.mainstay.bundle.tools.DebianPack;
 import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -61,8 +61,7 @@ final class PackBuild {
         switch (pack) {
           case CILIUM -> PackSources.CILIUM_SUM;
           case NETWORK_POLICY -> ipsetWrapper();
-          case KEEPALIVED -> Keepalived.MINIMUM;
-          case HELM, METRICS_SERVER, LOCAL_STORAGE, LOAD_BALANCER, INGRESS -> "";
+          default -> pack.debian().map(DebianPack::minimum).orElse("");
         },
         PackSources.of(pack).stream().map(module -> module.goMod() + module.goSum()).toList());
   }
@@ -95,9 +94,13 @@ final class PackBuild {
       case INGRESS -> ingress();
       case NETWORK_POLICY -> networkPolicy();
       case CILIUM -> cilium();
-      case KEEPALIVED ->
-          draft.addKeepalived(
-              architecture, (work, _) -> Keepalived.download(debian, architecture, work));
+      default -> {
+        DebianPack content = pack.debian().orElseThrow();
+        draft.addDebian(
+            content,
+            architecture,
+            draft.parts().run(content.name(), _ -> content.download(debian, architecture, folder)));
+      }
     }
   }
 

@@ -5,12 +5,11 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.debian.AptFirst;
-import dev.mainstay.bundle.debian.DebianArchive;
 import dev.mainstay.bundle.download.Downloads;
 import dev.mainstay.bundle.image.ImageName;
 import dev.mainstay.bundle.image.Registry;
 import dev.mainstay.bundle.make.Releases;
-import dev.mainstay.bundle.tools.Keepalived;
+import dev.mainstay.bundle.tools.DebianPack;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Role;
 import java.io.IOException;
@@ -55,8 +54,7 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
           case HELM -> PackSources.HELM.version();
           case INGRESS -> GATEWAY_API;
           case CILIUM -> CILIUM;
-          case KEEPALIVED -> Keepalived.MINIMUM;
-          case METRICS_SERVER, LOCAL_STORAGE, LOAD_BALANCER, NETWORK_POLICY -> "";
+          default -> pack.debian().map(DebianPack::minimum).orElse("");
         });
   }
 
@@ -101,26 +99,22 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
         String url = "oci://" + CILIUM.repository();
         draft.addFile(chart, AddonDraft.CHART, url, CILIUM.version(), AddonDraft.ANY, url);
       }
-      case KEEPALIVED ->
-          draft.addKeepalived(
-              architecture, (work, part) -> keepalived(architecture, environment, work, part));
       case METRICS_SERVER, LOCAL_STORAGE, NETWORK_POLICY -> {}
+      default -> debian(pack.debian().orElseThrow(), architecture, environment);
     }
   }
 
-  private Keepalived keepalived(
-      Architecture architecture, Map<String, String> environment, Path work, Parts.Part part)
+  private void debian(DebianPack pack, Architecture architecture, Map<String, String> environment)
       throws IOException, InterruptedException {
-    Optional<Keepalived> viaApt =
-        new AptFirst(upstream, environment, draft.parts())
-            .attempt(
-                architecture,
-                "keepalived's packages",
-                apt -> Keepalived.download(apt, architecture, work.resolve("via-apt")));
-    return viaApt.isPresent()
-        ? viaApt.get()
-        : Keepalived.download(
-            new DebianArchive(downloads, upstream, architecture, part), architecture, work);
+    Parts parts = draft.parts();
+    AptFirst debian = new AptFirst(upstream, environment, downloads, parts);
+    String what = pack.name() + "'s packages";
+    draft.addDebian(
+        pack,
+        architecture,
+        parts.run(
+            pack.name(),
+            part -> debian.get(architecture, what, draft.scratch(), part, pack::download)));
   }
 
   void image(ImageName name, Architecture architecture, Set<Role> roles)

@@ -61,7 +61,7 @@ final class PackSources {
       case LOAD_BALANCER -> List.of(METALLB);
       case INGRESS -> List.of(TRAEFIK);
       case NETWORK_POLICY -> List.of(KUBE_ROUTER);
-      case CILIUM, KEEPALIVED -> List.of();
+      default -> List.of();
     };
   }
 }

@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +41,7 @@ import java.util.stream.Stream;
  *   <li>Download the newest version of each package and of the libraries that it depends on.
  * </ol>
  */
-public final class DebianArchive {
+final class DebianArchive implements DebianSource {
   /** The signing keys of Debian 13: archive, security archive and stable release. */
   private static final Set<String> FINGERPRINTS =
       Set.of(
@@ -63,7 +62,7 @@ public final class DebianArchive {
   private final Architecture architecture;
   private final Parts.Part part;
 
-  public DebianArchive(
+  DebianArchive(
       Downloads downloads, Upstream upstream, Architecture architecture, Parts.Part part) {
     this.downloads = downloads;
     this.upstream = upstream;
@@ -71,13 +70,8 @@ public final class DebianArchive {
     this.part = part;
   }
 
-  /**
-   * The packages {@code names} of {@code suite} and their libraries.
-   *
-   * @param work an empty directory
-   * @throws BundleException if a download fails or Debian did not sign the archive
-   */
-  public DebianPackages.Downloaded download(String suite, Collection<String> names, Path work)
+  @Override
+  public DebianPackages.Downloaded download(String suite, List<String> names, Path work)
       throws IOException, InterruptedException {
     Predicate<String> wanted =
         name -> isLibrary(name) || names.contains(name) || name.equals(KEYRING_PACKAGE);

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * machine. It verifies the archive's signatures with Debian's keys, and does not touch the packages
  * of this machine.
  */
-public final class DebianPackages {
+public final class DebianPackages implements DebianSource {
   private static final Path KEYRING = Path.of("/usr/share/keyrings/debian-archive-keyring.gpg");
 
   /** Where this machine's own apt has its settings. */
@@ -97,12 +97,7 @@ public final class DebianPackages {
     }
   }
 
-  /**
-   * Downloads {@code names} with all they depend on.
-   *
-   * @param suite Debian's name of the release
-   * @param root an empty directory, which may be removed when the files were taken
-   */
+  @Override
   public Downloaded download(String suite, List<String> names, Path root)
       throws IOException, InterruptedException {
     check();

@@ -5,6 +5,7 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.VersionOrder;
 import dev.mainstay.bundle.debian.DebFiles;
 import dev.mainstay.bundle.debian.DebianPackages;
+import dev.mainstay.bundle.debian.DebianSource;
 import dev.mainstay.bundle.go.Target;
 import dev.mainstay.bundle.image.Layer;
 import dev.mainstay.model.Architecture;
@@ -42,17 +43,19 @@ final class DebianPrograms {
   private final DebFiles files;
 
   /**
-   * Unpacks nothing yet.
+   * Downloads the packages.
    *
-   * @param minimum the oldest acceptable version of each package that was requested
+   * @param minimum the oldest acceptable version of each package
    * @throws BundleException if one of them is older
    */
   DebianPrograms(
-      DebianPackages.Downloaded debian,
-      Map<String, String> minimum,
-      Architecture architecture,
-      Path work)
-      throws IOException {
+      DebianSource source, Map<String, String> minimum, Architecture architecture, Path work)
+      throws IOException, InterruptedException {
+    debian =
+        source.download(
+            HostTools.SUITE,
+            List.copyOf(minimum.keySet()),
+            Files.createDirectories(work.resolve("apt")));
     minimum.forEach((name, oldest) -> {
       String version = debian.get(name).version();
       if (VersionOrder.isOlder(version, oldest)) {
@@ -63,7 +66,7 @@ final class DebianPrograms {
             "Update the Debian mirror, or specify another one under upstream.mirrors.");
       }
     });
-    this.debian = debian;
+
     this.packages = new TreeSet<>(minimum.keySet());
     this.target = new Target(architecture);
     this.work = work;

@@ -2,8 +2,7 @@ package dev.mainstay.bundle.tools;
 
 import dev.mainstay.bundle.HostToolPins;
 import dev.mainstay.bundle.debian.DebFiles;
-import dev.mainstay.bundle.debian.DebianArchive;
-import dev.mainstay.bundle.debian.DebianPackages;
+import dev.mainstay.bundle.debian.DebianSource;
 import dev.mainstay.bundle.image.ImageTools;
 import dev.mainstay.bundle.image.Layer;
 import dev.mainstay.model.Architecture;
@@ -53,34 +52,16 @@ public final class HostTools {
   private final DebianPrograms programs;
   private final Path work;
 
-  private HostTools(DebianPackages.Downloaded debian, Architecture architecture, Path work)
-      throws IOException {
-    this.programs = new DebianPrograms(debian, HostToolPins.minimum(), architecture, work);
+  private HostTools(DebianPrograms programs, Path work) {
+    this.programs = programs;
     this.work = work;
   }
 
-  /**
-   * Downloads them with apt.
-   *
-   * @param apt for hosts of {@code architecture}
-   * @param work a directory that may be removed when the archive was written
-   */
-  public static HostTools download(DebianPackages apt, Architecture architecture, Path work)
-      throws IOException, InterruptedException {
-    List<String> names = List.copyOf(HostToolPins.minimum().keySet());
-    return new HostTools(
-        apt.download(SUITE, names, Files.createDirectories(work.resolve("apt"))),
-        architecture,
-        work);
-  }
-
-  /** The same without apt. */
-  public static HostTools download(DebianArchive archive, Architecture architecture, Path work)
+  /** Downloads them into {@code work}, which may be removed after the archive is written. */
+  public static HostTools download(DebianSource source, Architecture architecture, Path work)
       throws IOException, InterruptedException {
     return new HostTools(
-        archive.download(SUITE, HostToolPins.minimum().keySet(), work.resolve("keyring")),
-        architecture,
-        work);
+        new DebianPrograms(source, HostToolPins.minimum(), architecture, work), work);
   }
 
   /**

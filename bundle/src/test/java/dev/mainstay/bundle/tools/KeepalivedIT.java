@@ -19,8 +19,8 @@ final class KeepalivedIT {
   @Test
   void runsInARootThatHasNothingElse(@TempDir Path work) throws Exception {
     Architecture here = Architecture.here();
-    Path archive = work.resolve("keepalived.tar.gz");
-    Keepalived.download(new DebianPackages(here, System.getenv()), here, work).write(archive);
+    Path archive =
+        Keepalived.PACK.download(new DebianPackages(here, System.getenv()), here, work).file();
     Path root = work.resolve("root");
     Path folder = Files.createDirectories(root.resolve(Keepalived.FOLDER.substring(1)));
     run("tar", "-xzf", archive.toString(), "-C", folder.toString());
