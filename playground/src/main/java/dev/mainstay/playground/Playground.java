@@ -4,36 +4,27 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
-import dev.mainstay.model.ClusterHome;
-import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
-import dev.mainstay.model.storage.FileErrors;
-import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A named set of hosts on this machine, connected by their own bridge.
@@ -44,15 +35,14 @@ import java.util.stream.Stream;
  * playground's lock; read-only operations do not.
  */
 public final class Playground {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final Duration BOOT = Duration.ofMinutes(2);
-
-  private final PlaygroundHome home;
+  private final PlaygroundState state;
+  private final HostBoot boot;
   private final String name;
   private final Path directory;
 
   private Playground(PlaygroundHome home, String name) {
-    this.home = home;
+    this.state = new PlaygroundState(home, name);
+    this.boot = new HostBoot(state);
     this.name = name;
     this.directory = home.playground(name);
   }
@@ -68,63 +58,36 @@ public final class Playground {
     return new Playground(home, name);
   }
 
-  /** The names of those that exist, sorted. */
+  /** The names of the existing playgrounds, sorted. */
   public static List<String> names(PlaygroundHome home) {
-    if (!Files.isDirectory(home.state())) {
-      return List.of();
-    }
-    try (Stream<Path> folders = Files.list(home.state())) {
-      return folders
-          .map(folder -> folder.getFileName().toString())
-          .filter(NodeName::isValid)
-          .filter(name -> of(home, name).exists())
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return PlaygroundState.names(home);
   }
 
   /** The cluster file that {@link #up} writes where there is none. */
   public Path clusterFile() {
-    return directory.resolve("cluster.yaml");
+    return state.clusterFile();
   }
 
   /** The private key that every account of every host lets in. */
   public Path keyFile() {
-    return directory.resolve("id_ed25519");
+    return state.keyFile();
   }
 
   /** Whether there is anything of it, be it half made. */
   public boolean exists() {
-    return Files.exists(recordFile());
+    return Files.exists(state.recordFile());
   }
 
   /** The failure that reports that this playground does not exist, and lists those that do. */
   public PlaygroundException absence() {
-    List<String> present = names(home);
-    return new PlaygroundException(
-        PlaygroundError.PLAYGROUND_NOT_FOUND,
-        "there is no playground named " + name,
-        Message.of(
-            "Run %s to create it.%s",
-            mainstay("playground up --name " + name),
-            present.isEmpty()
-                ? ""
-                : " To use an existing playground, pass `--name` with one of: "
-                    + String.join(", ", present)
-                    + "."));
-  }
-
-  private Path recordFile() {
-    return directory.resolve("playground.json");
+    return state.absence();
   }
 
   /** Its hosts, masters first, each kind in the order of their names; empty if there are none. */
   public List<PlaygroundHost> hosts() {
-    return PlaygroundRecord.read(recordFile()).stream()
+    return PlaygroundRecord.read(state.recordFile()).stream()
         .flatMap(record -> record.hosts().stream())
-        .map(this::now)
+        .map(state::now)
         .toList();
   }
 
@@ -143,14 +106,6 @@ public final class Playground {
     return ClusterFile.nodes(clusterFile(), hosts);
   }
 
-  private PlaygroundHost now(PlaygroundRecord.Host host) {
-    HostState state =
-        process(host.name()).supervisor().isEmpty()
-            ? HostState.STOPPED
-            : Files.exists(disk(host.name()).cut()) ? HostState.CUT : HostState.RUNNING;
-    return new PlaygroundHost(host.name(), host.role(), host.address(), state);
-  }
-
   /** Refuses at once where this machine or this user cannot have hosts. */
   public static void requireHosts() {
     Preflight.requireRoot();
@@ -158,7 +113,7 @@ public final class Playground {
 
   /** Starts the slow parts of {@link #up} without creating the playground. */
   public MachinePreparation prepare(PlaygroundSpec spec, PlaygroundProgress progress) {
-    return new MachinePreparation(home, spec, progress);
+    return new MachinePreparation(state.home(), spec, progress);
   }
 
   /**
@@ -171,17 +126,17 @@ public final class Playground {
     PlaygroundProgress one = oneAtATime(progress);
     Preflight.machine(spec, one);
     try (PlaygroundLock _ = lock()) {
-      bridge().requireOwn();
-      PlaygroundRecord record = record(spec);
+      state.bridge().requireOwn();
+      PlaygroundRecord record = new AddressAllocation(state).provideRecord(spec);
       List<PlaygroundRecord.Host> hosts = hostsToRun(record, one);
       Preflight.room(directory, hosts.size(), one);
       for (PlaygroundRecord.Host host : hosts) {
-        provideRootFileSystem(host, one);
+        boot.provideRootFileSystem(host, one);
       }
       Preflight.raiseLimits();
-      bridge().make(record.subnets());
-      writeClusterFile(record, spec);
-      onAll(hosts, host -> powerOn(record, host, one));
+      state.bridge().make(record.subnets());
+      state.writeClusterFile(record, spec);
+      onAll(hosts, host -> boot.powerOn(record, host, one));
     }
   }
 
@@ -194,7 +149,7 @@ public final class Playground {
     Set<NodeName> nodes = nodes().stream().map(PlaygroundHost::name).collect(Collectors.toSet());
     List<PlaygroundRecord.Host> hosts = new ArrayList<>();
     for (PlaygroundRecord.Host host : record.hosts()) {
-      if (nodes.contains(host.name()) || process(host.name()).supervisor().isPresent()) {
+      if (nodes.contains(host.name()) || state.process(host.name()).supervisor().isPresent()) {
         hosts.add(host);
       } else {
         progress.note(
@@ -211,239 +166,6 @@ public final class Playground {
     return hosts;
   }
 
-  private PlaygroundRecord record(PlaygroundSpec spec) {
-    Optional<PlaygroundRecord> present = PlaygroundRecord.read(recordFile());
-    if (present.isPresent()) {
-      return present.get();
-    }
-    try {
-      Files.createDirectories(home.state());
-      Files.createDirectories(directory);
-      // it holds a private key
-      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    } catch (IOException e) {
-      throw new PlaygroundException(
-          GeneralError.LOCAL_IO,
-          "cannot create " + directory + ": " + FileErrors.reason(e),
-          "Check the permissions and the free disk space.",
-          e);
-    }
-    // Two new playgrounds must not choose the same subnet.
-    try (PlaygroundLock _ = PlaygroundLock.take("-subnets", "the subnet allocation", PATIENCE)) {
-      Cidr subnet = Subnets.choose(name, takenSubnets());
-      PlaygroundRecord record = new PlaygroundRecord(subnet, List.of());
-      for (Map.Entry<NodeName, Role> host : spec.hosts().entrySet()) {
-        record =
-            record.with(
-                newHost(record, host.getValue(), host.getKey(), spec.options(host.getKey())));
-      }
-      record.write(recordFile());
-      return record;
-    }
-  }
-
-  private static PlaygroundRecord.Host newHost(
-      PlaygroundRecord record, Role role, NodeName host, HostOptions options) {
-    return new PlaygroundRecord.Host(
-        host,
-        role,
-        Subnets.assign(record.subnet(), role, host, record.addresses()),
-        options,
-        RootFileSystems.key(options));
-  }
-
-  private List<Cidr> takenSubnets() {
-    List<Cidr> taken = new ArrayList<>(Bridge.networksOfThisMachine(bridge().name()));
-    try (Stream<Path> siblings = Files.list(home.state())) {
-      siblings
-          .filter(sibling -> !sibling.equals(directory))
-          .map(sibling -> PlaygroundRecord.read(sibling.resolve("playground.json")))
-          .flatMap(Optional::stream)
-          .forEach(record -> taken.addAll(record.subnets()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return taken;
-  }
-
-  private Path provideRootFileSystem(PlaygroundRecord.Host host, PlaygroundProgress progress) {
-    RootFileSystems cache = new RootFileSystems(home.rootFileSystems());
-    Path path = cache.path(host.rootFileSystem());
-    if (Files.isDirectory(path)) {
-      return path;
-    }
-    if (!host.rootFileSystem().equals(RootFileSystems.key(host.options()))) {
-      throw new PlaygroundException(
-          PlaygroundError.PLAYGROUND_STATE_UNUSABLE,
-          "the root file system of "
-              + host.name()
-              + " ("
-              + path
-              + ") is missing, and this Mainstay release cannot rebuild it",
-          Message.of(
-              "Run %s, then %s.",
-              mainstay("playground down --name " + name),
-              mainstay("playground up --name " + name)));
-    }
-    return cache.provide(host.options(), progress);
-  }
-
-  private void writeClusterFile(PlaygroundRecord record, PlaygroundSpec spec) {
-    loginKey();
-    record.hosts().forEach(host -> pin(host.name()));
-    if (Files.exists(clusterFile())) {
-      return;
-    }
-    try {
-      Files.writeString(
-          clusterFile(),
-          ClusterFile.text(
-              name,
-              spec.kubernetes(),
-              spec.families(),
-              keyFile().toAbsolutePath(),
-              record.hosts()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private KeyPair loginKey() {
-    return KeyPair.provide(keyFile(), "mainstay playground " + name);
-  }
-
-  /** Known before the host boots, so that its first contact can be checked. */
-  private KeyPair hostKey(NodeName host) {
-    return KeyPair.provide(directory.resolve("keys").resolve(host.value()), host.value());
-  }
-
-  private void pin(NodeName host) {
-    ClusterHome home = ClusterHome.beside(clusterFile(), new ClusterName(name));
-    home.keepOutOfGit();
-    new PinnedKeys(home.knownHosts()).pin(host, hostKey(host).withoutComment());
-  }
-
-  private void powerOn(
-      PlaygroundRecord record, PlaygroundRecord.Host host, PlaygroundProgress progress) {
-    long start = System.nanoTime();
-    HostProcess process = process(host.name());
-    if (process.supervisor().isPresent()) {
-      applyNetwork(record, host);
-      awaitSsh(host, process);
-      return;
-    }
-    HostDisk disk = disk(host.name());
-    mount(host, disk);
-    writeNetwork(record, host);
-    process.start(bridge().name(), host.options());
-    String cable = cable(host.name());
-    if (Files.exists(disk.cut())) {
-      Cable.down(cable);
-    } else {
-      Cable.up(cable);
-    }
-    awaitSsh(host, process);
-    progress.done(
-        host.name() + " at " + host.address() + " is ready",
-        Duration.ofNanos(System.nanoTime() - start));
-  }
-
-  private void mount(PlaygroundRecord.Host host, HostDisk disk) {
-    try {
-      Files.createDirectories(disk.directory());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    KeyPair hostKey = hostKey(host.name());
-    disk.mount(
-        provideRootFileSystem(host, PlaygroundProgress.SILENT),
-        host.options().copyOf().map(this::original),
-        host.options(),
-        new HostDisk.Identity(
-            host.name(), hostKey.privateKey(), hostKey.publicKey(), loginKey().publicKey()));
-  }
-
-  /** The disk of the host {@code PLAYGROUND/HOST}, which others begin as copies of. */
-  private HostDisk original(String host) {
-    String[] names = host.split("/", 2);
-    Playground playground = of(home, names[0]);
-    NodeName node = new NodeName(names[1]);
-    if (playground.now(playground.known(playground.record(), node)).state() != HostState.STOPPED) {
-      throw new PlaygroundException(
-          PlaygroundError.PLAYGROUND_HOST_RUNNING,
-          host + " cannot be copied while it is running",
-          "Stop the host first.");
-    }
-    return playground.disk(node);
-  }
-
-  private void writeNetwork(PlaygroundRecord record, PlaygroundRecord.Host host) {
-    disk(host.name()).write("etc/playground/network", record.network(host), "rw-r--r--");
-  }
-
-  /** Gives a running host the address and the ways that it should have, unless it has them. */
-  private void applyNetwork(PlaygroundRecord record, PlaygroundRecord.Host host) {
-    HostProcess process = process(host.name());
-    String wanted = record.network(host);
-    // A host that boots right now reads the file at one moment or the other: wait for that.
-    boolean running =
-        process.supervisor().isPresent()
-            && Await.until(
-                BOOT, () -> process.supervisor().isEmpty() || !process.appliedNetwork().isEmpty());
-    if (!running || process.appliedNetwork().equals(wanted)) {
-      return;
-    }
-    disk(host.name()).writeScript();
-    writeNetwork(record, host);
-    Captured captured =
-        Command.run(process.inside(List.of("systemctl", "restart", "playground-host.service")));
-    if (captured.exit() != 0) {
-      throw new PlaygroundException(
-          PlaygroundError.PLAYGROUND_COMMAND_FAILED,
-          "cannot assign the address %s to %s: %s"
-              .formatted(host.address(), host.name(), captured.stderr().strip()),
-          "");
-    }
-  }
-
-  /** A host whose cable is out is up when its process 1 is. */
-  private void awaitSsh(PlaygroundRecord.Host host, HostProcess process) {
-    HostDisk disk = disk(host.name());
-    if (Files.exists(disk.cut())) {
-      return;
-    }
-    SshPort port = new SshPort(host.address(), host.options().sshPort());
-    boolean up =
-        Await.until(
-            BOOT,
-            () ->
-                process.supervisor().isEmpty()
-                    || (port.silence().isEmpty() && letsUsersIn(process)));
-    if (!up || process.supervisor().isEmpty()) {
-      throw new PlaygroundException(
-          PlaygroundError.PLAYGROUND_BOOT_FAILED,
-          "%s (%s): %s; the console log ends with:%n%s"
-              .formatted(
-                  host.name(),
-                  host.address(),
-                  up
-                      ? "the host stopped while it was booting"
-                      : "SSH logins are still not possible after %d s: %s"
-                          .formatted(
-                              BOOT.toSeconds(), port.silence().orElse("/run/nologin still exists")),
-                  disk.consoleTail()),
-          "Check the full console log in " + disk.console() + ".");
-    }
-  }
-
-  /** While a host boots, this file keeps everyone but root out. */
-  private static boolean letsUsersIn(HostProcess process) {
-    return process
-        .init()
-        .filter(init -> !Files.exists(Path.of("/proc/" + init + "/root/run/nologin")))
-        .isPresent();
-  }
-
   /**
    * Removes everything that {@link #up} made, also after a crash in the middle or a reboot.
    *
@@ -454,21 +176,21 @@ public final class Playground {
     PlaygroundProgress one = oneAtATime(progress);
     long start = System.nanoTime();
     try (PlaygroundLock _ = lock()) {
-      bridge().requireOwn();
-      List<NodeName> hosts = hostsOnDisk();
+      state.bridge().requireOwn();
+      List<NodeName> hosts = state.hostsOnDisk();
       onAll(
           hosts,
           host -> {
-            process(host).stop();
-            disk(host).delete();
+            state.process(host).stop();
+            state.disk(host).delete();
           });
       // Hosts whose folders were lost are still plugged in.
-      List<String> plugged = bridge().machines();
+      List<String> plugged = state.bridge().machines();
       for (String machine : plugged) {
         ControlGroups.of(machine).clear();
         Cable.delete(MachineNames.cable(machine));
       }
-      bridge().delete();
+      state.bridge().delete();
       boolean there = Files.exists(directory);
       Mounts.deleteTree(directory);
       if (there) {
@@ -481,40 +203,21 @@ public final class Playground {
     }
   }
 
-  /** By their folders, which are there even where the record is damaged. */
-  private List<NodeName> hostsOnDisk() {
-    Path folder = directory.resolve("hosts");
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> hosts = Files.list(folder)) {
-      return hosts
-          .filter(Files::isDirectory)
-          .map(host -> host.getFileName().toString())
-          .filter(NodeName::isValid)
-          .map(NodeName::new)
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /** Powers the host off at once; its disk is kept. */
   public void stop(NodeName host) {
     change(record -> {
-      known(record, host);
-      process(host).stop();
+      state.known(record, host);
+      state.process(host).stop();
     });
   }
 
   /** Powers the host on and waits until ssh answers, unless its cable is cut. */
   public void start(NodeName host) {
     change(record -> {
-      PlaygroundRecord.Host known = known(record, host);
+      PlaygroundRecord.Host known = state.known(record, host);
       Preflight.raiseLimits();
-      bridge().make(record.subnets());
-      powerOn(record, known, PlaygroundProgress.SILENT);
+      state.bridge().make(record.subnets());
+      boot.powerOn(record, known, PlaygroundProgress.SILENT);
     });
   }
 
@@ -524,8 +227,8 @@ public final class Playground {
    */
   public void cut(NodeName host) {
     change(record -> {
-      known(record, host);
-      HostDisk disk = disk(host);
+      state.known(record, host);
+      HostDisk disk = state.disk(host);
       try {
         if (!Files.exists(disk.cut())) {
           Files.createFile(disk.cut());
@@ -533,8 +236,8 @@ public final class Playground {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      if (Cable.exists(cable(host))) {
-        Cable.down(cable(host));
+      if (Cable.exists(state.cable(host))) {
+        Cable.down(state.cable(host));
       }
     });
   }
@@ -542,14 +245,14 @@ public final class Playground {
   /** Undoes {@link #cut}. */
   public void heal(NodeName host) {
     change(record -> {
-      known(record, host);
+      state.known(record, host);
       try {
-        Files.deleteIfExists(disk(host).cut());
+        Files.deleteIfExists(state.disk(host).cut());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      if (Cable.exists(cable(host))) {
-        Cable.up(cable(host));
+      if (Cable.exists(state.cable(host))) {
+        Cable.up(state.cable(host));
       }
     });
   }
@@ -561,59 +264,25 @@ public final class Playground {
    */
   public void move(Map<NodeName, Address> to, boolean edit) {
     change(before -> {
-      to.keySet().forEach(host -> known(before, host));
+      to.keySet().forEach(host -> state.known(before, host));
       PlaygroundRecord after = before.moved(to);
-      checkAddresses(after);
-      after.write(recordFile());
-      Bridge bridge = bridge();
+      new AddressAllocation(state).checkAddresses(after);
+      after.write(state.recordFile());
+      Bridge bridge = state.bridge();
       Set<Cidr> both = new HashSet<>(before.subnets());
       both.addAll(after.subnets());
       bridge.make(both);
       // Hosts that stay get a way to new subnets too.
-      onAll(after.hosts(), host -> applyNetwork(after, host));
+      onAll(after.hosts(), host -> boot.applyNetwork(after, host));
       bridge.addresses(after.subnets());
       bridge.forgetNeighbours();
       if (edit) {
-        editClusterFile(text -> ClusterFile.moved(text, to));
+        state.editClusterFile(text -> ClusterFile.moved(text, to));
         List<Address> nodes = nodes().stream().map(PlaygroundHost::address).toList();
-        editClusterFile(
+        state.editClusterFile(
             text -> PlaygroundAddons.afterMove(text, before.subnets(), nodes, after.addresses()));
       }
     });
-  }
-
-  private void checkAddresses(PlaygroundRecord after) {
-    List<Cidr> taken = takenSubnets();
-    Map<Address, NodeName> seen = new LinkedHashMap<>();
-    for (PlaygroundRecord.Host host : after.hosts()) {
-      Address address = host.address();
-      Cidr subnet = Subnets.of(address);
-      NodeName other = seen.putIfAbsent(address, host.name());
-      if (other != null) {
-        throw new PlaygroundException(
-            PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
-            "%s and %s cannot both have the address %s".formatted(other, host.name(), address),
-            "Choose another address.");
-      }
-      if (address.equals(Subnets.gateway(subnet))
-          || address.equals(subnet.network())
-          || address.equals(subnet.address(255))) {
-        throw new PlaygroundException(
-            PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
-            host.name()
-                + " cannot have the address "
-                + address
-                + ", because .0, .1 and .255 are reserved",
-            "Choose another address.");
-      }
-      if (taken.stream().anyMatch(subnet::overlaps)) {
-        throw new PlaygroundException(
-            PlaygroundError.PLAYGROUND_ADDRESS_UNAVAILABLE,
-            "%s cannot have the address %s, because this machine or another playground uses %s"
-                .formatted(host.name(), address, subnet),
-            "Choose an address in another subnet.");
-      }
-    }
   }
 
   /**
@@ -629,17 +298,9 @@ public final class Playground {
               .map(node -> Subnets.of(node.address()))
               .findFirst()
               .orElse(record.subnet());
-      editClusterFile(
+      state.editClusterFile(
           text -> PlaygroundAddons.withAll(text, spec.network(), subnet, record.addresses()));
     });
-  }
-
-  private void editClusterFile(UnaryOperator<String> edit) {
-    try {
-      WholeFile.write(clusterFile(), edit.apply(Files.readString(clusterFile())), "rw-r--r--");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Makes one more empty host and waits until ssh answers; cluster.yaml stays as it is. */
@@ -657,15 +318,15 @@ public final class Playground {
             "the playground " + name + " already has a host named " + host,
             "Choose another name, or remove that host first.");
       }
-      PlaygroundRecord.Host more = newHost(before, role, host, options);
+      PlaygroundRecord.Host more = AddressAllocation.newHost(before, role, host, options);
       Preflight.room(directory, 1, progress);
-      provideRootFileSystem(more, progress);
+      boot.provideRootFileSystem(more, progress);
       PlaygroundRecord after = before.with(more);
-      after.write(recordFile());
+      after.write(state.recordFile());
       Preflight.raiseLimits();
-      bridge().make(after.subnets());
-      pin(host);
-      powerOn(after, more, progress);
+      state.bridge().make(after.subnets());
+      state.pin(host);
+      boot.powerOn(after, more, progress);
     });
     return host(host);
   }
@@ -675,7 +336,7 @@ public final class Playground {
     try {
       boolean ipv6 =
           Files.exists(clusterFile()) && ClusterFile.isIpv6(Files.readString(clusterFile()));
-      return ClusterFile.line(known(record(), host), ipv6);
+      return ClusterFile.line(state.known(state.record(), host), ipv6);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -687,26 +348,26 @@ public final class Playground {
    */
   public void remove(NodeName host) {
     change(record -> {
-      known(record, host);
-      process(host).stop();
-      disk(host).delete();
+      state.known(record, host);
+      state.process(host).stop();
+      state.disk(host).delete();
       try {
-        hostKey(host).delete();
+        state.hostKey(host).delete();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      record.without(host).write(recordFile());
+      record.without(host).write(state.recordFile());
     });
   }
 
   /** The host of that name, as it is now. */
   public PlaygroundHost host(NodeName host) {
-    return now(known(record(), host));
+    return state.now(state.known(state.record(), host));
   }
 
   /** Whether a running host has a file at {@code path}, which is absolute. */
   public boolean hasFile(NodeName host, String path) {
-    return Files.exists(disk(host).root().resolve(path.substring(1)));
+    return Files.exists(state.disk(host).root().resolve(path.substring(1)));
   }
 
   /**
@@ -715,9 +376,10 @@ public final class Playground {
    */
   public int exec(NodeName host, List<String> command) {
     Preflight.requireRoot();
-    known(record(), host);
+    state.known(state.record(), host);
     try {
-      return Command.await(new ProcessBuilder(process(host).inside(command)).inheritIO().start());
+      return Command.await(
+          new ProcessBuilder(state.process(host).inside(command)).inheritIO().start());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -726,55 +388,21 @@ public final class Playground {
   /** Like {@link #exec}, with the output returned and no standard input. */
   public Captured capture(NodeName host, List<String> command) {
     Preflight.requireRoot();
-    known(record(), host);
-    return Command.run(process(host).inside(command));
-  }
-
-  private PlaygroundRecord record() {
-    return PlaygroundRecord.read(recordFile()).orElseThrow(this::absence);
-  }
-
-  private PlaygroundRecord.Host known(PlaygroundRecord record, NodeName host) {
-    return record
-        .host(host)
-        .orElseThrow(() ->
-            new PlaygroundException(
-                PlaygroundError.PLAYGROUND_HOST_NOT_FOUND,
-                "the playground " + name + " has no host named " + host,
-                "Choose one of its hosts: "
-                    + record.hosts().stream()
-                        .map(each -> each.name().value())
-                        .collect(Collectors.joining(", "))
-                    + "."));
+    state.known(state.record(), host);
+    return Command.run(state.process(host).inside(command));
   }
 
   private void change(Consumer<PlaygroundRecord> change) {
     Preflight.requireRoot();
-    record();
+    state.record();
     try (PlaygroundLock _ = lock()) {
-      bridge().requireOwn();
-      change.accept(record());
+      state.bridge().requireOwn();
+      change.accept(state.record());
     }
   }
 
   private PlaygroundLock lock() {
-    return PlaygroundLock.take(name, "the playground " + name, PATIENCE);
-  }
-
-  private Bridge bridge() {
-    return new Bridge(MachineNames.bridge(name), directory);
-  }
-
-  private HostDisk disk(NodeName host) {
-    return new HostDisk(directory.resolve("hosts").resolve(host.value()));
-  }
-
-  private HostProcess process(NodeName host) {
-    return new HostProcess(name, host, MachineNames.machine(name, host), disk(host));
-  }
-
-  private String cable(NodeName host) {
-    return MachineNames.cable(MachineNames.machine(name, host));
+    return PlaygroundLock.take(name, "the playground " + name, PlaygroundLock.TIMEOUT);
   }
 
   /** Works on all at once and fails with the first failure after all came to an end. */

@@ -18,6 +18,9 @@ import java.util.Optional;
  * not used, because they do not exclude other threads of the same process.
  */
 final class PlaygroundLock implements AutoCloseable {
+  /** How long a command waits for another one to release a lock. */
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   /** Root's alone: in /run/lock anyone could put a lock that never ends, or a pipe to wait at. */
   private static final Path FOLDER = Path.of("/run/mainstay");
 

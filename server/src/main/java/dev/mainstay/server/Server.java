@@ -64,7 +64,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 
 /** Mutable: one instance of the server. It creates and connects all features by hand. */
 public final class Server implements AutoCloseable {
@@ -76,6 +75,7 @@ public final class Server implements AutoCloseable {
   private final AtomicReference<String> url = new AtomicReference<>("");
   private final Routes routes = new Routes();
   private final Database database;
+  private final Vault vault;
   private final Accounts accounts;
   private final Workspaces workspaces;
   private final AuditLog audit;
@@ -95,7 +95,6 @@ public final class Server implements AutoCloseable {
     this.settings = settings;
     Clock clock = settings.clock();
     DataDirectory directory = settings.storage().directory();
-    Vault vault;
     try {
       resources.push(directory.lock());
       database = settings.storage().openDatabase();
@@ -106,7 +105,7 @@ public final class Server implements AutoCloseable {
       throw failed;
     }
     Map<String, String> environment = settings.storage().environment();
-    Supplier<Network> network = () -> Network.of(environment);
+
     accounts = Accounts.in(database, clock);
     audit = new AuditLog(database, clock);
     jobs = new Jobs(database, clock, settings.log());
@@ -122,7 +121,7 @@ public final class Server implements AutoCloseable {
             environment,
             clock);
     Webhooks webhooks = new Webhooks(database, vault, audit);
-    Notifier notifier = new Notifier(database, webhooks, jobs, network, this::url, clock);
+    Notifier notifier = new Notifier(database, webhooks, jobs, this::network, this::url, clock);
     Runs runs = new Runs(database, clusters, audit, clock);
     retention = new Retention(database, clusters, runs, audit, clock);
     revocations = new Revocations(database);
@@ -145,19 +144,46 @@ public final class Server implements AutoCloseable {
     resources.push(maps);
     resources.push(jobs);
 
+    Schedules schedules = addRoutes(context, observations, maps, webhooks);
+    workers =
+        Map.of(
+            Job.PLAN,
+            new PlanRun(context),
+            Job.EXECUTE,
+            new ExecuteRun(context),
+            Job.DELIVER,
+            notifier::deliver,
+            Job.CHECK,
+            untilRemoved(new CheckCluster(workspaces, observations, runs, notifier)),
+            Job.INSPECT,
+            untilRemoved(new InspectCluster(workspaces, observations, runs, backups, notifier)));
+    sweeps = List.of(() -> createMissingJobs(runs, notifier), schedules::fireDue, maps::sweep);
+  }
+
+  /**
+   * Creates the REST API and the pages. Returns the schedules, which start runs through that API.
+   */
+  private Schedules addRoutes(
+      RunContext context, Observations observations, LiveMaps maps, Webhooks webhooks) {
+    Clock clock = settings.clock();
+    Clusters clusters = workspaces.clusters();
     ClustersApi clustersApi =
         new ClustersApi(
-            workspaces, revocations, jobs, audit, name -> backups.retire(name, clock.instant()));
+            workspaces,
+            revocations,
+            jobs,
+            audit,
+            name -> context.backups().retire(name, clock.instant()));
     Authors authors = new Authors(accounts.users(), clusters);
     Revisions revisions = new Revisions(workspaces, authors, audit);
     RunsApi runsApi = new RunsApi(context, revisions, authors, audit);
-    HealthApi health = new HealthApi(observations, maps, runs, jobs);
+    HealthApi health = new HealthApi(observations, maps, context.runs(), jobs);
     Schedules schedules = new Schedules(database, runsApi, accounts, jobs, audit, clock);
     SignIn signIn = new SignIn(accounts, database, audit, clock);
     signIn.addTo(routes);
     settings
         .oidc()
-        .ifPresent(oidc -> signIn.addTo(routes, new Oidc(oidc, network), vault, this::url));
+        .ifPresent(oidc -> signIn.addTo(routes, new Oidc(oidc, this::network), vault, this::url));
     new AccountsApi(
             accounts,
             audit,
@@ -168,7 +194,7 @@ public final class Server implements AutoCloseable {
             })
         .addTo(routes, token -> templates.part("parts/token", token));
     revisions.addTo(routes, validation -> templates.part("parts/validation", validation));
-    webhooks.addTo(routes, notifier, this::hasCluster);
+    webhooks.addTo(routes, context.notifier(), this::hasCluster);
     clustersApi.addTo(routes);
     runsApi.addTo(routes);
     health.addTo(routes);
@@ -192,19 +218,11 @@ public final class Server implements AutoCloseable {
         .addTo(routes, settings.oidc().isPresent());
     StaticFiles.addTo(routes);
 
-    workers =
-        Map.of(
-            Job.PLAN,
-            new PlanRun(context),
-            Job.EXECUTE,
-            new ExecuteRun(context),
-            Job.DELIVER,
-            notifier::deliver,
-            Job.CHECK,
-            untilRemoved(new CheckCluster(workspaces, observations, runs, notifier)),
-            Job.INSPECT,
-            untilRemoved(new InspectCluster(workspaces, observations, runs, backups, notifier)));
-    sweeps = List.of(() -> createMissingJobs(runs, notifier), schedules::fireDue, maps::sweep);
+    return schedules;
+  }
+
+  private Network network() {
+    return Network.of(settings.storage().environment());
   }
 
   private boolean hasCluster(String name) {

@@ -54,9 +54,7 @@ final class LoginFailure {
   static Failure explain(Login login, IOException broken, boolean connected) {
     String label = login.node.label();
     String user = String.join(" or ", login.destination.users());
-    int port = login.destination.port();
     String why = reason(broken);
-    String at = login.endpoint();
     if (why.contains(TOO_MANY_KEYS)) {
       return new Failure.Unreachable(
           SshError.SSH_TOO_MANY_KEYS,
@@ -84,6 +82,13 @@ final class LoginFailure {
                   : ""),
           false);
     }
+    return connectionFailure(login, why, connected);
+  }
+
+  private static Failure connectionFailure(Login login, String why, boolean connected) {
+    String label = login.node.label();
+    int port = login.destination.port();
+    String at = login.endpoint();
     if (why.contains("refused")) {
       return new Failure.Unreachable(
           SshError.SSH_CONNECTION_REFUSED,
@@ -93,10 +98,8 @@ final class LoginFailure {
               + " logins, fail2ban may block the control machine for a while.",
           true);
     }
-    if (why.contains("timeout")
-        || why.contains("timed out")
-        || why.contains("imed out")
-        || why.contains("No route to host")) {
+    if (why.contains("timeout") || why.contains("imed out") || why.contains("No route to host")) {
+
       return new Failure.Unreachable(
           SshError.SSH_HOST_UNREACHABLE,
           label,
