@@ -1,12 +1,14 @@
-# Sourced by ./mainstay, dev/learn.sh and the launcher of packages: how the program is started, the same while the JDK learns it and ever after.
+# Sourced by ./mainstay and by the launcher of packages: how the JVM is started.
 
 # Sets JVM for the command $1. A run is short, and compiling is most of its work: commands that only look do without the
 # optimising compiler. For the others it starts ten times later than usual, but for encryption, where hundreds of megabytes
 # may wait for it.
 jvm() {
   # the heap grows past its initial size only for clusters of thousands of nodes
-  # ArchiveRelocationMode=0: what the JDK learned is used where it lies, and not first moved to an address of chance
+  # ArchiveRelocationMode=0: the class archive is not relocated to a random address
   JVM=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms256m -Xmx2g -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+  # Otherwise picocli searches all jars for Groovy.
+  JVM+=(-Dpicocli.disable.closures=true)
   case ${1:-} in
     --version | --help | -h | help | init | status | plan | check | certs | runs | kubeconfig | completion | schema) JVM+=(-XX:TieredStopAtLevel=1) ;;
     *)
@@ -17,12 +19,17 @@ jvm() {
   esac
 }
 
-# Sets CLASS_PATH to the program in the folder $1: no wildcards and one order everywhere, or the JDK does not take what it learned.
+# Sets CLASS_PATH to the program in the folder $1: no wildcards and one order everywhere, or the JDK ignores its class archive.
 class_path() {
   local LC_ALL=C IFS=: jars
   jars=("$1"/mainstay-cli-*.jar "$1"/lib/*.jar)
   CLASS_PATH="${jars[*]}"
   SERVER_LIBRARIES=$1/lib/server
+}
+
+# Adds the class archive in the directory $1 to JVM. The JDK ignores an archive that does not match the jars.
+use_class_cache() {
+  [ ! -f "$1/start.jsa" ] || JVM+=(-XX:SharedArchiveFile="$1/start.jsa" "-Xlog:aot*=off,cds*=off")
 }
 
 # Adds what only the server needs to JVM and CLASS_PATH, if one of the arguments is "serve". SQLite's driver loads a native library.

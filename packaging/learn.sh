@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Writes packaging/start-classes.txt anew: which classes of the JDK and of libraries short commands and a status load.
-# Mainstay's own are not in it: packages take all of them (StartClasses.java).
+# Records in packaging/start-classes.txt the classes and lambdas that short commands and `status` load. Outdated lines only cost speed.
+# It omits Mainstay's classes, which dev/class-cache.sh adds, and Bouncy Castle, whose signed jars the JDK cannot archive.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 cd "$here"
@@ -8,7 +8,7 @@ cd "$here"
 . dev/java.sh
 find_jdk
 ./mainstay --version
-[ -d ssh/target/test-classes ] || { echo "learn.sh: run ./mainstay first" >&2; exit 1; }
+[ -d ssh/target/test-classes ] || { echo "learn.sh: run ./check unit ssh first" >&2; exit 1; }
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 jvm status
@@ -21,5 +21,5 @@ mkdir "$work/hosts"
 "$JAVA_HOME/bin/java" -cp "$CLASS_PATH:ssh/target/test-classes" dev.mainstay.ssh.mina.Rehearsal "$work/hosts" dev/rehearsal/host.sh \
   "${JVM[@]}" -Xshare:off -XX:DumpLoadedClassList="$work/list-status" -cp "$CLASS_PATH" \
   dev.mainstay.cli.Main status --accept-new-host-keys -f "$work/hosts/cluster.yaml" > /dev/null
-cat "$work"/list-* | sed 's/ id: .*//' | grep -v '^#\|^@cp\|^@lambda-proxy\|^dev/mainstay/' | LC_ALL=C sort -u > packaging/start-classes.txt
+cat "$work"/list-* | sed 's/ id: .*//' | grep -v '^#\|^@cp\|bouncycastle\|^dev/mainstay/' | LC_ALL=C sort -u > packaging/start-classes.txt
 wc -l packaging/start-classes.txt

@@ -44,7 +44,6 @@ build_program() {
   cp -r "$source"/cli/target/{mainstay-cli-*.jar,lib} "$1"
   cp "$source/dev/java.sh" "$1"
   cp "$source/cli/target/sbom.json" "$work"
-  "$JAVA_HOME/bin/java" dev/PrepareJars.java "$1"/lib/{bc,picocli}*.jar
   if ! run_class "$1" bundle.tools.PackedTools "$1/lib/mainstay-host-tools-$version.jar"; then
     rm -f "$1"/lib/mainstay-host-tools-*.jar
     echo "package: built without the host tools, so users of this package need apt to fetch a bundle" >&2
@@ -103,7 +102,7 @@ add_runtime() {
     echo "package: the $architecture package starts more slowly, because its class archive can be created only on that architecture" >&2
     return
   fi
-  "$JAVA_HOME/bin/java" packaging/StartClasses.java packaging/start-classes.txt "$2"/lib/*.jar "$2"/mainstay-cli-*.jar > "$list"
+  class_list "$work/source" > "$list"
   (
     cd "$2"
     JAVA_HOME=runtime
@@ -112,8 +111,7 @@ add_runtime() {
     # The JVM occasionally writes a different archive for the same input, so take the first result that it writes twice.
     digests=
     for _ in 1 2 3 4 5; do
-      env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "${JVM[@]}" -Xshare:dump -XX:SharedClassListFile="$list" \
-        -XX:SharedArchiveFile=start.jsa -Xlog:disable -Xlog:all=error:stderr -cp "$CLASS_PATH"
+      dump_classes "$list" start.jsa
       digest=$(sha256sum < start.jsa)
       [[ $digests != *"$digest"* ]] || break
       digests+=$digest

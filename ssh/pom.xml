@@ -34,22 +34,4 @@
       <artifactId>bcutil-jdk18on</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- dev/learn.sh runs Rehearsal -->
-            <id>default-testCompile</id>
-            <configuration>
-              <skip>${maven.main.skip}</skip>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -14,6 +14,7 @@ program() { if [ -x "$1/bin/mainstay" ]; then echo "$1/bin/mainstay"; else echo 
 state() { if [ -x "$1/bin/mainstay" ]; then echo package; else git -C "$1" rev-parse --short HEAD; fi; }
 
 if [ "${1:-}" != --beside-the-host ]; then
+  [ -d "$root/ssh/target/test-classes" ] || "$root/check" unit ssh >&2
   for checkout in "$root" "${@:2}"; do "$(program "$checkout")" --version > /dev/null; done
   peers=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/peers
   mkdir -p "$peers"

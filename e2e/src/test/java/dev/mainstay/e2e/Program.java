@@ -41,10 +41,9 @@ final class Program {
   private static final String LAUNCHER =
       """
       set -eu
-      . dev/jdk.sh; . dev/java.sh; . dev/learn.sh
-      find_jdk; learn_if_stale "$PWD" 2> /dev/null; jvm "$1"; class_path "$PWD/cli/target"; add_server "$1"
-      cache=$PWD/cli/target/mainstay.aot
-      [ ! -f "$cache" ] || JVM+=(-XX:AOTCache="$cache" '-Xlog:aot*=off,cds*=off')
+      . dev/jdk.sh; . dev/java.sh; . dev/class-cache.sh
+      find_jdk; cache_if_stale "$PWD" 2> /dev/null; jvm "$1"; class_path "$PWD/cli/target"; add_server "$1"
+      use_class_cache "$PWD/cli/target"
       printf '%s\n' "${JVM[@]}" -cp "$CLASS_PATH" dev.mainstay.cli.Main
       """;
 
