@@ -55,7 +55,9 @@
     <hikari.version>7.1.0</hikari.version>
     <htmx.version>2.0.10</htmx.version>
     <jackson.version>3.2.4</jackson.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <jagged.version>1.0.0</jagged.version>
+    <japicmp.version>0.24.2</japicmp.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jdbi.version>3.55.0</jdbi.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
@@ -74,7 +76,6 @@
     <sshd.version>2.20.0</sshd.version>
     <xz.version>1.10</xz.version>
 
-    <maven.main.skip>false</maven.main.skip>
     <skipTestSources>false</skipTestSources>
 
     <!-- what the option "version" says; dev/build.sh and ./package set them -->
@@ -85,6 +86,8 @@
     <skipE2E>true</skipE2E>
     <!-- -Dgolden=update rewrites golden files -->
     <golden>check</golden>
+    <!-- the profile "coverage" sets it -->
+    <coverage.agent/>
   </properties>
 
   <dependencyManagement>
@@ -405,7 +408,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.net.httpserver.nodelay=true ${short.run}</argLine>
+          <argLine>@{coverage.agent} -Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.net.httpserver.nodelay=true ${short.run}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <golden>${golden}</golden>
@@ -434,4 +437,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- ./check coverage -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>prepare-agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <includes>dev/mainstay/**</includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
