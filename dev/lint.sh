@@ -51,6 +51,7 @@ lint_other_languages() {
   is_left_out shellcheck || lint_scripts || status=1
   is_left_out npm || lint_javascript || status=1
   is_left_out go || lint_go || status=1
+  is_left_out site || build_site || status=1
   is_left_out actionlint || actionlint .github/workflows/*.yaml || status=1
   return $status
 }

@@ -87,6 +87,7 @@ provide_test_tools() {
   go list -C e2e/load -m > /dev/null 2>&1 || LEFT_OUT[go]="Go 1.26 or later is missing"
   find_postgres || LEFT_OUT[postgres]="PostgreSQL's server programs are missing"
   find_s3_server || LEFT_OUT[rclone]="rclone 1.65 or later is missing"
+  find_site_generator || LEFT_OUT[site]="Zensical could not be installed (it needs Python 3.11)"
   has actionlint || find_go_program actionlint 1.7.12 github.com/rhysd/actionlint/cmd/actionlint || LEFT_OUT[actionlint]="actionlint is missing"
 }
 
@@ -98,6 +99,7 @@ list_left_out() {
       shellcheck) echo "  the linter for shell scripts" ;;
       npm) echo "  the linter and the type check for JavaScript" ;;
       go) echo "  the linter for Go" ;;
+      site) echo "  the build of the manual" ;;
       actionlint) echo "  the linter for GitHub workflows" ;;
     esac
     grep -rlE --include='*Test.java' --include='*IT.java' "@Tag\(\"$need\"\)$([ "$need" != root ] || echo '|extends ScriptSandbox')" ./*/src/test |

@@ -18,7 +18,7 @@ run help --help
 run init init -f "$work/cluster.yaml"
 run check check --file-only -f "$work/cluster.yaml"
 mkdir "$work/hosts"
-"$JAVA_HOME/bin/java" -cp "$CLASS_PATH:ssh/target/test-classes" dev.mainstay.ssh.mina.Rehearsal "$work/hosts" dev/rehearsal/host.sh \
+"$JAVA_HOME/bin/java" -cp "$CLASS_PATH:ssh/target/test-classes" dev.mainstay.ssh.mina.Rehearsal "$work/hosts" packaging/simulated-host.sh \
   "${JVM[@]}" -Xshare:off -XX:DumpLoadedClassList="$work/list-status" -cp "$CLASS_PATH" \
   dev.mainstay.cli.Main status --accept-new-host-keys -f "$work/hosts/cluster.yaml" > /dev/null
 cat "$work"/list-* | sed 's/ id: .*//' | grep -v '^#\|^@cp\|bouncycastle\|^dev/mainstay/' | LC_ALL=C sort -u > packaging/start-classes.txt

@@ -191,7 +191,7 @@ on m1 'kubeadm init --config /root/init.yaml > /root/init.log 2>&1' || { on m1 t
 finish_master m1
 lap "m1 initialised"
 sed -e 's|@NETWORK@|"Network": "10.244.0.0/16"|; s|@ADDRESS@||; s|@BRIDGE_MTU@||; s|@BACKEND@|{"Type": "vxlan"}|; s|@ANNOTATIONS@||' -e "s|@ENDPOINT_NAME@|api.$domain|; s|@ENDPOINT_PORT@|7443|; s|@IMAGE@|$flannel|" \
-  "$(dirname "$0")/../../cluster/src/main/resources/dev/mainstay/cluster/addons/flannel.yaml" | on m1 kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f - > /dev/null
+  "$(dirname "$0")/../../cluster/src/main/resources/dev/mainstay/cluster/network/pods/flannel.yaml" | on m1 kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f - > /dev/null
 # the test hosts know no nameserver, and CoreDNS ends at once where it has none to forward to
 on m1 bash -s <<'EOF'
 export KUBECONFIG=/etc/kubernetes/admin.conf

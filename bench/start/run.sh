@@ -25,7 +25,7 @@ if [ "${1:-}" != --beside-the-host ]; then
   folder=$(mktemp -d)
   trap 'rm -rf "$folder"' EXIT
   "$JAVA_HOME/bin/java" -cp "$CLASS_PATH:$root/ssh/target/test-classes" dev.mainstay.ssh.mina.Rehearsal \
-    "$folder" "$root/dev/rehearsal/host.sh" "$0" --beside-the-host "$folder" "${1:-10}" "$root" "${@:2}"
+    "$folder" "$root/packaging/simulated-host.sh" "$0" --beside-the-host "$folder" "${1:-10}" "$root" "${@:2}"
   exit
 fi
 

@@ -70,7 +70,7 @@ if [ "${NETWORK:-flannel}" = flannel ]; then
   sed -e "s|@NETWORK@|$flannel|; s|--iface=.*|--iface=host0|" -e 's|@BRIDGE_MTU@||; s|@BACKEND@|{"Type": "vxlan"}|; s|@ANNOTATIONS@||; s|00-mainstay-|10-|' \
     -e "s#exec /opt/bin/flanneld#until $iptables -t nat -S KUBE-SERVICES | /bin/busybox grep -q default/kubernetes; do sleep 0.5; done; &#" \
     -e "s|@ENDPOINT_NAME@|$api|; s|@ENDPOINT_PORT@|443|; s|@IMAGE@|$(image flannel)|" \
-    "$here/../../cluster/src/main/resources/dev/mainstay/cluster/addons/flannel.yaml" | kubectl apply -f -
+    "$here/../../cluster/src/main/resources/dev/mainstay/cluster/network/pods/flannel.yaml" | kubectl apply -f -
 fi
 join=$(on m1 kubeadm token create --print-join-command)
 for host in "${@:2}"; do

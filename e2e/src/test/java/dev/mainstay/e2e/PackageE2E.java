@@ -108,7 +108,7 @@ final class PackageE2E {
             ROOT.resolve("ssh/target/test-classes") + ":" + System.getProperty("java.class.path"),
             "dev.mainstay.ssh.mina.Rehearsal",
             hosts.toString(),
-            ROOT.resolve("dev/rehearsal/host.sh").toString(),
+            ROOT.resolve("packaging/simulated-host.sh").toString(),
             installed.resolve("bin/mainstay").toString(),
             "status",
             "--accept-new-host-keys",

@@ -279,7 +279,7 @@ public final class ClusterAnswersTest {
   /** With holes the JDK would not see a cluster in the run that it learns from. */
   @Test
   void theRehearsalsHostAnswersWhole() throws Exception {
-    Process host = new ProcessBuilder("bash", "../dev/rehearsal/host.sh").start();
+    Process host = new ProcessBuilder("bash", "../packaging/simulated-host.sh").start();
     String said = new String(host.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(host.waitFor()).isZero();
     assertThat(ClusterAnswers.parse(said)).isPresent();
