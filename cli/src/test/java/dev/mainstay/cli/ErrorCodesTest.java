@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,10 +78,12 @@ final class ErrorCodesTest {
                 Pattern.compile(
                         source.getKey().toString().endsWith("Error.java")
                             ? "(?!)"
-                            : "\\b[A-Z_0-9]{4,}\\b")
+                            : source.getKey().toString().endsWith(".sh")
+                                ? "\\b[a-z]+(-[a-z]+)+"
+                                : "\\b[A-Z_0-9]{4,}\\b")
                     .matcher(source.getValue())
                     .results())
-            .map(MatchResult::group)
+            .map(word -> word.group().toUpperCase(Locale.ROOT).replace('-', '_'))
             .collect(Collectors.toSet());
 
     assertThat(CODES).extracting(ErrorCode::name).isSubsetOf(used);

@@ -77,6 +77,11 @@ public final class Apply<A> {
     this.nanoTime = nanoTime;
   }
 
+  /** The same with the default window and the system clock. */
+  public Apply(StepRunner<A> runner, List<RunListener<A>> listeners, StopSignal stop) {
+    this(runner, listeners, stop, FanOut.WINDOW, System::nanoTime);
+  }
+
   /**
    * Runs all of {@code plan} that can be run; one result a step, in the plan's order. A listener
    * that fails lets the running steps finish and no other begin.

@@ -3,6 +3,7 @@ package dev.mainstay.engine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -11,6 +12,9 @@ import java.util.concurrent.Semaphore;
 
 /** Applies a task to many items in parallel, on virtual threads. */
 public final class FanOut {
+  /** How many hosts are worked on in parallel, unless a task needs another limit. */
+  static final int WINDOW = 64;
+
   private FanOut() {}
 
   /** Blocking work on one item. */
@@ -58,5 +62,17 @@ public final class FanOut {
       }
     }
     return results;
+  }
+
+  /** The same with the default window. */
+  public static <T, R> List<R> map(Collection<T> items, Task<T, R> task)
+      throws InterruptedException {
+    return map(items, WINDOW, task);
+  }
+
+  /** The results that are present, in the items' order. */
+  public static <T, R> List<R> present(Collection<T> items, Task<T, Optional<R>> task)
+      throws InterruptedException {
+    return map(items, task).stream().flatMap(Optional::stream).toList();
   }
 }

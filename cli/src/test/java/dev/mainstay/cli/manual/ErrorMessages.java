@@ -1,8 +1,8 @@
 package dev.mainstay.cli.manual;
 
-import com.sun.source.tree.CaseTree;
-import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.LambdaExpressionTree;
 import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.TreePath;
 import dev.mainstay.model.ErrorCode;
@@ -36,7 +36,7 @@ final class ErrorMessages {
     sources =
         new JavaSources(files.stream().filter(file -> file.toString().endsWith(".java")).toList());
     sources.calls().forEach(this::readCall);
-    sources.cases().forEach(this::readScriptAdvice);
+    sources.calls().forEach(this::readScriptAdvice);
     for (Path file : files) {
       if (file.toString().endsWith(".sh")) {
         readScript(Files.readString(file));
@@ -72,6 +72,9 @@ final class ErrorMessages {
                 && (isProblem || isAdvice(texts.get(3)) || !isAdvice(texts.get(2)));
         if (hasWhere) {
           add(texts.get(0), texts.get(1) + ": " + texts.get(2), texts.get(3));
+        } else if (isProblem && texts.size() == 3) {
+          // HostProblems adds the name of the host.
+          add(texts.get(0), Wording.UNKNOWN + ": " + texts.get(1), texts.get(2));
         } else {
           add(texts.get(0), texts.get(1), texts.get(2));
         }
@@ -99,16 +102,19 @@ final class ErrorMessages {
     return List.of(new Wording(sources));
   }
 
-  /** Reads {@code case CODE -> Message.of(advice)}. */
+  /** Reads the constants of ScriptError: {@code CODE(node -> advice)}. */
   private void readScriptAdvice(TreePath path) {
-    CaseTree branch = (CaseTree) path.getLeaf();
-    if (branch.getBody() instanceof MethodInvocationTree call
-        && call.toString().startsWith("Message.of")) {
-      String advice = new Wording(sources).variants(path, List.of(call)).getFirst().getFirst();
-      for (Tree label : branch.getLabels()) {
-        scriptAdvice.put(label.toString(), advice);
-        add(label.toString(), "", advice);
-      }
+    if (path.getLeaf() instanceof NewClassTree constant
+        && JavaSources.name(constant.getIdentifier()).equals("ScriptError")
+        && constant.getArguments().getFirst() instanceof LambdaExpressionTree function) {
+      String code = JavaSources.name(JavaSources.parent(path));
+      String advice =
+          new Wording(sources)
+              .variants(new TreePath(path, function), List.of(function.getBody()))
+              .getFirst()
+              .getFirst();
+      scriptAdvice.put(code, advice);
+      add(code, "", advice);
     }
   }
 

@@ -40,7 +40,6 @@ final class JavaSources {
   private final Set<Tree> reassigned = new HashSet<>();
   private final Map<Tree, Optional<TreePath>> resolved = new HashMap<>();
   private final Map<Tree, List<TreePath>> advice = new HashMap<>();
-  private final List<TreePath> cases = new ArrayList<>();
   private final Map<String, List<TreePath>> declarations = new HashMap<>();
   private final Trees trees;
 
@@ -69,7 +68,7 @@ final class JavaSources {
           calls.computeIfAbsent(name(path.getLeaf()), _ -> new ArrayList<>()).add(path);
       case ASSIGNMENT ->
           assignments.add(new TreePath(path, ((AssignmentTree) path.getLeaf()).getVariable()));
-      case CASE -> cases.add(path);
+
       case METHOD, VARIABLE ->
           declarations.computeIfAbsent(name(path.getLeaf()), _ -> new ArrayList<>()).add(path);
       default -> {}
@@ -118,10 +117,6 @@ final class JavaSources {
               ? results
               : List.of();
         });
-  }
-
-  List<TreePath> cases() {
-    return cases;
   }
 
   List<TreePath> callersOf(Tree method) {

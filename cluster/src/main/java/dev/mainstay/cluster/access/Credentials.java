@@ -1,14 +1,12 @@
 package dev.mainstay.cluster.access;
 
 import dev.mainstay.cluster.certificates.Certificate;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Secret;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,15 +41,9 @@ public record Credentials(
 
   /** What tells this cluster from another one of the same name: its digest, begun. */
   String authorityId() {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256")
-              .digest(plainAuthority().getBytes(StandardCharsets.US_ASCII));
-      // with the word: digits alone may be a number to another reader of YAML
-      return "sha256:" + HexFormat.of().formatHex(digest, 0, 8);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    String digest = HostFile.sha256(plainAuthority().getBytes(StandardCharsets.US_ASCII));
+    // with the word: digits alone may be a number to another reader of YAML
+    return "sha256:" + digest.substring(0, 16);
   }
 
   /**

@@ -1,13 +1,10 @@
 package dev.mainstay.cluster.access;
 
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Secret;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,15 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Creates a kubeconfig for use outside the cluster. */
-public final class ExportKubeconfig {
+public record ExportKubeconfig(Hosts hosts) {
   /** What reading one may take on a disk that is busy; another master answers sooner. */
   private static final Duration A_FILE = Duration.ofSeconds(5);
-
-  private final Hosts hosts;
-
-  public ExportKubeconfig(Hosts hosts) {
-    this.hosts = hosts;
-  }
 
   /**
    * The credentials of kubeadm's administrator, from the first master that gives its admin.conf.
@@ -42,14 +33,10 @@ public final class ExportKubeconfig {
     List<Failure> failures = new ArrayList<>();
     for (NodeSpec master : masters) {
       try {
-        Output output =
-            hosts
-                .login(master)
-                .query(RemoteCommand.of(Scripts.script("access/admin-conf")).within(A_FILE));
-        if (output.isSuccess()) {
-          return credentials(master, output.stdout());
-        }
-        failures.add(RemoteScripts.failure(master, "reading admin.conf", output));
+        return credentials(
+            master,
+            new RemoteScripts(hosts)
+                .read(master, "reading admin.conf", "access/admin-conf", List.of(), A_FILE));
       } catch (Failure failure) {
         failures.add(failure);
       }

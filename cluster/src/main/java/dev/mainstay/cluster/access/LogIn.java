@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.access;
 
-import dev.mainstay.engine.FanOut;
-import dev.mainstay.model.Failure;
+import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.util.List;
@@ -11,21 +10,11 @@ import java.util.List;
  * key first.
  */
 public final class LogIn {
-  private static final int WINDOW = 64;
 
   private LogIn() {}
 
   /** Logs in to {@code nodes}, side by side. Those that cannot be reached say so when used. */
   public static void all(Hosts hosts, List<NodeSpec> nodes) throws InterruptedException {
-    FanOut.map(
-        nodes,
-        WINDOW,
-        node -> {
-          try {
-            return hosts.login(node).label();
-          } catch (Failure lost) {
-            return lost.text();
-          }
-        });
+    Logins.refused(hosts, nodes);
   }
 }

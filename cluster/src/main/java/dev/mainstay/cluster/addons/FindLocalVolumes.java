@@ -16,14 +16,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Finds the PersistentVolumes whose data is on a machine that leaves the cluster. */
-public final class FindLocalVolumes {
+public record FindLocalVolumes(Hosts hosts) {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
-
-  private final Queries queries;
-
-  public FindLocalVolumes(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** One warning for each removed or replaced node that has such volumes. */
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts) {
@@ -31,6 +25,7 @@ public final class FindLocalVolumes {
     if (facts.removals().isEmpty() || masters.isEmpty()) {
       return List.of();
     }
+    Queries queries = new Queries(hosts);
     Map<String, List<String>> byNode =
         KeyedLines.parse(
             queries.require(

@@ -15,7 +15,6 @@ import java.util.Map;
 
 /** Inspects the nodes of a kubeadm cluster over SSH, in parallel. Changes nothing. */
 record InspectHosts(Hosts hosts) {
-  private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
   /**
@@ -29,12 +28,7 @@ record InspectHosts(Hosts hosts) {
       throw Logins.unreachable(
           ObservationError.HOSTS_UNREACHABLE, List.copyOf(refused.values()), advice, true);
     }
-    return FanOut.map(
-        logins,
-        WINDOW,
-        login -> {
-          return one(login);
-        });
+    return FanOut.map(logins, this::one);
   }
 
   private KubeadmHost one(NodeSpec login) throws InterruptedException {

@@ -8,9 +8,7 @@ import dev.mainstay.cluster.observe.ClusterAnswers;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.NodeSpec;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +40,7 @@ record KubeadmHost(
     Map<String, List<String>> lines = KeyedLines.parse(output);
     return new KubeadmHost(
         login,
-        contents(lines.getOrDefault("file", List.of()), KubeadmHost::decode),
+        contents(lines.getOrDefault("file", List.of()), KeyedLines::decode),
         contents(lines.getOrDefault("text", List.of()), name -> name),
         lines.getOrDefault("unit", List.of()),
         HostCertificates.parse(output));
@@ -52,13 +50,9 @@ record KubeadmHost(
     Map<String, String> contents = new TreeMap<>();
     for (String line : lines) {
       String[] words = line.split(" ", 2);
-      contents.put(name.apply(words[0]), words.length == 2 ? decode(words[1]) : "");
+      contents.put(name.apply(words[0]), words.length == 2 ? KeyedLines.decode(words[1]) : "");
     }
     return contents;
-  }
-
-  private static String decode(String base64) {
-    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
   }
 
   /** Empty if the file does not exist. */

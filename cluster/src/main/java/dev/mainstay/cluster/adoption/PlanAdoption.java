@@ -17,14 +17,15 @@ import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.hosts.files.HostDrift;
 import dev.mainstay.cluster.hosts.files.HostFiles;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.BundleImages;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.WorkerTurns;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
@@ -104,11 +105,7 @@ public final class PlanAdoption {
   /** The nodes of the file that are in the cluster, whether or not they are adopted yet. */
   static List<NodeSpec> runningNodes(ClusterSpec spec, ClusterFacts facts) {
     return spec.nodes().stream()
-        .filter(node ->
-            facts
-                .host(node.name())
-                .filter(host -> host.isNode() || host.awaitsAdoption(spec))
-                .isPresent())
+        .filter(node -> facts.hostMatches(node, host -> host.isNode() || host.awaitsAdoption(spec)))
         .toList();
   }
 
@@ -171,11 +168,12 @@ public final class PlanAdoption {
 
   private void backUp(NodeSpec node) {
     Chain chain = new Chain(BACKUP, node, Set.of());
+    List<String> paths = files(node).stream().map(HostFile::path).toList();
     chain.add(
         "files",
         "copy the original files to /var/lib/mainstay/backup/before-adoption",
         Disruption.NONE,
-        new AdoptAction.BackUp(node, files(node).stream().map(HostFile::path).toList()));
+        chain.script("copying the original files", "adoption/back-up", paths));
     deliver(
         chain, missing(node, PlanAdoption::isTool), "install command-line tools", Disruption.NONE);
   }
@@ -210,7 +208,7 @@ public final class PlanAdoption {
                 "api",
                 "wait until the API server is ready",
                 Disruption.NONE,
-                new AdoptAction.AwaitApi(chain.node)));
+                chain.script("waiting for the API server", "adoption/await-api", List.of())));
   }
 
   private void takeOver(Chain chain) {
@@ -264,7 +262,8 @@ public final class PlanAdoption {
         "verify",
         "verify containerd, the kubelet and the local proxy",
         Disruption.NONE,
-        new AdoptAction.CheckHost(node));
+        chain.script(
+            "verifying the node", "adoption/check-host", List.of("https://" + spec.endpoint())));
   }
 
   private void deliver(Chain chain, List<Artifact> artifacts, String what, Disruption disruption) {
@@ -296,7 +295,7 @@ public final class PlanAdoption {
         node,
         host(node),
         clusterId,
-        Optional.of(PlanHosts.pauseImage(bundle)),
+        Optional.of(BundleImages.require(bundle, "pause")),
         node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS,
         features);
   }
@@ -336,18 +335,22 @@ public final class PlanAdoption {
     }
 
     void add(String name, String what, Disruption disruption, Action action) {
-      last =
-          Set.of(
-              draft.add(
-                  phase,
-                  new Step<>(
-                      PlanDraft.id(phase, node) + "/" + name,
-                      node.name().value(),
-                      StepReason.NODE_NOT_ADOPTED,
-                      what,
-                      disruption,
-                      last,
-                      action)));
+      String id = PlanDraft.id(phase, node) + "/" + name;
+      draft.add(
+          phase,
+          new Step<>(
+              id,
+              node.name().value(),
+              StepReason.NODE_NOT_ADOPTED,
+              what,
+              disruption,
+              last,
+              action));
+      last = Set.of(id);
+    }
+
+    Action script(String doing, String script, List<String> arguments) {
+      return new NodeScript(node, doing, script, arguments, AdoptAction.DEADLINE);
     }
   }
 }

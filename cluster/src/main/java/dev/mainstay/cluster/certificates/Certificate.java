@@ -1,9 +1,8 @@
 package dev.mainstay.cluster.certificates;
 
+import dev.mainstay.cluster.remote.HostFile;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -12,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,12 +56,9 @@ public record Certificate(
               x509.getNotBefore().toInstant(),
               x509.getNotAfter().toInstant(),
               x509.getBasicConstraints() >= 0,
-              HexFormat.of()
-                  .formatHex(MessageDigest.getInstance("SHA-256").digest(x509.getEncoded()))));
+              HostFile.sha256(x509.getEncoded())));
     } catch (CertificateException torn) {
       return Optional.empty();
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
     }
   }
 

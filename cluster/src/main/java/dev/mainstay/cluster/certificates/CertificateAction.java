@@ -1,8 +1,10 @@
 package dev.mainstay.cluster.certificates;
 
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Map;
@@ -109,9 +111,17 @@ public sealed interface CertificateAction extends RunnableAction {
 
   @Override
   default boolean run(StepContext context, Progress progress) throws InterruptedException {
-    return context
-        .shared(
-            CertificateSteps.class, () -> new CertificateSteps(context.spec(), context.remote()))
-        .run(this, progress);
+    return run(context.spec(), context.remote(), progress);
+  }
+
+  /** Runs the action outside an apply. */
+  default boolean run(ClusterSpec spec, RemoteScripts remote, Progress progress)
+      throws InterruptedException {
+    return switch (this) {
+      case RenewCertificates renewal -> new RenewMaster(spec, remote).renew(renewal, progress);
+      case IssueRecoveryTokens issue -> new RecoveryTokens(spec, remote).issue(issue);
+      case Repair repair -> new RepairCertificates(spec, remote).repair(repair);
+      case RenewKubelet renewal -> new KubeletRenewal(spec, remote).renew(renewal, progress);
+    };
   }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.certificates;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.hosts.HostProblems;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -67,38 +68,31 @@ public final class CertificateHealth {
    */
   public static List<Problem> problems(String where, HostCertificates host, Instant now) {
     List<Problem> problems = new ArrayList<>();
+    HostProblems report = new HostProblems(where, problems);
     if (!host.damage().files().isEmpty()) {
-      problems.add(
-          Problem.error(
-              CertificateError.CERTIFICATE_FILE_DAMAGED,
-              where,
-              host.damage().describe(_ -> true),
-              RENEW));
+      report.error(
+          CertificateError.CERTIFICATE_FILE_DAMAGED, host.damage().describe(_ -> true), RENEW);
     }
     leaf(where, host, now).ifPresent(problems::add);
     authority(where, host, now).ifPresent(problems::add);
     host.outdated().stream()
         .sorted()
         .forEach(component ->
-            problems.add(
-                Problem.warning(
-                    CertificateError.CERTIFICATE_NOT_LOADED,
-                    where,
-                    component + " is still using an older certificate than the one on disk",
-                    RENEW)));
+            report.warning(
+                CertificateError.CERTIFICATE_NOT_LOADED,
+                component + " is still using an older certificate than the one on disk",
+                RENEW));
     for (int port : HostCertificates.PORTS) {
       Certificate served = host.served().get(port);
       Optional<String> file = host.fileOf(port).filter(its -> !host.serves(port, its));
       if (served != null && file.isPresent()) {
-        problems.add(
-            Problem.warning(
-                CertificateError.CERTIFICATE_NOT_LOADED,
-                where,
-                "port %d presents a certificate (expires %s) that differs from the one in %s"
-                    .formatted(port, served.notAfter(), file.get()),
-                "The new certificate is normally loaded within seconds. If it is not, restart %s on this node."
-                    .formatted(
-                        port == 6443 ? "kube-apiserver" : port == 10250 ? "the kubelet" : "etcd")));
+        report.warning(
+            CertificateError.CERTIFICATE_NOT_LOADED,
+            "port %d presents a certificate (expires %s) that differs from the one in %s"
+                .formatted(port, served.notAfter(), file.get()),
+            "The new certificate is normally loaded within seconds. If it is not, restart %s on this node."
+                .formatted(
+                    port == 6443 ? "kube-apiserver" : port == 10250 ? "the kubelet" : "etcd"));
       }
     }
     return problems;

@@ -65,8 +65,7 @@ public final class CertificatesFeature implements Feature {
 
   @Override
   public List<Problem> assess(ClusterState cluster) {
-    return cluster.facts().hosts().values().stream()
-            .anyMatch(host -> host.traces().isInCaRotation())
+    return cluster.facts().anyHost(host -> host.traces().isInCaRotation())
         ? List.of(
             Problem.warning(
                 CertificateError.CA_ROTATION_UNFINISHED,

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Lists every certificate and kubeconfig of every node; needs no API and changes nothing. */
-public final class ListCertificates {
+public record ListCertificates(Hosts hosts, Clock clock) {
   private static final Map<String, String> NAMES =
       Map.of(
           Authority.CLUSTER.certificate(),
@@ -32,14 +32,6 @@ public final class ListCertificates {
           "kubelet-client",
           HostCertificates.KUBELET_SERVER,
           "kubelet-server");
-
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public ListCertificates(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
 
   /** The certificates of {@code spec}'s nodes, those that can be reached. */
   public CertificateList list(ClusterSpec spec) throws InterruptedException {

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.certificates.KubeadmCertificate.Authority;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Step;
@@ -253,9 +254,9 @@ public final class PlanRenewal {
       }
     }
     return Optional.of(
-        new Step<>(
-            KUBELETS + "/" + node.name(),
-            node.name().value(),
+        Steps.onNode(
+            KUBELETS,
+            node,
             overdue.stream().anyMatch(host.damage()::has)
                 ? StepReason.CERTIFICATE_DAMAGED
                 : ended ? StepReason.CERTIFICATE_ENDED : StepReason.CERTIFICATE_DUE,
@@ -323,9 +324,9 @@ public final class PlanRenewal {
                 .toList()
             : List.of();
     return Optional.of(
-        new Step<>(
-            MASTERS + "/" + master.name(),
-            master.name().value(),
+        Steps.onNode(
+            MASTERS,
+            master,
             ended
                 ? StepReason.CERTIFICATE_ENDED
                 : names.isEmpty()

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.certificates;
 
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -22,25 +22,12 @@ import java.util.stream.Stream;
  * service account files are copied from a node that has them, because new ones would invalidate
  * every certificate or token. All other files are reissued. No step stops etcd or an API server, so
  * the steps of different nodes run in parallel.
+ *
+ * @param problems receives an error for each file that cannot be replaced
  */
-final class PlanRepairs {
+record PlanRepairs(ClusterSpec spec, Map<NodeName, HostCertificates> seen, List<Problem> problems) {
   static final String PHASE = "certificates/repair";
   private static final String KUBELET_CONF = "/etc/kubernetes/kubelet.conf";
-
-  private final ClusterSpec spec;
-  private final Map<NodeName, HostCertificates> seen;
-  private final List<Problem> problems;
-
-  /**
-   * Plans nothing yet.
-   *
-   * @param problems receives an error for each file that cannot be replaced
-   */
-  PlanRepairs(ClusterSpec spec, Map<NodeName, HostCertificates> seen, List<Problem> problems) {
-    this.spec = spec;
-    this.seen = seen;
-    this.problems = problems;
-  }
 
   /** One step for each node that has a file to replace. */
   List<Step<Action>> steps() {
@@ -113,9 +100,9 @@ final class PlanRepairs {
       parts.add("reissue " + String.join(", ", reissued));
     }
     return Optional.of(
-        new Step<>(
-            PlanDraft.id(PHASE, node),
-            node.name().value(),
+        Steps.onNode(
+            PHASE,
+            node,
             StepReason.CERTIFICATE_DAMAGED,
             "%s, and restart the kubelet (%s)"
                     .formatted(

@@ -4,8 +4,8 @@ import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.CertificateSpec;
@@ -13,7 +13,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -28,19 +27,10 @@ import java.util.stream.IntStream;
  * Gives each worker a bootstrap token for automatic renewal. A kubelet whose client certificate has
  * expired has no other way to authenticate. See docs/decisions/0024-automatic-renewal.md.
  */
-public final class RecoveryTokens {
+public record RecoveryTokens(ClusterSpec spec, RemoteScripts remote) {
   public static final String PHASE = "workers/recovery";
 
-  private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(12);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-
-  RecoveryTokens(ClusterSpec spec, RemoteScripts remote) {
-    this.spec = spec;
-    this.remote = remote;
-  }
 
   /** The step for the reachable workers that need a token, without its dependencies. */
   public static Optional<Step<Action>> step(
@@ -51,21 +41,18 @@ public final class RecoveryTokens {
           .host(worker.name())
           .filter(host ->
               joins.test(worker)
-                  || (host.isNode()
-                      && !host.installed().files().containsKey(HostPaths.RECOVERY_TOKEN)))
+                  || (host.isNode() && !host.installed().hasFile(HostPaths.RECOVERY_TOKEN)))
           .ifPresent(host -> machineIds.put(worker, host.machine().machineId()));
     }
     if (machineIds.isEmpty() || spec.certificates().renewal() == CertificateSpec.Renewal.MANUAL) {
       return Optional.empty();
     }
     return Optional.of(
-        new Step<>(
+        Steps.onCluster(
             PHASE,
-            "",
             StepReason.RECOVERY_TOKEN_MISSING,
             "give %s a token for replacing an expired kubelet certificate"
                 .formatted(machineIds.size() == 1 ? "1 worker" : machineIds.size() + " workers"),
-            Disruption.NONE,
             Set.of(),
             new CertificateAction.IssueRecoveryTokens(machineIds)));
   }
@@ -79,7 +66,6 @@ public final class RecoveryTokens {
                 .toList());
     FanOut.map(
         IntStream.range(0, workers.size()).boxed().toList(),
-        WINDOW,
         index -> store(workers.get(index), Secret.of(tokens.get(index) + "\n")));
     return true;
   }
@@ -95,7 +81,6 @@ public final class RecoveryTokens {
                 "deriving the recovery tokens",
                 "certificates/recovery-tokens",
                 workers,
-                Stdin.EMPTY,
                 DEADLINE)
             .lines()
             .toList();

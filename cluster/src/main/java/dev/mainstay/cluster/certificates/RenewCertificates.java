@@ -31,16 +31,7 @@ import java.util.TreeMap;
  * Renews certificates and changes nothing else. The plan depends only on the certificates, so it
  * also works when their expiry has taken the API down.
  */
-public final class RenewCertificates {
-  private static final int WINDOW = 64;
-
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public RenewCertificates(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
+public record RenewCertificates(Hosts hosts, Clock clock) {
 
   /**
    * A planned renewal.
@@ -102,16 +93,14 @@ public final class RenewCertificates {
       throws InterruptedException {
     ClusterSpec spec = renewal.spec();
     RemoteScripts remote = new RemoteScripts(hosts, stop);
-    CertificateSteps certificates = new CertificateSteps(spec, remote);
+
     return new Apply<Action>(
             (step, progress) ->
                 step.action() instanceof CertificateAction action
-                    ? certificates.run(action, progress)
+                    ? action.run(spec, remote, progress)
                     : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress),
             listeners,
-            stop,
-            WINDOW,
-            System::nanoTime)
+            stop)
         .run(renewal.plan());
   }
 }

@@ -12,32 +12,20 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Renews the certificates of one master, as soon as the other masters in the plan are healthy. The
  * renewal and its verification are in {@code prelude-renew.sh}, which the renewal timer also runs.
  */
-final class RenewMaster {
-  private static final int WINDOW = 64;
+record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
   private static final int TRIES = 120;
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration SHORT = Duration.ofSeconds(30);
   private static final Duration RENEWING = Duration.ofMinutes(12);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-
-  RenewMaster(ClusterSpec spec, RemoteScripts remote) {
-    this.spec = spec;
-    this.remote = remote;
-  }
 
   boolean renew(CertificateAction.RenewCertificates action, Progress progress)
       throws InterruptedException {
@@ -75,9 +63,9 @@ final class RenewMaster {
     List<String> silent = List.of();
     for (int tries = 0; tries < TRIES; tries++) {
       silent =
-          FanOut.map(action.gate(), WINDOW, this::silence).stream()
-              .flatMap(Optional::stream)
-              .toList();
+          FanOut.present(
+              action.gate(),
+              other -> remote.whyUnhealthy(other, "certificates/master-serves", 1, SHORT));
       if (silent.isEmpty()) {
         return;
       }
@@ -94,19 +82,5 @@ final class RenewMaster {
         Message.of(
             "Run %s and repair these masters, then run the same command again.",
             mainstay("status")));
-  }
-
-  private Optional<String> silence(NodeSpec other) throws InterruptedException {
-    try {
-      Output output =
-          remote.tryRun(other, "certificates/master-serves", List.of(), Stdin.EMPTY, SHORT);
-      return output.isSuccess()
-          ? Optional.empty()
-          : Optional.of(other.name() + ": " + output.tail(1));
-    } catch (Failure.Locked lost) {
-      throw lost;
-    } catch (Failure unreachable) {
-      return Optional.of(String.valueOf(unreachable.getMessage()));
-    }
   }
 }

@@ -6,23 +6,14 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** Restores a node's CA and service account files from a copy, and reissues its other files. */
-final class RepairCertificates {
+record RepairCertificates(ClusterSpec spec, RemoteScripts remote) {
   private static final Duration DEADLINE = Duration.ofMinutes(12);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-
-  RepairCertificates(ClusterSpec spec, RemoteScripts remote) {
-    this.spec = spec;
-    this.remote = remote;
-  }
 
   boolean repair(CertificateAction.Repair repair) throws InterruptedException {
     NodeSpec node = repair.node();
@@ -34,7 +25,6 @@ final class RepairCertificates {
               "reading " + file.getKey(),
               "certificates/shared-files",
               List.of(file.getKey()),
-              Stdin.EMPTY,
               DEADLINE));
     }
     if (node.isMaster()) {

@@ -49,7 +49,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class ApplyChanges {
-  private static final int WINDOW = 64;
 
   private final Hosts hosts;
   private final ClusterHome home;
@@ -293,7 +292,7 @@ public final class ApplyChanges {
               lock,
               ControlPlane.PATIENCE);
       Map<Step<Action>, StepResult> results =
-          new Apply<>(steps, listeners, stop, WINDOW, System::nanoTime).run(changes.plan());
+          new Apply<>(steps, listeners, stop).run(changes.plan());
       if (!changes.isPreparatory()) {
         forgetRemoved(results);
       }

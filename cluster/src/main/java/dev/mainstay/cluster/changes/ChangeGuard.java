@@ -94,9 +94,8 @@ final class ChangeGuard {
   /** kubeadm would write a controller manager manifest that cannot work with two CAs. */
   void refuseDuringCaRotation(Plan<Action> plan) {
     Set<String> unsafe = Set.of(PlanJoins.MASTERS, PlanJoins.WORKERS, PlanUpgrade.MASTERS);
-    if (facts.hosts().values().stream().anyMatch(host -> host.traces().isInCaRotation())
-        && plan.phases().stream()
-            .anyMatch(phase -> unsafe.contains(phase.path()) && !phase.steps().isEmpty())) {
+    if (facts.anyHost(host -> host.traces().isInCaRotation())
+        && plan.phases().stream().anyMatch(phase -> unsafe.contains(phase.path()))) {
       throw new Failure.Refused(
           CertificateError.CA_ROTATION_UNFINISHED,
           "nodes cannot be added or upgraded while a CA rotation is unfinished",
@@ -170,7 +169,7 @@ final class ChangeGuard {
       if (known.isPresent()
           && host.isPresent()
           && host.get().stage() == Stage.EMPTY
-          && facts.removals().stream().noneMatch(one -> one.node().name().equals(node.name()))
+          && !facts.isLeaving(node)
           && !known.get().machineId().equals(host.get().machine().machineId())) {
         throw new Failure.Unreachable(
             ObservationError.MACHINE_ID_CHANGED,
@@ -194,7 +193,7 @@ final class ChangeGuard {
   /** Each look would find what the other machine reported, and put it right for some seconds. */
   private void refuseDoubled() {
     for (NodeSpec node : spec.nodes()) {
-      if (facts.removals().stream().noneMatch(one -> one.node().name().equals(node.name()))) {
+      if (!facts.isLeaving(node)) {
         facts
             .doubled(spec, node)
             .ifPresent(what -> {
@@ -208,12 +207,11 @@ final class ChangeGuard {
   }
 
   private void refuseLostMasters() {
-    if (spec.masters().stream()
-        .anyMatch(master -> facts.stage(master).compareTo(Stage.JOINED) >= 0)) {
+    if (spec.masters().stream().anyMatch(facts::isNode)) {
       return;
     }
     for (NodeSpec worker : spec.workers()) {
-      if (facts.stage(worker).compareTo(Stage.JOINED) >= 0) {
+      if (facts.isNode(worker)) {
         throw new Failure.Refused(
             ChangeError.ALL_MASTERS_LOST,
             worker.name()
@@ -284,8 +282,7 @@ final class ChangeGuard {
         .filter(
             master -> !replaced.contains(master.name()) && NodeFaults.hasCorruptData(facts, master))
         // an upgrade that was interrupted repairs the manifests, or rolls them back
-        .filter(master ->
-            facts.host(master.name()).filter(host -> host.traces().isInUpgrade()).isEmpty())
+        .filter(master -> !facts.hostMatches(master, host -> host.traces().isInUpgrade()))
         .flatMap(master -> NodeFaults.etcdCrash(spec, facts, master).stream())
         .findFirst()
         .ifPresent(crash -> {
@@ -297,7 +294,7 @@ final class ChangeGuard {
   }
 
   private static void refuseUnreachable(ClusterSpec spec, ClusterFacts facts) {
-    boolean exists = facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned);
+    boolean exists = facts.anyHost(HostFacts::isProvisioned);
     boolean anyMaster =
         spec.masters().stream().map(NodeSpec::name).anyMatch(facts.hosts()::containsKey);
     List<Failure> blocking =

@@ -7,7 +7,7 @@ import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
+import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -123,9 +123,8 @@ public final class Changes {
 
   private boolean postponesAdoptedMasters() {
     return !plan.isEmpty()
-        && facts.hosts().values().stream().anyMatch(NodeDrift::awaitsFirstRestart)
-        && plan.steps().stream()
-            .noneMatch(step -> step.action() instanceof ReconfigureAction.RestartMaster);
+        && facts.anyHost(NodeDrift::awaitsFirstRestart)
+        && plan.steps().stream().noneMatch(step -> step.action() instanceof RestartMaster);
   }
 
   /** Whether the plan only prepares the nodes for another plan. It removes and replaces none. */
@@ -223,8 +222,7 @@ public final class Changes {
   /** Whether a master gets another address than kubeconfigs have that were made before. */
   public boolean movesMasters() {
     return facts
-        .api()
-        .flatMap(ClusterApi::recorded)
+        .recorded()
         .map(recorded ->
             spec.masters().stream()
                 .anyMatch(master ->
@@ -239,7 +237,7 @@ public final class Changes {
 
   /** Whether nodes have files that somebody changed by hand, as the warnings say. */
   public boolean leavesChangesByHand() {
-    return facts.hosts().values().stream().anyMatch(host -> !host.changedByHand(spec).isEmpty());
+    return facts.anyHost(host -> !host.changedByHand(spec).isEmpty());
   }
 
   /** Whether nothing is to be done but to wait until a cluster is well that was not. */

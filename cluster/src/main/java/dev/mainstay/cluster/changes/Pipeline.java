@@ -3,8 +3,13 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.adoption.AdoptionGuard;
+import dev.mainstay.cluster.adoption.PlanAdoption;
 import dev.mainstay.cluster.certificates.PlanRenewal;
+import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
 import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
+import dev.mainstay.cluster.hosts.preflight.CheckPorts;
+import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Feature;
@@ -33,9 +38,8 @@ record Pipeline(
   /** Throws as {@link PlanChanges#plan} does. */
   Changes run() throws InterruptedException {
     ClusterFacts facts = observer.allHosts(wanted);
-    if (options.backup().isEmpty()
-        && facts.hosts().values().stream().anyMatch(host -> host.awaitsAdoption(wanted))) {
-      return new AdoptionChanges(hosts, observer.observe().clock()).plan(wanted, facts, source);
+    if (options.backup().isEmpty() && facts.anyHost(host -> host.awaitsAdoption(wanted))) {
+      return adoption(wanted, facts);
     }
     ObserveCluster.Result seen = observer.complete(wanted, facts, options);
     List<Problem> warnings =
@@ -77,7 +81,7 @@ record Pipeline(
             input.facts(),
             (version, host) -> source.forAll(version, List.of(host)),
             warnings));
-    phases.removeIf(phase -> phase.steps().isEmpty());
+
     return new Plan<>(phases);
   }
 
@@ -101,5 +105,28 @@ record Pipeline(
     }
     warnings.addAll(observation.warnings());
     return observation.input();
+  }
+
+  /** Checks the hosts and plans an apply for a cluster that has nodes to adopt. */
+  private Changes adoption(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
+    facts.requireAllReachable("adopt a cluster");
+    List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
+    problems.addAll(new CheckPorts(hosts).check(spec, facts));
+    CheckHosts.requireNoErrors(problems);
+    RegistryCredentials.requireAll(spec, System.getenv());
+    // A bundle can take minutes to get, so a file with the wrong version is refused first.
+    AdoptionGuard.Inspection inspection =
+        new AdoptionGuard(hosts, observer.observe().clock()).check(spec, facts);
+    Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
+    AdoptionGuard.refuseDowngrade(inspection, bundle);
+    problems.addAll(inspection.warnings());
+    return new Changes(
+            spec,
+            facts,
+            bundle,
+            List.of(),
+            new PlanAdoption(spec, facts, bundle, Features.files(spec), inspection).plan(),
+            problems)
+        .limitedTo("the first part of the adoption");
   }
 }

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.certificates.serving.ServingRequests;
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -28,7 +27,6 @@ import java.util.stream.Stream;
  * that was in the plan may change one.
  */
 public final class ProveCertificates {
-  private static final int WINDOW = 64;
   private static final Duration SHORT = Duration.ofSeconds(30);
   // kubelet renews these by itself, whenever it likes; the second where serverTLSBootstrap is set
   private static final List<String> KUBELETS_OWN =
@@ -116,7 +114,7 @@ public final class ProveCertificates {
     RemoteScripts remote = new RemoteScripts(hosts);
     List<Fingerprint> all = new ArrayList<>();
     List<String> silent = new ArrayList<>();
-    List<Map<String, String>> afterwards = FanOut.map(kept, WINDOW, node -> look(remote, node));
+    List<Map<String, String>> afterwards = FanOut.map(kept, node -> look(remote, node));
     for (int i = 0; i < kept.size(); i++) {
       NodeName node = kept.get(i).name();
       Map<String, String> after = afterwards.get(i);
@@ -147,9 +145,7 @@ public final class ProveCertificates {
     return changes
             .facts()
             .host(node)
-            .map(host ->
-                host.stage().compareTo(Stage.JOINED) >= 0
-                    && !host.bindings().fingerprints().isEmpty())
+            .map(host -> host.isNode() && !host.bindings().fingerprints().isEmpty())
             .orElse(false)
         && changes.plan().steps().stream()
             .noneMatch(step ->

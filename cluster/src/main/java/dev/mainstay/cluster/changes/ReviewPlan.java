@@ -7,7 +7,7 @@ import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.pods.PodNetworkFeature;
 import dev.mainstay.cluster.nodes.join.PlanJoins;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
+import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.nodes.settings.FindLostEdits;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -99,8 +99,7 @@ final class ReviewPlan {
   }
 
   private boolean has(String phase) {
-    return plan.phases().stream()
-        .anyMatch(one -> one.path().equals(phase) && !one.steps().isEmpty());
+    return plan.phases().stream().anyMatch(one -> one.path().equals(phase));
   }
 
   private Set<String> overwrittenAddons() {
@@ -122,8 +121,7 @@ final class ReviewPlan {
             .ifPresent(host -> replaced.addAll(host.bindings().manifests().keySet()));
       }
       for (Step<Action> step : plan.steps()) {
-        if (step.action() instanceof ReconfigureAction.RestartMaster amend
-            && amend.node().equals(master)) {
+        if (step.action() instanceof RestartMaster amend && amend.node().equals(master)) {
           replaced.addAll(amend.containers());
         }
       }

@@ -35,21 +35,9 @@ import java.util.stream.Collectors;
  * Reads the files that a plan writes from their hosts, and compares them. Changes nothing. The
  * content of a secret file never leaves its host.
  */
-public final class FindFileDiffs {
+public record FindFileDiffs(Hosts hosts, ClusterSpec spec, ClusterFacts facts, Bundle bundle) {
   private static final int WINDOW = 32;
   private static final Duration DEADLINE = Duration.ofMinutes(1);
-
-  private final Hosts hosts;
-  private final ClusterSpec spec;
-  private final ClusterFacts facts;
-  private final Bundle bundle;
-
-  public FindFileDiffs(Hosts hosts, ClusterSpec spec, ClusterFacts facts, Bundle bundle) {
-    this.hosts = hosts;
-    this.spec = spec;
-    this.facts = facts;
-    this.bundle = bundle;
-  }
 
   /**
    * The changes of {@code plan}, sorted by path. A change that several hosts share is listed once.

@@ -90,7 +90,7 @@ record PlannedFiles(
         String manifest =
             Optional.ofNullable(written.get(path))
                 .map(HostFile::content)
-                .orElse(host.bindings().manifests().getOrDefault(component, ""));
+                .orElse(host.bindings().manifest(component));
         written.put(path, new HostFile(path, "600", withImage(manifest, component, bundle)));
         estimated.add(path);
       }

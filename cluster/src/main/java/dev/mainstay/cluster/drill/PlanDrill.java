@@ -50,11 +50,7 @@ final class PlanDrill {
    *     is another
    * @param watched the nodes from which the impact is measured
    */
-  record Turn(NodeSpec target, NodeSpec through, List<NodeSpec> watched) {
-    Turn {
-      watched = List.copyOf(watched);
-    }
-  }
+  record Turn(NodeSpec target, NodeSpec through, List<NodeSpec> watched) {}
 
   /**
    * The drill.
@@ -202,10 +198,7 @@ final class PlanDrill {
       }
     }
     boolean another =
-        spec.masters().stream()
-            .filter(master -> !master.equals(target))
-            .anyMatch(master ->
-                facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false));
+        spec.masters().stream().filter(master -> !master.equals(target)).anyMatch(facts::isReady);
     return fault.takesApi() && !another
         ? Optional.of("no other API server is ready")
         : Optional.empty();

@@ -10,6 +10,7 @@ import dev.mainstay.ssh.RemoteCommand;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,7 @@ final class ProxyLog implements AutoCloseable {
   private static final Duration ENDING = Duration.ofSeconds(5);
 
   private final Stopwatch stopwatch;
-  private final List<ProxyChange> changes = new ArrayList<>();
+  private final List<ProxyChange> changes = Collections.synchronizedList(new ArrayList<>());
   private final CountDownLatch closed = new CountDownLatch(1);
   private final CountDownLatch began = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -75,9 +76,8 @@ final class ProxyLog implements AutoCloseable {
 
   /** What was said so far, in order. */
   List<ProxyChange> changes() {
-    synchronized (changes) {
-      return List.copyOf(changes);
-    }
+
+    return List.copyOf(changes);
   }
 
   private void inputUntilClosed(OutputStream out) {
@@ -90,12 +90,7 @@ final class ProxyLog implements AutoCloseable {
 
   private void said(String line) {
     began.countDown();
-    ProxyChange.parse(stopwatch.now(), line)
-        .ifPresent(change -> {
-          synchronized (changes) {
-            changes.add(change);
-          }
-        });
+    ProxyChange.parse(stopwatch.now(), line).ifPresent(changes::add);
   }
 
   @Override

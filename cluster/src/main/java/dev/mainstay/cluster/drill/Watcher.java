@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -46,7 +47,7 @@ final class Watcher implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpClient keeping;
   private final HttpClient watching;
-  private final List<Sample> samples = new ArrayList<>();
+  private final List<Sample> samples = Collections.synchronizedList(new ArrayList<>());
   private final Map<Kind, CountDownLatch> first = new EnumMap<>(Kind.class);
   private volatile boolean closed;
   private volatile Duration lastEvent = Duration.ZERO;
@@ -139,9 +140,8 @@ final class Watcher implements AutoCloseable {
 
   /** What was seen so far, in the order in which it ended. */
   List<Sample> samples() {
-    synchronized (samples) {
-      return List.copyOf(samples);
-    }
+
+    return List.copyOf(samples);
   }
 
   private void add(Kind kind, Duration began, String failure) {
@@ -149,9 +149,8 @@ final class Watcher implements AutoCloseable {
       return; // cut by our own end
     }
     Duration now = stopwatch.now();
-    synchronized (samples) {
-      samples.add(new Sample(kind, now, now.minus(began), failure));
-    }
+
+    samples.add(new Sample(kind, now, now.minus(began), failure));
     if (failure.isEmpty()) {
       first.getOrDefault(kind, new CountDownLatch(0)).countDown();
     }

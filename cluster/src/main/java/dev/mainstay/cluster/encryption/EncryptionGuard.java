@@ -18,14 +18,8 @@ import java.util.Map;
  * Refuses changes of the encryption configuration after which an API server could not read Secrets.
  * Changes nothing.
  */
-public final class EncryptionGuard {
+public record EncryptionGuard(Hosts hosts) {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
-
-  private final Queries queries;
-
-  public EncryptionGuard(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** Throws {@link Failure.Refused} if it is not safe to apply the cluster file {@code file}. */
   public void check(ClusterSpec file, ClusterFacts facts) throws InterruptedException {
@@ -49,6 +43,7 @@ public final class EncryptionGuard {
                 .isPresent())) {
       return;
     }
+    Queries queries = new Queries(hosts);
     boolean allReached =
         file.masters().stream().allMatch(master -> facts.host(master.name()).isPresent());
     for (Map.Entry<NodeSpec, String> path : paths.entrySet()) {

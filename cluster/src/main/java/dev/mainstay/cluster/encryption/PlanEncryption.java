@@ -9,6 +9,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -337,15 +338,13 @@ public final class PlanEncryption {
   }
 
   private Step<Action> rewrite(Set<String> after) {
-    return new Step<>(
+    return Steps.onCluster(
         SWITCH + "/rewrite",
-        "",
         reason,
         (Providers.isKey(target)
                 ? "encrypt all Secrets with key " + Providers.number(target)
                 : "decrypt all Secrets")
             + ", and verify them in etcd",
-        Disruption.NONE,
         after,
         new SecretsAction.RewriteSecrets(target));
   }

@@ -4,8 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.encryption.SecretsAction.Restart;
 import dev.mainstay.cluster.hosts.EncryptionState;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureMaster;
+import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -17,7 +16,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +37,7 @@ final class SecretsSteps {
   private final ClusterSpec spec;
   private final RemoteScripts remote;
   private final ControlPlane controlPlane;
-  private final ReconfigureMaster restarts;
+  private final ClusterFacts facts;
 
   /** A master that has the key, by the key's name. */
   private final Map<String, NodeSpec> sources = new ConcurrentHashMap<>();
@@ -52,7 +50,7 @@ final class SecretsSteps {
     this.spec = spec;
     this.remote = remote;
     this.controlPlane = controlPlane;
-    this.restarts = new ReconfigureMaster(spec, facts, remote);
+    this.facts = facts;
     MasterKeys.of(spec, facts)
         .states()
         .forEach((master, state) -> state.keys().forEach(key -> sources.putIfAbsent(key, master)));
@@ -80,7 +78,6 @@ final class SecretsSteps {
                 "generating an encryption key",
                 "encryption/generate-key",
                 List.of(String.valueOf(Providers.number(name))),
-                Stdin.EMPTY,
                 WRITING)
             .strip()
             .lines()
@@ -119,14 +116,14 @@ final class SecretsSteps {
     if (restart == Restart.NEVER || Providers.satisfy(inspect(master).loaded(), providers)) {
       return changed;
     }
-    restarts.run(
-        new ReconfigureAction.RestartMaster(
+
+    new RestartMaster(
             master,
             List.of(),
             Set.of("kube-apiserver"),
             Optional.empty(),
-            restart == Restart.IMMEDIATELY),
-        progress);
+            restart == Restart.IMMEDIATELY)
+        .run(spec, facts, remote, progress);
     if (!Providers.satisfy(inspect(master).loaded(), providers)) {
       throw notLoaded(master, "the new encryption configuration");
     }
@@ -155,7 +152,6 @@ final class SecretsSteps {
             "inspecting the encryption configuration",
             "encryption/state",
             List.of(),
-            Stdin.EMPTY,
             SHORT);
     return EncryptionState.parse(KeyedLines.parse(output), "");
   }
@@ -169,8 +165,7 @@ final class SecretsSteps {
     StringBuilder lines = new StringBuilder();
     for (Map.Entry<NodeSpec, List<String>> source : bySource.entrySet()) {
       Output output =
-          remote.tryRun(
-              source.getKey(), "encryption/export-keys", source.getValue(), Stdin.EMPTY, SHORT);
+          remote.tryRun(source.getKey(), "encryption/export-keys", source.getValue(), SHORT);
       if (!output.isSuccess()) {
         // standard output may contain keys, so it must not become part of the message
         throw RemoteScripts.failure(
@@ -196,7 +191,6 @@ final class SecretsSteps {
             "rewriting the Secrets",
             "encryption/rewrite",
             List.of(provider),
-            Stdin.EMPTY,
             REWRITING)
         .contains("changed");
   }

@@ -14,14 +14,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Counts the Secrets in etcd by the provider that wrote them. Changes nothing. */
-public final class StoredSecrets {
+public record StoredSecrets(Hosts hosts) {
   private static final Duration DEADLINE = Duration.ofMinutes(10);
-
-  private final Queries queries;
-
-  public StoredSecrets(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /**
    * The number of Secrets by provider; empty if it is unknown while the API is down. Throws {@link
@@ -33,6 +27,7 @@ public final class StoredSecrets {
             .filter(facts::isNode)
             .sorted(Comparator.comparing(master -> !facts.isReady(master)))
             .toList();
+    Queries queries = new Queries(hosts);
     try {
       return Optional.of(
               queries.require(

@@ -19,8 +19,7 @@ public final class BackupsFeature implements Feature {
       }
       List<HostFile> files = new ArrayList<>(EtcdBackupFiles.of(spec.etcdBackup()));
       // With a bucket, a step of its own tests and writes this file.
-      if (spec.etcdBackup().uploadsTo().isEmpty()
-          && host.installed().files().containsKey(BucketAccess.PATH)) {
+      if (spec.etcdBackup().uploadsTo().isEmpty() && host.installed().hasFile(BucketAccess.PATH)) {
         files.add(HostFile.absent(BucketAccess.PATH));
       }
       return files;

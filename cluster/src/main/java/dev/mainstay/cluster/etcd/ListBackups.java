@@ -2,7 +2,6 @@ package dev.mainstay.cluster.etcd;
 
 import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -11,8 +10,6 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.RemoteCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +30,6 @@ import java.util.stream.Stream;
  * and in the bucket. Changes nothing and works without etcd.
  */
 public final class ListBackups {
-  private static final int WINDOW = 64;
   private static final int BUCKET_WINDOW = 16;
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
@@ -123,7 +119,7 @@ public final class ListBackups {
     List<Backup> backups = new ArrayList<>();
     List<Failure> unreachable = new ArrayList<>();
     Set<String> ids = new HashSet<>();
-    for (Said said : FanOut.map(spec.masters(), WINDOW, this::on)) {
+    for (Said said : FanOut.map(spec.masters(), this::on)) {
       said.clusterId().ifPresent(ids::add);
       backups.addAll(said.backups());
       said.failure().ifPresent(unreachable::add);
@@ -194,14 +190,10 @@ public final class ListBackups {
 
   private Said on(NodeSpec master) throws InterruptedException {
     try {
-      Output output =
-          hosts
-              .login(master)
-              .query(RemoteCommand.of(Scripts.script("etcd/backups")).within(DEADLINE));
-      if (!output.isSuccess()) {
-        throw RemoteScripts.failure(master, "listing etcd backups", output);
-      }
-      return parse(master.name(), output.stdout());
+      String output =
+          new RemoteScripts(hosts)
+              .read(master, "listing etcd backups", "etcd/backups", List.of(), DEADLINE);
+      return parse(master.name(), output);
     } catch (Failure lost) {
       return new Said(Optional.empty(), List.of(), Optional.of(lost));
     }

@@ -27,12 +27,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Lists the etcd members as they report themselves. Changes nothing and works without a quorum. */
-public final class ListMembers {
-  private final Hosts hosts;
-
-  public ListMembers(Hosts hosts) {
-    this.hosts = hosts;
-  }
+public record ListMembers(Hosts hosts) {
 
   /**
    * The members of {@code spec}'s cluster, in the file's order, then those that it does not have.
@@ -65,8 +60,7 @@ public final class ListMembers {
           DiskUsage.problems(master, view.of(master).flatMap(EtcdFacts::disk).stream().toList()));
       // what a restore holds answers nobody
       boolean mayAnswer =
-          view.of(master)
-              .flatMap(EtcdFacts::restore)
+          view.restore(master)
               .filter(EtcdFacts.Restoring::isUnfinished)
               .map(EtcdFacts.Restoring::step)
               .filter(step ->
@@ -240,8 +234,7 @@ public final class ListMembers {
   }
 
   private static Optional<Problem> restoreThatBrokeOff(EtcdView view, NodeSpec master) {
-    return view.of(master)
-        .flatMap(EtcdFacts::restore)
+    return view.restore(master)
         .filter(restore ->
             restore.step().compareTo(EtcdFacts.Restoring.Step.STOPPED) >= 0
                 && restore.isUnfinished())
@@ -260,17 +253,17 @@ public final class ListMembers {
       view.status(master).ifPresent(status -> ids.add(status.clusterId()));
     }
     if (ids.size() > 1) {
-      StringBuilder who = new StringBuilder();
-      for (NodeSpec master : view.reachable()) {
-        view.status(master)
-            .ifPresent(status ->
-                who.append(who.isEmpty() ? "" : ", ")
-                    .append(master.name())
-                    .append(" in ")
-                    .append(status.clusterId())
-                    .append(" at revision ")
-                    .append(status.revision()));
-      }
+      String who =
+          view.reachable().stream()
+              .flatMap(master ->
+                  view.status(master).stream()
+                      .map(status ->
+                          master.name()
+                              + " in "
+                              + status.clusterId()
+                              + " at revision "
+                              + status.revision()))
+              .collect(Collectors.joining(", "));
       problems.add(
           Problem.error(
               ObservationError.ETCD_SPLIT_BRAIN,

@@ -5,13 +5,11 @@ import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Stdin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Verifies a backup by reading the whole file and restoring it into a temporary directory on a
@@ -35,7 +33,6 @@ public final class VerifyBackup {
   private static final Duration DEADLINE = Duration.ofHours(2);
   // what a master says that is not fit to verify anything just now
   private static final int NOT_HERE = 75;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Hosts hosts;
 
@@ -176,14 +173,13 @@ public final class VerifyBackup {
       Output output;
       try {
         output =
-            hosts
-                .login(master)
-                .run(
-                    new RemoteCommand(
-                        Scripts.script("etcd/verify"),
-                        List.of(String.valueOf(checked.size())),
-                        stream(file),
-                        DEADLINE));
+            new RemoteScripts(hosts)
+                .tryRun(
+                    master,
+                    "etcd/verify",
+                    List.of(String.valueOf(checked.size())),
+                    stream(file),
+                    DEADLINE);
       } catch (Failure.Unreachable lost) {
         cannot = Optional.of(lost);
         continue;
@@ -202,7 +198,7 @@ public final class VerifyBackup {
         continue;
       }
       try {
-        JsonNode said = JSON.readTree(output.stdout());
+        JsonNode said = JsonMapper.shared().readTree(output.stdout());
         if (!said.path("sha256").asString("").equals(checked.sha256())) {
           throw new Failure.Failed(
               EtcdError.SNAPSHOT_TRANSFER_FAILED,

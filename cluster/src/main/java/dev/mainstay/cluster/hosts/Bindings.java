@@ -45,4 +45,9 @@ public record Bindings(
     backends = Map.copyOf(backends);
     fingerprints = Map.copyOf(fingerprints);
   }
+
+  /** The static pod manifest of {@code component}; empty if the host has none. */
+  public String manifest(String component) {
+    return manifests.getOrDefault(component, "");
+  }
 }

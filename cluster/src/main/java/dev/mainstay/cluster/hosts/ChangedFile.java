@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.hosts;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import dev.mainstay.cluster.remote.KeyedLines;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,10 +22,7 @@ public record ChangedFile(String path, List<String> removed, List<String> added)
   /** Reads {@code PATH BASE64}, where the latter is what {@code diff} says. */
   static ChangedFile parse(String line) {
     String[] words = line.split(" ", 2);
-    String diff =
-        words.length == 1
-            ? ""
-            : new String(Base64.getDecoder().decode(words[1].strip()), StandardCharsets.UTF_8);
+    String diff = words.length == 1 ? "" : KeyedLines.decode(words[1].strip());
     return new ChangedFile(words[0], lines(diff, "< "), lines(diff, "> "));
   }
 

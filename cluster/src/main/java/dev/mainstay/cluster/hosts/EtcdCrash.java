@@ -2,11 +2,10 @@ package dev.mainstay.cluster.hosts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -30,7 +29,7 @@ public record EtcdCrash(String error) {
 
   /** Reads the value of the {@code etcd-crash} line: a line of etcd's log, in base64. */
   public static EtcdCrash parse(String base64) {
-    String line = new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8).strip();
+    String line = KeyedLines.decode(base64).strip();
     String fields =
         FIELD
             .matcher(line)

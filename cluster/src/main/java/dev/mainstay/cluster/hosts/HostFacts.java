@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -10,9 +11,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +112,15 @@ public record HostFacts(
         boolean unsettled,
         Set<String> artifacts) {
       this(files, modes, units, unsettled, artifacts, Set.of());
+    }
+
+    /** Whether the host has this content and mode, or lacks an absent file. */
+    public boolean matches(HostFile file) {
+      return file.isWhatIsThere(files.get(file.path()), modes.get(file.path()));
+    }
+
+    public boolean hasFile(String path) {
+      return files.containsKey(path);
     }
 
     public boolean isActive(String unit) {
@@ -330,10 +338,7 @@ public record HostFacts(
     for (String listener : list(all, "listens")) {
       listeners.put(Integer.parseInt(before(listener)), after(listener));
     }
-    Map<String, String> files = new TreeMap<>();
-    list(all, "file").forEach(file -> files.put(after(file), before(file)));
-    Map<String, String> modes = new TreeMap<>();
-    list(all, "mode").forEach(mode -> modes.put(after(mode), before(mode)));
+
     String stage = decoded(all, "stage").replace("\0", "").strip();
     Bindings bindings = bindings(all);
     return new HostFacts(
@@ -364,8 +369,8 @@ public record HostFacts(
         NodeIdentity.parse(decoded(all, "node-json")),
         stage.isEmpty() ? Stage.EMPTY : Stage.of(stage),
         new Installed(
-            Map.copyOf(files),
-            Map.copyOf(modes),
+            Map.copyOf(byPath(list(all, "file"))),
+            Map.copyOf(byPath(list(all, "mode"))),
             keyed(all, "unit"),
             one(all, "unsettled").equals("1"),
             Set.copyOf(new HashSet<>(list(all, "artifact"))),
@@ -380,23 +385,14 @@ public record HostFacts(
             KubernetesVersion.parse(one(all, "upgrades-to"))),
         new Traces(Set.copyOf(list(all, "trace"))),
         bindings,
-        HostSettings.parse(
-            one(all, "resolv-conf"),
-            one(all, "loopback-nameserver"),
-            !all.containsKey("hosts-unreadable"),
-            list(all, "parameter"),
-            list(all, "swap-at-boot").stream().distinct().toList(),
-            list(all, "mount"),
-            all.containsKey("other-network"),
-            list(all, "changed"),
-            list(all, "nameservers-gone").stream().findFirst(),
-            keyed(all, "hazard")),
+        settings(all),
         NodeRuntime.parse(all, bindings.manifests()));
   }
 
   private static Bindings bindings(Map<String, List<String>> all) {
     Map<String, String> manifests = new TreeMap<>();
-    keyed(all, "manifest").forEach((name, base64) -> manifests.put(name, text(base64)));
+    keyed(all, "manifest")
+        .forEach((name, base64) -> manifests.put(name, KeyedLines.decode(base64)));
     return new Bindings(
         Set.copyOf(list(all, "local-address")),
         keyed(all, "second-address"),
@@ -408,22 +404,40 @@ public record HostFacts(
         one(all, "etcd-sees-other-hosts").equals("1"),
         one(all, "cloud-init").equals("1"),
         keyed(all, "backend"),
-        fingerprints(list(all, "fingerprint")));
+        byPath(list(all, "fingerprint")));
   }
 
   /** Reads what {@code fingerprints.sh} printed: sha256 by file. */
   public static Map<String, String> fingerprints(String text) {
-    return fingerprints(
+    return byPath(
         text.lines()
             .filter(line -> line.startsWith("fingerprint "))
             .map(HostFacts::after)
             .toList());
   }
 
-  private static Map<String, String> fingerprints(List<String> lines) {
-    Map<String, String> fingerprints = new TreeMap<>();
-    lines.forEach(line -> fingerprints.put(after(line), before(line)));
-    return fingerprints;
+  private static Map<String, String> byPath(List<String> lines) {
+    Map<String, String> values = new TreeMap<>();
+    lines.forEach(line -> values.put(after(line), before(line)));
+    return values;
+  }
+
+  private static HostSettings settings(Map<String, List<String>> all) {
+    Map<String, String> kernel = new TreeMap<>();
+    list(all, "parameter")
+        .forEach(line -> kernel.put(before(line), line.substring(line.indexOf(' ') + 1)));
+    String resolvConf = one(all, "resolv-conf");
+    return new HostSettings(
+        resolvConf.isEmpty() ? HostSettings.USUAL.resolvConf() : resolvConf,
+        Optional.of(one(all, "loopback-nameserver")).filter(address -> !address.isEmpty()),
+        !all.containsKey("hosts-unreadable"),
+        kernel,
+        list(all, "swap-at-boot").stream().distinct().toList(),
+        HostSettings.parseMounts(list(all, "mount")),
+        all.containsKey("other-network"),
+        list(all, "changed").stream().map(ChangedFile::parse).toList(),
+        list(all, "nameservers-gone").stream().findFirst(),
+        keyed(all, "hazard"));
   }
 
   private static Duration ahead(long theirs, long from, long to) {
@@ -440,15 +454,7 @@ public record HostFacts(
   }
 
   private static String decoded(Map<String, List<String>> all, String key) {
-    return text(one(all, key));
-  }
-
-  private static String text(String base64) {
-    return new String(bytes(base64), StandardCharsets.UTF_8);
-  }
-
-  private static byte[] bytes(String base64) {
-    return Base64.getDecoder().decode(base64);
+    return KeyedLines.decode(one(all, key));
   }
 
   private static Map<String, String> keyed(Map<String, List<String>> all, String key) {

@@ -1,11 +1,9 @@
 package dev.mainstay.cluster.hosts;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The settings of a host that its administrator controls and that a node depends on.
@@ -77,27 +75,8 @@ public record HostSettings(
     hazards = Map.copyOf(hazards);
   }
 
-  /**
-   * Reads lines of {@code observe.sh}.
-   *
-   * @param kernel {@code NAME VALUE} each
-   * @param mounts {@code FOLDER POINT FREE_MIB exec|noexec|read-only} each
-   * @param changed as {@link ChangedFile#parse} reads them
-   */
-  static HostSettings parse(
-      String resolvConf,
-      String loopbackNameserver,
-      boolean hostsReadable,
-      Collection<String> kernel,
-      List<String> swapAtBoot,
-      Collection<String> mounts,
-      boolean otherNetwork,
-      Collection<String> changed,
-      Optional<String> nameserversGone,
-      Map<String, String> hazards) {
-    Map<String, String> values = new TreeMap<>();
-    kernel.forEach(
-        line -> values.put(line.split(" ", 2)[0], line.substring(line.indexOf(' ') + 1)));
+  /** Parses lines of the form {@code DIRECTORY MOUNT_POINT FREE_MIB OPTION}. */
+  static List<Mount> parseMounts(List<String> mounts) {
     List<Mount> all = new ArrayList<>();
     for (String line : mounts) {
       String[] words = line.split(" ", -1);
@@ -111,16 +90,6 @@ public record HostSettings(
                 words[3].equals("read-only")));
       }
     }
-    return new HostSettings(
-        resolvConf.isEmpty() ? USUAL.resolvConf() : resolvConf,
-        Optional.of(loopbackNameserver).filter(address -> !address.isEmpty()),
-        hostsReadable,
-        values,
-        swapAtBoot,
-        all,
-        otherNetwork,
-        changed.stream().map(ChangedFile::parse).toList(),
-        nameserversGone,
-        hazards);
+    return all;
   }
 }

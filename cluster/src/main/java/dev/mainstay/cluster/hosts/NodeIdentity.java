@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.hosts;
 
+import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.HostFile;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
+import java.util.TreeMap;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Identifies the node and the cluster that a host belongs to. It is stored in {@code
@@ -20,42 +20,31 @@ import tools.jackson.databind.ObjectMapper;
 public record NodeIdentity(
     String clusterId, String cluster, String node, String role, String machineId) {
   public static final String PATH = "/etc/mainstay/node.json";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   public HostFile file() {
     return new HostFile(
         PATH,
         "644",
-        JSON.writeValueAsString(
-                new java.util.TreeMap<>(
-                    Map.of(
-                        "clusterId",
-                        clusterId,
-                        "cluster",
-                        cluster,
-                        "node",
-                        node,
-                        "role",
-                        role,
-                        "machineId",
-                        machineId)))
+        JsonMapper.shared()
+                .writeValueAsString(
+                    new TreeMap<>(
+                        Map.of(
+                            "clusterId",
+                            clusterId,
+                            "cluster",
+                            cluster,
+                            "node",
+                            node,
+                            "role",
+                            role,
+                            "machineId",
+                            machineId)))
             + "\n");
   }
 
   /** The identity that {@code json} spells, or empty where it is torn. */
   public static Optional<NodeIdentity> parse(String json) {
-    try {
-      JsonNode tree = JSON.readTree(json);
-      NodeIdentity identity =
-          new NodeIdentity(
-              tree.path("clusterId").asString(""),
-              tree.path("cluster").asString(""),
-              tree.path("node").asString(""),
-              tree.path("role").asString(""),
-              tree.path("machineId").asString(""));
-      return identity.clusterId().isEmpty() ? Optional.empty() : Optional.of(identity);
-    } catch (JacksonException torn) {
-      return Optional.empty();
-    }
+    return GoJson.tryRead(json, NodeIdentity.class)
+        .filter(identity -> !identity.clusterId().isEmpty());
   }
 }

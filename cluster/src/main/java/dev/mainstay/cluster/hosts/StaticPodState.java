@@ -1,11 +1,10 @@
 package dev.mainstay.cluster.hosts;
 
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,7 +81,7 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
       if (words.length == 4
           && (Long.parseLong(words[1]) > REPLACING.toSeconds()
               || duplicates.stream().anyMatch(duplicate -> duplicate.pod().equals(words[0])))) {
-        List<String> command = List.of(decode(words[3]).split("\0", -1));
+        List<String> command = List.of(KeyedLines.decode(words[3]).split("\0", -1));
         difference(words[0], tree(manifests.getOrDefault(words[0], "")), words[2], command)
             .ifPresent(difference -> stale.add(new Stale(words[0], difference)));
       }
@@ -97,7 +96,7 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
     Map<String, String> sorted = new TreeMap<>();
     for (String line : others) {
       String[] words = line.split(" ", 2);
-      sorted.put(decode(words[0]), words.length == 2 ? decode(words[1]) : "");
+      sorted.put(KeyedLines.decode(words[0]), words.length == 2 ? KeyedLines.decode(words[1]) : "");
     }
     files.putAll(sorted);
     Map<String, String> originals = new HashMap<>();
@@ -160,10 +159,6 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
 
   private static String path(String component) {
     return DIRECTORY + "/" + component + ".yaml";
-  }
-
-  private static String decode(String base64) {
-    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
   }
 
   /** The first document of a YAML or JSON text; empty if the kubelet could not read it either. */

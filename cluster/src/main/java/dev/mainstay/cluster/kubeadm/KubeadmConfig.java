@@ -45,7 +45,7 @@ public final class KubeadmConfig {
     /** What the hosts have in common that kubeadm must know. */
     public static HostTraits of(ClusterFacts facts) {
       return new HostTraits(
-          facts.hosts().values().stream().anyMatch(host -> host.os().cgroup() == 1),
+          facts.anyHost(host -> host.os().cgroup() == 1),
           facts.hosts().values().stream().allMatch(host -> host.os().conntrackWritable()));
     }
   }

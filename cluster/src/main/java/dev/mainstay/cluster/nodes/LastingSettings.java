@@ -37,10 +37,10 @@ public final class LastingSettings {
   public static void refuseSuddenEncryption(ClusterSpec spec, ClusterFacts facts) {
     String file = spec.settings().apiServerFiles().getOrDefault(ENCRYPTION, "");
     List<String> without =
-        spec.masters().stream()
-            .flatMap(master -> facts.host(master.name()).stream())
+        facts
+            .hostsOf(spec.masters())
             .filter(HostFacts::isProvisioned)
-            .map(host -> host.bindings().manifests().getOrDefault("kube-apiserver", ""))
+            .map(host -> host.bindings().manifest("kube-apiserver"))
             .filter(manifest -> !manifest.isEmpty())
             .filter(manifest -> StaticPod.flag(manifest, ENCRYPTION).isEmpty())
             .toList();

@@ -3,7 +3,6 @@ package dev.mainstay.cluster.nodes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
@@ -35,7 +34,7 @@ public record OtherMasters(ClusterSpec spec, ClusterFacts facts, RemoteScripts r
     List<NodeSpec> others =
         spec.masters().stream()
             .filter(master -> !master.equals(node))
-            .filter(master -> facts.host(master.name()).map(HostFacts::isProvisioned).orElse(false))
+            .filter(facts::isProvisioned)
             .toList();
     int members = facts.members(spec).size();
     int quorum = Quorum.of(members);

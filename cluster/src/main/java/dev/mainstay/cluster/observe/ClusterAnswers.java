@@ -6,11 +6,10 @@ import dev.mainstay.cluster.observe.ClusterApi.Member;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterApi.Workload;
 import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.DnsSpec;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.Quantity;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +46,7 @@ public final class ClusterAnswers {
         .lines()
         .map(line -> line.split(" ", 2))
         .filter(words -> words.length == 2)
-        .forEach(words -> texts.put(words[0], decoded(words[1])));
+        .forEach(words -> texts.put(words[0], KeyedLines.decodeOrEmpty(words[1])));
   }
 
   /**
@@ -142,17 +141,11 @@ public final class ClusterAnswers {
     return output
         .lines()
         .flatMap(line ->
-            GoJson.tryRead(decoded(line.substring(line.indexOf(' ') + 1)), ApiJson.class).stream())
+            GoJson.tryRead(
+                KeyedLines.decodeOrEmpty(line.substring(line.indexOf(' ') + 1)), ApiJson.class)
+                .stream())
         .flatMap(ApiJson::stream)
         .collect(Collectors.toMap(ApiJson::name, ClusterAnswers::marks, (_, later) -> later));
-  }
-
-  private static String decoded(String base64) {
-    try {
-      return new String(Base64.getDecoder().decode(base64.strip()), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException truncated) {
-      return "";
-    }
   }
 
   /** The Nodes in a NodeList. */

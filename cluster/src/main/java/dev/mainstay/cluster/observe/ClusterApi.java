@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.DnsSpec;
@@ -14,9 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /**
  * The state of a running cluster, as the API server and etcd on one ready master report it.
@@ -51,7 +49,6 @@ public record ClusterApi(
     boolean hasNetworkPolicies,
     Map<String, Boolean> runtimeClasses,
     Optional<ClusterSpec> recorded) {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private static final class Nodes extends IndexedList<String, KubeNode> {
     private Nodes(List<KubeNode> nodes) {
@@ -337,19 +334,12 @@ public record ClusterApi(
 
   /** The cluster file that {@code description} contains; empty where it has none. */
   public static Optional<ClusterSpec> recordedIn(String description) {
-    if (description.isBlank()) {
-      return Optional.empty();
-    }
-    try {
-      JsonNode document = JSON.readTree(description);
-      String file = document.path("file").asString("");
-      return file.isEmpty()
-          ? Optional.empty()
-          : ClusterFile.decodeStored(file, Path.of("recorded"), Path.of("/"))
-              .map(spec -> EffectiveSpec.ofStored(spec, document.path("clusterId").asString("")));
-    } catch (JacksonException torn) {
-      return Optional.empty();
-    }
+    record Document(String file, String clusterId) {}
+    return GoJson.tryRead(description, Document.class)
+        .filter(stored -> !stored.file().isEmpty())
+        .flatMap(stored ->
+            ClusterFile.decodeStored(stored.file(), Path.of("recorded"), Path.of("/"))
+                .map(spec -> EffectiveSpec.ofStored(spec, stored.clusterId())));
   }
 
   /** Whether there is a DaemonSet or Deployment {@code name} in kube-system. */

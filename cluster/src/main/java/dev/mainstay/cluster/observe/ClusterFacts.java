@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Everything that was observed about a cluster at one point in time.
@@ -111,8 +113,7 @@ public record ClusterFacts(
     }
     Optional<Failure> released =
         spec.nodes().stream()
-            .filter(
-                node -> host(node.name()).filter(host -> host.traces().isReleased()).isPresent())
+            .filter(node -> hostMatches(node, host -> host.traces().isReleased()))
             .findFirst()
             .map(ClusterFacts::released)
             .map(ClusterFacts::failure);
@@ -225,10 +226,10 @@ public record ClusterFacts(
         api.get().members().stream().map(ClusterApi.Member::name).collect(Collectors.toSet());
     return spec.masters().stream()
         .filter(master ->
-            host(master.name())
-                .filter(host ->
-                    host.isProvisioned() && !host.traces().isRetired() && !host.traces().isHeld())
-                .isPresent())
+            hostMatches(
+                master,
+                host ->
+                    host.isProvisioned() && !host.traces().isRetired() && !host.traces().isHeld()))
         .filter(master ->
             !members.contains(spec.kubernetesName(master).value())
                 || api.get().strangers().contains(spec.kubernetesName(master).value()))
@@ -246,6 +247,46 @@ public record ClusterFacts(
 
   public Optional<HostFacts> host(NodeName name) {
     return Optional.ofNullable(hosts.get(name));
+  }
+
+  /** Whether the node's host was observed and meets {@code condition}. */
+  public boolean hostMatches(NodeSpec node, Predicate<HostFacts> condition) {
+    return host(node.name()).filter(condition).isPresent();
+  }
+
+  public boolean anyHost(Predicate<HostFacts> condition) {
+    return hosts.values().stream().anyMatch(condition);
+  }
+
+  /** Those of {@code nodes} whose hosts were observed, in the same order. */
+  public List<NodeSpec> reachable(List<NodeSpec> nodes) {
+    return nodes.stream().filter(node -> hosts.containsKey(node.name())).toList();
+  }
+
+  /** The observed hosts of {@code nodes}, in the same order. */
+  public Stream<HostFacts> hostsOf(List<NodeSpec> nodes) {
+    return nodes.stream().flatMap(node -> host(node.name()).stream());
+  }
+
+  public boolean isProvisioned(NodeSpec node) {
+    return hostMatches(node, HostFacts::isProvisioned);
+  }
+
+  /** Whether a node of this name is removed, replaced or rebuilt. */
+  public boolean isLeaving(NodeSpec node) {
+    return removals.stream().anyMatch(one -> one.node().name().equals(node.name()));
+  }
+
+  /** Whether the node is reset and joins again on the same machine. */
+  public boolean isRebuilt(NodeName name) {
+    return removals.stream()
+        .anyMatch(
+            one -> one.cause() == NodeRemoval.Cause.REBUILT && one.node().name().equals(name));
+  }
+
+  /** The stored configuration; empty if there is none or no API server responded. */
+  public Optional<ClusterSpec> recorded() {
+    return api.flatMap(ClusterApi::recorded);
   }
 
   /** The Node of {@code node}; empty where there is none, or no API answered. */

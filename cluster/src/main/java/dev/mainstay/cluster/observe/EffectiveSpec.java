@@ -53,8 +53,7 @@ public final class EffectiveSpec {
     return nodes.stream()
             .anyMatch(host ->
                 host.bindings()
-                    .manifests()
-                    .getOrDefault("kube-apiserver", "")
+                    .manifest("kube-apiserver")
                     .contains("--" + ProfileSettings.KUBELET_CA + "="))
         || nodes.stream()
             .allMatch(host ->
@@ -77,8 +76,8 @@ public final class EffectiveSpec {
   public static boolean managesEncryption(ClusterSpec file, ClusterFacts facts) {
     return !file.settings().apiServer().containsKey(EncryptionFile.FLAG)
         && (file.security().encryptSecrets()
-            || file.masters().stream()
-                .flatMap(master -> facts.host(master.name()).stream())
+            || facts
+                .hostsOf(file.masters())
                 .filter(HostFacts::isNode)
                 .map(host -> host.runtime().encryption())
                 .anyMatch(state -> state.isConfigured() || !state.providers().isEmpty()));

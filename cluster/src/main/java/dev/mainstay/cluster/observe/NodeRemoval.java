@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
@@ -41,7 +40,7 @@ public record NodeRemoval(
 
   /** Whether its host answers and is a node. */
   public boolean serves() {
-    return host.map(seen -> seen.stage().compareTo(Stage.JOINED) >= 0).orElse(false);
+    return host.map(HostFacts::isNode).orElse(false);
   }
 
   /** This removal, with what was found out about its host in {@code looked}. */

@@ -3,11 +3,11 @@ package dev.mainstay.cluster.observe;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KnownBlocks;
+import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.cluster.remote.Scripts;
-import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
@@ -22,6 +22,7 @@ import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
+import dev.mainstay.ssh.Stdin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,6 @@ import java.util.TreeMap;
  * Inspects all hosts in parallel, then queries one ready master about the cluster. Changes nothing.
  */
 public final class Observe {
-  private static final int WINDOW = 64;
   // a step goes on on its host when its run is no more, and what a plan is made of must not change
   // under it
   private static final Duration STEP = Duration.ofMinutes(10);
@@ -75,16 +75,11 @@ public final class Observe {
     return clock;
   }
 
-  /** The result of inspecting one host. */
-  private record Seen(NodeName node, Optional<HostFacts> facts, Optional<Failure> failure) {}
-
   public ClusterFacts all(ClusterSpec spec) throws InterruptedException {
-    Map<NodeName, HostFacts> facts = new TreeMap<>();
+
     Map<NodeName, Failure> unreachable = new TreeMap<>();
-    for (Seen seen : FanOut.map(spec.nodes(), WINDOW, node -> look(spec, node))) {
-      seen.facts().ifPresent(host -> facts.put(seen.node(), host));
-      seen.failure().ifPresent(why -> unreachable.put(seen.node(), why));
-    }
+    Map<NodeName, HostFacts> facts =
+        Logins.onEach(spec.nodes(), unreachable, node -> host(spec, node));
     Optional<ClusterApi> api = askAny(spec, facts);
     List<String> deleted = deletedNodes(spec, facts, api);
     if (api.isPresent() && !deleted.isEmpty()) {
@@ -99,8 +94,7 @@ public final class Observe {
    * are those that responded.
    */
   public void requireManaged(ClusterSpec spec, List<NodeSpec> masters) throws InterruptedException {
-    if (FanOut.map(masters, WINDOW, master -> look(spec, master)).stream()
-        .flatMap(seen -> seen.facts().stream())
+    if (Logins.onEach(masters, new TreeMap<>(), master -> host(spec, master)).values().stream()
         .anyMatch(host -> host.awaitsAdoption(spec) || host.traces().isReleased())) {
       all(spec).requireManaged(spec);
     }
@@ -221,14 +215,6 @@ public final class Observe {
     return found > peers.size() / 2;
   }
 
-  private Seen look(ClusterSpec spec, NodeSpec node) throws InterruptedException {
-    try {
-      return new Seen(node.name(), Optional.of(host(spec, node)), Optional.empty());
-    } catch (Failure failure) {
-      return new Seen(node.name(), Optional.empty(), Optional.of(failure));
-    }
-  }
-
   /** What {@code node}'s host is like once no step runs on it. */
   public HostFacts host(ClusterSpec spec, NodeSpec node) throws InterruptedException {
     return host(spec, node, STEP);
@@ -278,10 +264,7 @@ public final class Observe {
     Output output =
         host.query(
             new RemoteCommand(
-                Scripts.script("observe/observe"),
-                arguments,
-                dev.mainstay.ssh.Stdin.EMPTY,
-                DEADLINE.plus(step)));
+                Scripts.script("observe/observe"), arguments, Stdin.EMPTY, DEADLINE.plus(step)));
     long end = clock.millis();
     if (!output.isSuccess()) {
       boolean isBusy = RemoteScripts.reports(output, ScriptError.HOST_BUSY);
@@ -312,10 +295,7 @@ public final class Observe {
   /** The same where an answer after {@code deadline} is none. */
   public Optional<ClusterApi> ask(NodeSpec master, Duration deadline) throws InterruptedException {
     try {
-      Output output =
-          hosts
-              .login(master)
-              .query(RemoteCommand.of(Scripts.script("observe/cluster")).within(deadline));
+      Output output = new RemoteScripts(hosts).look(master, "observe/cluster", List.of(), deadline);
       return output.isSuccess() ? ClusterAnswers.parse(output.stdout()) : Optional.empty();
     } catch (Failure lost) {
       return Optional.empty();

@@ -4,7 +4,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
-import dev.mainstay.engine.Disruption;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
@@ -109,8 +109,7 @@ public final class Planning {
   public String addApiStep(
       String name, Reason reason, String what, Set<String> after, Action action) {
     return draft.add(
-        API_PHASE,
-        new Step<>(API_PHASE + "/" + name, "", reason, what, Disruption.NONE, after, action));
+        API_PHASE, Steps.onCluster(API_PHASE + "/" + name, reason, what, after, action));
   }
 
   /** The steps after which the API responds, and no running node is still to be changed. */
@@ -120,8 +119,7 @@ public final class Planning {
 
   /** Whether the objects in the API were observed, or the cluster is new. */
   boolean knowsApi() {
-    return (facts().api().isPresent()
-            || facts().hosts().values().stream().noneMatch(HostFacts::isProvisioned))
+    return (facts().api().isPresent() || !facts().anyHost(HostFacts::isProvisioned))
         && await(Milestone.API_RESTORED).isEmpty();
   }
 

@@ -1,7 +1,9 @@
 package dev.mainstay.cluster.plan;
 
+import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -31,6 +33,18 @@ public final class PlanDraft {
     ids.add(step.id());
     idsByNode.computeIfAbsent(step.node(), _ -> new HashSet<>()).add(step.id());
     return step.id();
+  }
+
+  /** Adds the step of {@code node} to {@code phase}, and returns its ID. */
+  public String add(
+      String phase,
+      NodeSpec node,
+      Reason reason,
+      String what,
+      Disruption disrupts,
+      Set<String> after,
+      Action action) {
+    return add(phase, Steps.onNode(phase, node, reason, what, disrupts, after, action));
   }
 
   /** Adds {@code steps} at the end of {@code phase}. */

@@ -1,11 +1,14 @@
 package dev.mainstay.cluster.remote;
 
+import dev.mainstay.ssh.Secret;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,5 +77,10 @@ public record HostFile(String path, String mode, String content, Charset charset
     } catch (NoSuchAlgorithmException never) {
       throw new IllegalStateException(never);
     }
+  }
+
+  /** The {@link #line}s of {@code files}, as the input of a script. */
+  public static Secret input(List<HostFile> files) {
+    return Secret.of(files.stream().map(HostFile::line).collect(Collectors.joining()));
   }
 }

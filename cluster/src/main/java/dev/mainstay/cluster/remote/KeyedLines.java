@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.remote;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,5 +23,19 @@ public final class KeyedLines {
       }
     }
     return values;
+  }
+
+  /** Decodes a base64 value as UTF-8, or throws {@link IllegalArgumentException}. */
+  public static String decode(String base64) {
+    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+  }
+
+  /** The same, but empty if the value is truncated. */
+  public static String decodeOrEmpty(String base64) {
+    try {
+      return decode(base64.strip());
+    } catch (IllegalArgumentException truncated) {
+      return "";
+    }
   }
 }

@@ -9,29 +9,19 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Logs in to many hosts in parallel, so that their round trips do not add up. */
 public final class Logins {
-  private static final int WINDOW = 64;
 
   private Logins() {}
 
   /** Those of {@code nodes} that did not let us in, and why; sorted by name. */
   public static Map<NodeName, Failure> refused(Hosts hosts, List<NodeSpec> nodes)
       throws InterruptedException {
-    Map<NodeName, Failure> refused = new ConcurrentSkipListMap<>();
-    FanOut.map(
-        nodes,
-        WINDOW,
-        node -> {
-          try {
-            return hosts.login(node).label();
-          } catch (Failure lost) {
-            refused.put(node.name(), lost);
-            return lost.text();
-          }
-        });
+    Map<NodeName, Failure> refused = new TreeMap<>();
+    onEach(nodes, refused, hosts::login);
     return refused;
   }
 
@@ -51,5 +41,28 @@ public final class Logins {
         Message.join("\n", failures.stream().map(Failure::report).toList()),
         advice,
         retryable);
+  }
+
+  /**
+   * Runs {@code task} for all nodes in parallel. A node is either in the result or added to {@code
+   * failed}.
+   */
+  public static <T> Map<NodeName, T> onEach(
+      List<NodeSpec> nodes, Map<NodeName, Failure> failed, FanOut.Task<NodeSpec, T> task)
+      throws InterruptedException {
+    Map<NodeName, T> results = new ConcurrentHashMap<>();
+    Map<NodeName, Failure> failures = new ConcurrentHashMap<>();
+    FanOut.map(
+        nodes,
+        node -> {
+          try {
+            results.put(node.name(), task.apply(node));
+          } catch (Failure failure) {
+            failures.put(node.name(), failure);
+          }
+          return node;
+        });
+    failed.putAll(failures);
+    return new TreeMap<>(results);
   }
 }

@@ -62,7 +62,24 @@ public final class RemoteScripts {
       Stdin stdin,
       Duration deadline)
       throws InterruptedException {
-    Output output = tryRun(node, script, arguments, stdin, deadline);
+    return stdout(node, doing, tryRun(node, script, arguments, stdin, deadline));
+  }
+
+  /** The same for a script without input. */
+  public String run(
+      NodeSpec node, String doing, String script, List<String> arguments, Duration deadline)
+      throws InterruptedException {
+    return run(node, doing, script, arguments, Stdin.EMPTY, deadline);
+  }
+
+  /** The same for a script that changes nothing; see {@link #look}. */
+  public String read(
+      NodeSpec node, String doing, String script, List<String> arguments, Duration deadline)
+      throws InterruptedException {
+    return stdout(node, doing, look(node, script, arguments, deadline));
+  }
+
+  private static String stdout(NodeSpec node, String doing, Output output) {
     if (!output.isSuccess()) {
       throw failure(node, doing, output);
     }
@@ -104,6 +121,31 @@ public final class RemoteScripts {
     return hosts
         .login(node)
         .run(new RemoteCommand(Scripts.script(script), arguments, stdin, deadline));
+  }
+
+  /** The same for a script without input. */
+  public Output tryRun(NodeSpec node, String script, List<String> arguments, Duration deadline)
+      throws InterruptedException {
+    return tryRun(node, script, arguments, Stdin.EMPTY, deadline);
+  }
+
+  /**
+   * Runs a health check, and returns why it failed. Only the loss of the cluster lock is thrown.
+   *
+   * @param lines how many lines of the output to quote
+   */
+  public Optional<String> whyUnhealthy(NodeSpec node, String script, int lines, Duration deadline)
+      throws InterruptedException {
+    try {
+      Output output = tryRun(node, script, List.of(), deadline);
+      return output.isSuccess()
+          ? Optional.empty()
+          : Optional.of(node.name() + ": " + output.tail(lines));
+    } catch (Failure.Locked lost) {
+      throw lost;
+    } catch (Failure unreachable) {
+      return Optional.of(String.valueOf(unreachable.getMessage()));
+    }
   }
 
   /**
@@ -171,7 +213,7 @@ public final class RemoteScripts {
   public static Failure failure(NodeSpec node, String doing, Output output) {
     String message = message(output, LINES_SHOWN);
     ScriptError code = Diagnosis.code(output, LINES_SHOWN);
-    Message advice = Advice.on(code, node.name());
+    Message advice = code.advice(node.name());
     String host = "%s (%s)".formatted(node.name(), node.address());
     if (output.exit() == REFUSED) {
       return new Failure.Refused(code, host, "stopped while " + doing + ": " + message, advice);

@@ -4,7 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.Certificate;
 import dev.mainstay.cluster.certificates.CertificateAction;
-import dev.mainstay.cluster.certificates.CertificateSteps;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -23,7 +22,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,17 +31,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Rotates the Kubernetes, etcd and front-proxy CAs. {@link PlanRotation} has the stages. */
-public final class RotateCas {
-  private static final int WINDOW = 64;
+public record RotateCas(Hosts hosts, Clock clock) {
   private static final Duration DEADLINE = Duration.ofMinutes(12);
-
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public RotateCas(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
 
   /**
    * A planned rotation.
@@ -66,7 +55,7 @@ public final class RotateCas {
    * @throws Failure.Refused if a node is unreachable, or the rotation is impossible or unsafe
    */
   public Rotation plan(ClusterSpec spec, RotationRequest request) throws InterruptedException {
-    List<NodeRotation> states = FanOut.map(spec.nodes(), WINDOW, node -> look(node, request));
+    List<NodeRotation> states = FanOut.map(spec.nodes(), node -> look(node, request));
     Map<NodeName, NodeRotation> seen = new LinkedHashMap<>();
     for (int index = 0; index < states.size(); index++) {
       seen.put(spec.nodes().get(index).name(), states.get(index));
@@ -100,11 +89,9 @@ public final class RotateCas {
   private NodeRotation look(NodeSpec node, RotationRequest request) throws InterruptedException {
     try {
       List<String> arguments = List.of(request.serviceAccountKey() ? "tokens" : "-");
-      Output output = new RemoteScripts(hosts).look(node, "rotation/look", arguments, DEADLINE);
-      if (!output.isSuccess()) {
-        throw RemoteScripts.failure(node, "inspecting the CAs", output);
-      }
-      return NodeRotation.parse(output.stdout());
+      return NodeRotation.parse(
+          new RemoteScripts(hosts)
+              .read(node, "inspecting the CAs", "rotation/look", arguments, DEADLINE));
     } catch (Failure.Unreachable unreachable) {
       throw RotationGuard.refusal(
           String.valueOf(unreachable.getMessage()),
@@ -123,16 +110,16 @@ public final class RotateCas {
     ClusterSpec spec = rotation.spec();
     RemoteScripts remote = new RemoteScripts(hosts, stop);
     RotationSteps steps = new RotationSteps(spec, remote);
-    CertificateSteps certificates = new CertificateSteps(spec, remote);
+
     StepRunner<Action> runner =
         (step, progress) -> {
           if (step.action() instanceof RotationAction action) {
             return steps.run(action, progress);
           }
           return step.action() instanceof CertificateAction action
-              ? certificates.run(action, progress)
+              ? action.run(spec, remote, progress)
               : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress);
         };
-    return new Apply<>(runner, listeners, stop, WINDOW, System::nanoTime).run(rotation.plan());
+    return new Apply<>(runner, listeners, stop).run(rotation.plan());
   }
 }

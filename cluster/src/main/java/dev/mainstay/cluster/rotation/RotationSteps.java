@@ -12,7 +12,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 
@@ -85,7 +84,7 @@ final class RotationSteps {
 
   private String run(NodeSpec node, String doing, String script, String... arguments)
       throws InterruptedException {
-    return remote.run(node, doing, "rotation/" + script, List.of(arguments), Stdin.EMPTY, DEADLINE);
+    return remote.run(node, doing, "rotation/" + script, List.of(arguments), DEADLINE);
   }
 
   private Secret kubeadmConfig(NodeSpec master) {

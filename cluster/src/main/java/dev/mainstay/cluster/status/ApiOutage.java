@@ -72,7 +72,7 @@ final class ApiOutage {
           "Check SSH access to the masters, and the load on them and on the control machine. Then"
               + " try again.");
     }
-    if (facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned)) {
+    if (facts.anyHost(HostFacts::isProvisioned)) {
       List<NodeSpec> members = facts.members(spec);
       int masters = members.size();
       long there = members.stream().filter(master -> facts.host(master.name()).isPresent()).count();
@@ -101,8 +101,7 @@ final class ApiOutage {
                     + " remaining members with %s, then run %s.",
                 mainstay("etcd members"), mainstay("etcd recover")));
       }
-      if (facts.hosts().values().stream()
-          .anyMatch(host -> host.settings().hazards().containsKey("etcd-corrupt"))) {
+      if (facts.anyHost(host -> host.settings().hazards().containsKey("etcd-corrupt"))) {
         return Problem.error(
             StatusError.ETCD_CORRUPTION_ALARM,
             "etcd",

@@ -10,6 +10,7 @@ import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostProblems;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
@@ -42,6 +43,7 @@ final class AssessNode {
   private final HostHealth health;
   private final List<Problem> problems;
   private final String where;
+  private final HostProblems report;
   private final Optional<HostFacts> host;
   private final Optional<ClusterApi.KubeNode> kube;
   private final boolean inDrill;
@@ -54,6 +56,7 @@ final class AssessNode {
     this.health = health;
     this.problems = problems;
     this.where = node.name().value();
+    this.report = new HostProblems(where, problems);
     this.host = facts.host(node.name());
     this.kube = facts.kubeNode(spec, node);
     this.inDrill = host.map(seen -> seen.traces().isInDrill()).orElse(false);
@@ -95,24 +98,17 @@ final class AssessNode {
   private void checkAvailability(boolean proxyActive) {
     Failure unreachable = facts.unreachable().get(node.name());
     if (unreachable != null) {
-      problems.add(
-          Problem.error(unreachable.code(), where, unreachable.what(), unreachable.remedy()));
+      report.error(unreachable.code(), unreachable.what(), unreachable.remedy());
     }
     if (inDrill) {
-      problems.add(
-          Problem.warning(
-              HostError.DRILL_IN_PROGRESS,
-              where,
-              "a drill has deliberately stopped components on this node",
-              "Wait a few minutes. The fault is reverted automatically."));
+      report.warning(
+          HostError.DRILL_IN_PROGRESS,
+          "a drill has deliberately stopped components on this node",
+          "Wait a few minutes. The fault is reverted automatically.");
     }
     if (host.isPresent() && host.get().isProvisioned() && !proxyActive && !inDrill) {
-      problems.add(
-          Problem.error(
-              StatusError.UNIT_NOT_RUNNING,
-              where,
-              "the local proxy is not running",
-              ClusterHealth.REPAIR));
+      report.error(
+          StatusError.UNIT_NOT_RUNNING, "the local proxy is not running", ClusterHealth.REPAIR);
     }
   }
 
@@ -122,26 +118,22 @@ final class AssessNode {
             .flatMap(seen -> kube.map(its -> !its.machineId().equals(seen.machine().machineId())))
             .orElse(false);
     if (isAnother) {
-      problems.add(
-          Problem.error(
-              ObservationError.MACHINE_ID_CHANGED,
-              where,
-              "the machine at %s is not the one that joined the cluster as %s"
-                  .formatted(node.address(), node.name()),
-              Message.of(
-                  "If the address is wrong, correct it in the cluster file. If this machine is"
-                      + " meant to replace the node, run %s.",
-                  mainstay("apply --replace " + node.name()))));
+      report.error(
+          ObservationError.MACHINE_ID_CHANGED,
+          "the machine at %s is not the one that joined the cluster as %s"
+              .formatted(node.address(), node.name()),
+          Message.of(
+              "If the address is wrong, correct it in the cluster file. If this machine is"
+                  + " meant to replace the node, run %s.",
+              mainstay("apply --replace " + node.name())));
     }
     if (hostsBlock.equals("old")
         || (hostsBlock.equals("missing") && kube.isPresent() && !isAnother)) {
-      problems.add(
-          Problem.warning(
-              StatusError.HOSTS_BLOCK_OUTDATED,
-              where,
-              "Mainstay's block in /etc/hosts is "
-                  + (hostsBlock.equals("old") ? "outdated" : "missing"),
-              ClusterHealth.REPAIR));
+      report.warning(
+          StatusError.HOSTS_BLOCK_OUTDATED,
+          "Mainstay's block in /etc/hosts is "
+              + (hostsBlock.equals("old") ? "outdated" : "missing"),
+          ClusterHealth.REPAIR);
     }
   }
 
@@ -149,32 +141,28 @@ final class AssessNode {
     if (!health.reachesServices()
         && !inDrill
         && kube.map(ClusterApi.KubeNode::ready).orElse(false)) {
-      problems.add(
-          Problem.error(
-              StatusError.SERVICES_UNREACHABLE,
-              where,
-              "Service IP addresses are unreachable from this node",
-              spec.network().hasKubeProxy()
-                  ? "This can happen after a firewall reload. In that case, kube-proxy restores its"
-                      + " rules within a minute. If the problem persists, check `kubectl -n"
-                      + " kube-system logs -l k8s-app=kube-proxy`."
-                  : "The cluster has no kube-proxy. Check that its replacement is installed and"
-                      + " runs on this node."));
+      report.error(
+          StatusError.SERVICES_UNREACHABLE,
+          "Service IP addresses are unreachable from this node",
+          spec.network().hasKubeProxy()
+              ? "This can happen after a firewall reload. In that case, kube-proxy restores its"
+                  + " rules within a minute. If the problem persists, check `kubectl -n"
+                  + " kube-system logs -l k8s-app=kube-proxy`."
+              : "The cluster has no kube-proxy. Check that its replacement is installed and"
+                  + " runs on this node.");
     }
     kube.ifPresent(seen ->
         seen.pressures()
             .forEach(what ->
-                problems.add(
-                    Problem.error(
-                        StatusError.NODE_UNDER_PRESSURE,
-                        where,
-                        "has %s pressure: the kubelet rejects new pods and may evict running ones"
-                            .formatted(what),
-                        what.equals("disk")
-                            ? "Free disk space under /var/lib. The kubelet needs 15% of the disk to"
-                                + " be free."
-                            : "Run `kubectl describe node %s` to see when the pressure began."
-                                .formatted(spec.kubernetesName(node))))));
+                report.error(
+                    StatusError.NODE_UNDER_PRESSURE,
+                    "has %s pressure: the kubelet rejects new pods and may evict running ones"
+                        .formatted(what),
+                    what.equals("disk")
+                        ? "Free disk space under /var/lib. The kubelet needs 15% of the disk to"
+                            + " be free."
+                        : "Run `kubectl describe node %s` to see when the pressure began."
+                            .formatted(spec.kubernetesName(node)))));
     stray(spec, where, health).ifPresent(problems::add);
   }
 
@@ -183,40 +171,31 @@ final class AssessNode {
         host.flatMap(seen -> UpgradePath.adviceIfAhead(seen, spec.kubernetes()))
             .orElse(ClusterHealth.REPAIR);
     host.flatMap(seen -> UpgradePath.difference(seen, spec.kubernetes()))
-        .ifPresent(what ->
-            problems.add(
-                Problem.warning(StatusError.NODE_VERSION_DIFFERS, where, what, toVersion)));
+        .ifPresent(what -> report.warning(StatusError.NODE_VERSION_DIFFERS, what, toVersion));
     host.filter(seen -> seen.isProvisioned() && seen.os().wantsReboot())
         .ifPresent(_ ->
-            problems.add(
-                Problem.warning(
-                    UpgradeError.REBOOT_REQUIRED,
-                    where,
-                    "package updates require a reboot of the host",
-                    Message.of(
-                        "Run %s, or run %s to reboot every host that requires a reboot.",
-                        mainstay("apply --reboot " + where),
-                        mainstay("apply --reboot-required")))));
+            report.warning(
+                UpgradeError.REBOOT_REQUIRED,
+                "package updates require a reboot of the host",
+                Message.of(
+                    "Run %s, or run %s to reboot every host that requires a reboot.",
+                    mainstay("apply --reboot " + where), mainstay("apply --reboot-required"))));
   }
 
   private void checkEtcd() {
     host.filter(HostFacts::hasLostItsMember)
         .ifPresent(_ ->
-            problems.add(
-                Problem.error(
-                    HostError.ETCD_DATA_LOST,
-                    where,
-                    "has lost its etcd data",
-                    HostFacts.madeAnew(node.name()))));
+            report.error(
+                HostError.ETCD_DATA_LOST,
+                "has lost its etcd data",
+                HostFacts.madeAnew(node.name())));
     host.filter(seen -> seen.traces().isInRestore())
         .ifPresent(seen ->
-            problems.add(
-                Problem.warning(
-                    EtcdError.RESTORE_UNFINISHED,
-                    where,
-                    "an etcd restore or recovery has not finished on this master"
-                        + (seen.traces().isHeld() ? "; its kubelet is kept stopped" : ""),
-                    EtcdFacts.FINISH_RESTORE)));
+            report.warning(
+                EtcdError.RESTORE_UNFINISHED,
+                "an etcd restore or recovery has not finished on this master"
+                    + (seen.traces().isHeld() ? "; its kubelet is kept stopped" : ""),
+                EtcdFacts.FINISH_RESTORE));
   }
 
   private void checkBackups() {

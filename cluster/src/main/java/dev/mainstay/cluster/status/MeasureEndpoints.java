@@ -76,9 +76,7 @@ public final class MeasureEndpoints implements AutoCloseable {
             spec.nodes(),
             // all at once: those that are dead must not keep the others from their answer
             spec.nodes().size(),
-            node -> {
-              return ask(node, context);
-            });
+            node -> ask(node, context));
     for (int i = 0; i < measured.size(); i++) {
       NodeName name = spec.nodes().get(i).name();
       measured.get(i).ifPresent(one -> took.put(name, one));

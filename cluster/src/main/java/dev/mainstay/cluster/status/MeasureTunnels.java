@@ -20,15 +20,9 @@ import java.util.function.Function;
  * Finds the largest packet that gets through from nodes whose full-size probe stalled. The search
  * takes seconds, so it runs outside the time limit for a host and on only a few nodes.
  */
-final class MeasureTunnels {
+record MeasureTunnels(Hosts hosts) {
   private static final int MOST_NODES = 16;
   private static final Duration DEADLINE = Duration.ofSeconds(30);
-
-  private final Queries queries;
-
-  MeasureTunnels(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** An error for each measured node whose pods cannot send full-size packets to another. */
   List<Problem> check(ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths)
@@ -47,7 +41,9 @@ final class MeasureTunnels {
             node ->
                 Map.entry(
                     node.name(),
-                    queries.run(node, "status/tunnel-mtu", peers.apply(node), DEADLINE).orElse("")))
+                    new Queries(hosts)
+                        .run(node, "status/tunnel-mtu", peers.apply(node), DEADLINE)
+                        .orElse("")))
         .forEach(output -> limits.put(output.getKey(), PathLimit.parseAll(output.getValue())));
     return NodeFaults.pathLimits(spec, facts, limits);
   }

@@ -4,6 +4,7 @@ import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.HostProblems;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.StaticPodState;
@@ -50,7 +51,7 @@ final class NodeDriftProblems {
             node.isMaster() ? ProxyConfig.Mode.SELF : ProxyConfig.Mode.OTHERS,
             features);
     HostDrift drift = HostDrift.of(spec, node, host, wanted, block, 0);
-    String where = node.name().value();
+
     List<String> differs = new ArrayList<>();
     drift.files().stream()
         // a round trip of this moment, which a busy host makes long; plan looks at that
@@ -64,25 +65,19 @@ final class NodeDriftProblems {
     if (drift.authorityLost()) {
       differs.add(ProxyConfig.AUTHORITY + " is missing or modified");
     }
-    List<Problem> problems = new ArrayList<>();
+    HostProblems problems = new HostProblems(node.name().value(), new ArrayList<>());
     drift
         .kernel()
         .forEach(parameter ->
-            problems.add(
-                Problem.error(
-                    StatusError.KERNEL_PARAMETER_CHANGED,
-                    where,
-                    parameter + ", so pods on this node cannot reach other pods",
-                    ClusterHealth.REPAIR)));
+            problems.error(
+                StatusError.KERNEL_PARAMETER_CHANGED,
+                parameter + ", so pods on this node cannot reach other pods",
+                ClusterHealth.REPAIR));
     for (String unit : drift.unitsDown()) {
       if (PODS_NEED.contains(unit) && !host.installed().isActive(unit)) {
         // its Node is called Ready for a while yet
-        problems.add(
-            Problem.error(
-                StatusError.UNIT_NOT_RUNNING,
-                where,
-                unit + " is not running",
-                ClusterHealth.REPAIR));
+        problems.error(
+            StatusError.UNIT_NOT_RUNNING, unit + " is not running", ClusterHealth.REPAIR);
       } else if (!unit.equals("mainstay-proxy") || host.installed().isActive(unit)) {
         differs.add(
             (unit.contains(".") ? unit : unit + ".service")
@@ -107,18 +102,15 @@ final class NodeDriftProblems {
     differs.addAll(PlanPermissions.differences(spec, node, host));
     for (StaticPodState.Stale stale : host.staleComponents()) {
       differs.remove(stale.difference());
-      problems.add(
-          Problem.error(
-              StatusError.STATIC_POD_OUTDATED, where, stale.difference(), ClusterHealth.REPAIR));
+      problems.error(StatusError.STATIC_POD_OUTDATED, stale.difference(), ClusterHealth.REPAIR);
     }
     if (drift.hasNewDropIns()) {
       differs.add(
           "containerd has not loaded the latest changes in " + HostPaths.CONTAINERD_DROP_INS);
     }
-    problems.addAll(RuntimeBinaries.missing(spec, node, host));
-    differs.forEach(what ->
-        problems.add(
-            Problem.warning(StatusError.CONFIGURATION_DRIFT, where, what, ClusterHealth.REPAIR)));
-    return problems;
+    problems.all().addAll(RuntimeBinaries.missing(spec, node, host));
+    differs.forEach(
+        what -> problems.warning(StatusError.CONFIGURATION_DRIFT, what, ClusterHealth.REPAIR));
+    return problems.all();
   }
 }

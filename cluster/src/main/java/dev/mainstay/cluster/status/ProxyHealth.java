@@ -54,7 +54,6 @@ final class ProxyHealth {
 
   private static boolean serves(
       NodeSpec master, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
-    return facts.host(master.name()).map(host -> host.kubernetes().ready()).orElse(false)
-        && healths.getOrDefault(master.name(), HostHealth.NONE).serving();
+    return facts.isReady(master) && healths.getOrDefault(master.name(), HostHealth.NONE).serving();
   }
 }

@@ -3,7 +3,6 @@ package dev.mainstay.cluster.steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Stdin;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -31,7 +30,6 @@ public record CommonSteps(ClusterSpec spec, RemoteScripts remote, Clock clock) {
                 node.role().word(),
                 node.marks().taints().isPresent() ? "taints-of-file" : "usual-taints",
                 String.join(",", node.marks().taints().orElse(List.of()))),
-            Stdin.EMPTY,
             REGISTERING)
         .contains("registered");
   }
@@ -39,8 +37,7 @@ public record CommonSteps(ClusterSpec spec, RemoteScripts remote, Clock clock) {
   /** Keeps a verified snapshot of etcd on {@code node}. */
   public boolean snapshot(NodeSpec node, String occasion) throws InterruptedException {
     String id = occasion + "-" + TIME.format(clock.instant());
-    remote.run(
-        node, "saving an etcd snapshot", "steps/keep-snapshot", List.of(id), Stdin.EMPTY, KEEPING);
+    remote.run(node, "saving an etcd snapshot", "steps/keep-snapshot", List.of(id), KEEPING);
     return true;
   }
 }

@@ -14,7 +14,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -97,17 +96,11 @@ public final class ControlPlane {
       if (!finished.contains(master.name())) {
         continue;
       }
-      try {
-        Output output = remote.tryRun(master, "steps/ready", List.of(), Stdin.EMPTY, SHORT);
-        if (output.isSuccess()) {
-          return Optional.of(master);
-        }
-        tried.add(master.name() + ": " + output.tail(2));
-      } catch (Failure.Locked lost) {
-        throw lost;
-      } catch (Failure unreachable) {
-        tried.add(String.valueOf(unreachable.getMessage()));
+      Optional<String> why = remote.whyUnhealthy(master, "steps/ready", 2, SHORT);
+      if (why.isEmpty()) {
+        return Optional.of(master);
       }
+      tried.add(why.get());
     }
     return Optional.empty();
   }
@@ -159,8 +152,7 @@ public final class ControlPlane {
             master -> {
               try {
                 Output output =
-                    remote.tryRun(
-                        master, "steps/connect-peers", List.copyOf(leaving), Stdin.EMPTY, SHORT);
+                    remote.tryRun(master, "steps/connect-peers", List.copyOf(leaving), SHORT);
                 return output.isSuccess()
                     ? Optional.empty()
                     : Optional.of(
@@ -203,7 +195,6 @@ public final class ControlPlane {
         "removing the leftover etcd member and Node of " + node.name(),
         "steps/remove-member",
         arguments,
-        Stdin.EMPTY,
         SHORT);
   }
 }

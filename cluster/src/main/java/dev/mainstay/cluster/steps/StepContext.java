@@ -12,11 +12,12 @@ import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Stdin;
+import dev.mainstay.ssh.Secret;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -86,7 +87,20 @@ public record StepContext(
   /** Runs a script that calls the API on any ready master, and returns its output. */
   public String onMaster(String doing, String script, List<String> arguments)
       throws InterruptedException {
-    return remote.run(
-        controlPlane.readyMaster(), doing, script, arguments, Stdin.EMPTY, API_DEADLINE);
+    return remote.run(controlPlane.readyMaster(), doing, script, arguments, API_DEADLINE);
+  }
+
+  /** Runs a script on a ready master, with the input that {@code input} renders for that master. */
+  public void feedMaster(
+      String doing, String script, Function<NodeSpec, String> input, List<String> arguments)
+      throws InterruptedException {
+    NodeSpec master = controlPlane.readyMaster();
+    remote.feed(master, doing, script, Secret.of(input.apply(master)), arguments, API_DEADLINE);
+  }
+
+  /** Runs a script with input on a host, within {@link #HOST_DEADLINE}. */
+  public void feed(NodeSpec node, String doing, String script, Secret input, List<String> arguments)
+      throws InterruptedException {
+    remote.feed(node, doing, script, input, arguments, HOST_DEADLINE);
   }
 }

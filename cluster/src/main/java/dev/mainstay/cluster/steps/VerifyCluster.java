@@ -11,9 +11,9 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -23,9 +23,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +41,6 @@ public final class VerifyCluster {
   private static final Duration PAUSE = Duration.ofMillis(500);
   public static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration SHORT = Duration.ofSeconds(30);
-  private static final int WINDOW = 64;
   private static final String ROUTE = "route ";
 
   private final ClusterSpec spec;
@@ -59,12 +56,10 @@ public final class VerifyCluster {
 
   /** The last step of a plan, after {@code before}. */
   public static Step<Action> step(StepReason reason, Set<String> before) {
-    return new Step<>(
+    return Steps.onCluster(
         ID,
-        "",
         reason,
         "wait until every node, etcd member, local proxy and add-on is healthy",
-        Disruption.NONE,
         before,
         new Action.Verify());
   }
@@ -91,8 +86,7 @@ public final class VerifyCluster {
       Observe observe) {
     this.spec = spec;
     this.facts = facts;
-    this.reachable =
-        spec.nodes().stream().filter(node -> facts.host(node.name()).isPresent()).toList();
+    this.reachable = facts.reachable(spec.nodes());
     this.masters =
         reachable.stream().filter(NodeSpec::isMaster).map(NodeSpec::name).collect(toSet());
     this.remote = remote;
@@ -154,12 +148,7 @@ public final class VerifyCluster {
     AtomicReference<Optional<ClusterApi>> api = new AtomicReference<>(Optional.empty());
     Map<NodeName, List<String>> routes = new ConcurrentHashMap<>();
     List<List<String>> both =
-        FanOut.map(
-            List.<Look>of(() -> unwell(api), () -> silentProxies(routes)),
-            2,
-            look -> {
-              return look.lacks();
-            });
+        FanOut.map(List.<Look>of(() -> unwell(api), () -> silentProxies(routes)), 2, Look::lacks);
     if (!both.getFirst().isEmpty()) {
       return both.getFirst();
     }
@@ -188,17 +177,13 @@ public final class VerifyCluster {
 
   private List<String> silentProxies(Map<NodeName, List<String>> routes)
       throws InterruptedException {
-    List<String> silent = new ArrayList<>();
-    for (Optional<String> one : FanOut.map(reachable, WINDOW, node -> silence(node, routes))) {
-      one.ifPresent(silent::add);
-    }
-    return silent;
+    return FanOut.present(reachable, node -> silence(node, routes));
   }
 
   private Optional<String> silence(NodeSpec node, Map<NodeName, List<String>> routes)
       throws InterruptedException {
     try {
-      Output output = remote.tryRun(node, "steps/answers", List.of(), Stdin.EMPTY, SHORT);
+      Output output = remote.tryRun(node, "steps/answers", List.of(), SHORT);
       routes.put(
           node.name(),
           output

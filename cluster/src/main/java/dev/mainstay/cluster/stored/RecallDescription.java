@@ -4,15 +4,14 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,16 +21,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /**
  * Reads the stored configuration from a master, for a control machine that has lost its files.
  * Changes nothing.
  */
 public final class RecallDescription {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Pattern FILE =
       Pattern.compile("(network|apiserver)-([0-9]{1,3}\\.yaml|[a-z-]{1,60})");
@@ -79,10 +75,10 @@ public final class RecallDescription {
               + listedNodes(parts)
               + ".");
     }
-    JsonNode data = tree(parts.getOrDefault("description", "")).path("data");
+    JsonNode data = ClusterDescription.tree(parts.getOrDefault("description", "")).path("data");
     String stored = data.path("cluster.json").asString("");
     StoredFormat.refuseNewer(stored);
-    String file = tree(stored).path("file").asString("");
+    String file = ClusterDescription.tree(stored).path("file").asString("");
     if (file.isEmpty()) {
       throw new Failure.Failed(
           StoredError.STORED_CONFIGURATION_UNAVAILABLE,
@@ -146,7 +142,7 @@ public final class RecallDescription {
 
   private static String decoded(NodeSpec host, String key, String base64) {
     try {
-      return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+      return KeyedLines.decode(base64);
     } catch (IllegalArgumentException torn) {
       throw new Failure.Failed(
           StoredError.HOST_RESPONSE_INVALID,
@@ -154,14 +150,6 @@ public final class RecallDescription {
               .formatted(host.address(), key, base64),
           "Check whether root's shell profile on that host prints anything, then run the same"
               + " command again.");
-    }
-  }
-
-  private static JsonNode tree(String text) {
-    try {
-      return text.isBlank() ? JSON.createObjectNode() : JSON.readTree(text);
-    } catch (JacksonException torn) {
-      return JSON.createObjectNode();
     }
   }
 }

@@ -20,10 +20,10 @@ import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.nodes.join.Rebuild;
-import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.BundleImages;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
@@ -103,7 +103,7 @@ final class PlanAdoptionTest {
 
   @Test
   void imagesThatANodeHasAreNotSentToIt() {
-    String pause = PlanHosts.pauseImage(bundle);
+    String pause = BundleImages.require(bundle, "pause");
     worker.texts.put("complete-images", "example.com/app:1\n" + pause);
     Plan<Action> plan = plan(plain("m1"));
     assertThat(((AdoptAction.KeepImages) Plans.step(plan, "adopt/hosts/w1/pin").action()).images())

@@ -73,7 +73,7 @@ final class RenewMasterTest {
   void aKubeletsKeyIsSecretAndGoesByStandardInput() throws Exception {
     String pair = Base64.getEncoder().encodeToString("KEY".getBytes(StandardCharsets.UTF_8));
     hosts.answer("certificates/sign-kubelet", new Output(0, pair, ""));
-    new RenewKubelet(Fixture.withValidity(SPEC, Duration.ofDays(500)), new RemoteScripts(hosts))
+    new KubeletRenewal(Fixture.withValidity(SPEC, Duration.ofDays(500)), new RemoteScripts(hosts))
         .renew(
             new CertificateAction.RenewKubelet(
                 node("w1"), Optional.of(node("m1")), List.of(KubeletCertificate.CLIENT)),
@@ -89,7 +89,7 @@ final class RenewMasterTest {
 
   @Test
   void aKubeletThatSignsForItselfNeedsNoMaster() throws Exception {
-    new RenewKubelet(SPEC, new RemoteScripts(hosts))
+    new KubeletRenewal(SPEC, new RemoteScripts(hosts))
         .renew(
             new CertificateAction.RenewKubelet(
                 node("w1"), Optional.empty(), List.of(KubeletCertificate.SERVER)),

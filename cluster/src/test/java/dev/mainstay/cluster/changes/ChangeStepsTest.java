@@ -14,7 +14,7 @@ import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.hosts.files.HostDrift;
 import dev.mainstay.cluster.lock.LockError;
 import dev.mainstay.cluster.nodes.join.JoinAction;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
+import dev.mainstay.cluster.nodes.reconfigure.CloseStaleConnections;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -221,7 +221,7 @@ final class ChangeStepsTest {
 
   @Test
   void afterAMoveEtcdsMembersFindEachOtherAgain() throws Exception {
-    run(new ReconfigureAction.CloseStaleConnections(Set.of("10.77.0.99")));
+    run(new CloseStaleConnections(Set.of("10.77.0.99")));
     assertThat(hosts.scripts())
         .contains("m1 nodes/reconfigure/close-stale", "w1 nodes/reconfigure/close-stale")
         .endsWith("m1 steps/connect-peers");

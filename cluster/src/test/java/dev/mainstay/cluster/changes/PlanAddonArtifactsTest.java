@@ -15,6 +15,8 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.steps.NodeScript;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
@@ -120,7 +122,11 @@ final class PlanAddonArtifactsTest extends PlannerCase {
     assertThat(ids(planWith(SPEC, List.of(SPEAKER), installed))).isEmpty();
     assertThat(step(planWith(SPEC, List.of(), installed), "hosts/images/unpin/w1").action())
         .isEqualTo(
-            new DeliveryAction.UnpinImages(
-                Fixture.node(SPEC, "w1"), List.of("example.com/speaker:v1")));
+            new NodeScript(
+                Fixture.node(SPEC, "w1"),
+                "unpinning images",
+                "hosts/delivery/unpin-images",
+                List.of("example.com/speaker:v1"),
+                StepContext.HOST_DEADLINE));
   }
 }

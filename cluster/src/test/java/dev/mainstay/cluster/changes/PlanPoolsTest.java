@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.preparation.PreparationAction;
+import dev.mainstay.cluster.hosts.preparation.PrepareHost;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
@@ -73,8 +73,8 @@ final class PlanPoolsTest extends PlannerCase {
   @Test
   void aScriptFromWindowsGetsUnixLineEndings() throws IOException {
     Files.writeString(folder.resolve("a.sh"), "\uFEFF#!/bin/sh\r\ntrue\r\n");
-    PreparationAction.Prepare prepare =
-        (PreparationAction.Prepare)
+    PrepareHost prepare =
+        (PrepareHost)
             step(changeTo("pools: {a: {host: {prepare: a.sh}}}"), "nodes/prepare/w2").action();
     assertThat(prepare.script().orElseThrow().content()).isEqualTo("#!/bin/sh\ntrue\n");
   }

@@ -21,7 +21,7 @@ import dev.mainstay.cluster.hosts.preflight.CheckDirectRoutes;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.dns.ConfigureDns;
 import dev.mainstay.cluster.network.pods.NetworkManifests;
-import dev.mainstay.cluster.network.policies.PolicyAction;
+import dev.mainstay.cluster.network.policies.InstallController;
 import dev.mainstay.cluster.network.policies.PolicyError;
 import dev.mainstay.cluster.network.policies.PolicyHealth;
 import dev.mainstay.cluster.network.policies.PolicyManifest;
@@ -151,7 +151,7 @@ final class PlannerNetworkTest {
   }
 
   private PolicyManifest manifest(String lines) {
-    return ((PolicyAction.Install) step(creation(lines), "cluster/policies/install").action())
+    return ((InstallController) step(creation(lines), "cluster/policies/install").action())
         .manifest();
   }
 

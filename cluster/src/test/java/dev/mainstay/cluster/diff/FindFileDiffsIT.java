@@ -6,7 +6,7 @@ import dev.mainstay.cluster.diff.FileDiff.Content;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
+import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.HostFile;
@@ -69,7 +69,7 @@ final class FindFileDiffsIT {
 
   private List<FileDiff> find(HostFile... files) throws InterruptedException {
     Action action =
-        new ReconfigureAction.RestartMaster(
+        new RestartMaster(
             SPEC.nodes().getFirst(), List.of(files), Set.of(), Optional.empty(), false);
     Step<Action> step =
         new Step<>(

@@ -85,7 +85,7 @@ final class DiagnosisTest {
   @Test
   void everyCodeHasAdviceInFullSentences() {
     for (ScriptError code : ScriptError.values()) {
-      Message advice = Advice.on(code, new NodeName("m1"));
+      Message advice = code.advice(new NodeName("m1"));
       assertThat(advice.toString()).as(code.id()).matches("[A-Z].*[.]");
     }
   }

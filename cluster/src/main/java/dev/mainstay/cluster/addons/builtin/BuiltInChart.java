@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.addons.builtin;
 
 import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddressRange;
 import dev.mainstay.model.BuiltInAddon;
@@ -8,12 +9,9 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -120,10 +118,7 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
     }
   }
 
-  private static String resource(String name) throws IOException {
-    try (InputStream in =
-        Objects.requireNonNull(BuiltInChart.class.getResourceAsStream(name), name)) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
+  private static String resource(String name) {
+    return Scripts.resource("addons/builtin/" + name);
   }
 }

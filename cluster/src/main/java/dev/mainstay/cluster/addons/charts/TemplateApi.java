@@ -9,12 +9,12 @@ import dev.mainstay.cluster.addons.objects.ApiKinds;
 import dev.mainstay.cluster.addons.objects.ApiRequest;
 import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.releases.ClusterView;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -266,9 +266,7 @@ final class TemplateApi implements AutoCloseable {
 
   private static Stream<String> decode(String base64) {
     try {
-      return Stream.concat(
-          Stream.of(base64),
-          new String(Base64.getDecoder().decode(base64), UTF_8).lines().map(String::strip));
+      return Stream.concat(Stream.of(base64), KeyedLines.decode(base64).lines().map(String::strip));
     } catch (IllegalArgumentException invalid) {
       return Stream.of(base64);
     }

@@ -5,7 +5,7 @@ import dev.mainstay.cluster.addons.releases.ReleaseName;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.engine.Disruption;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.Problem;
@@ -78,19 +78,16 @@ public record PlanCharts(
 
   static Step<Action> installStep(
       WantedRelease wanted, StepReason reason, String what, ChartAction action) {
-    return new Step<>(
-        INSTALL + "/" + wanted.addon().name(), "", reason, what, Disruption.NONE, Set.of(), action);
+    return Steps.onCluster(INSTALL + "/" + wanted.addon().name(), reason, what, Set.of(), action);
   }
 
   static Step<Action> removalStep(ChartAction.Remove action) {
     ReleaseName name = action.release;
-    return new Step<>(
+    return Steps.onCluster(
         REMOVE + "/" + name,
-        "",
         StepReason.ADDON_UNWANTED,
         "remove %s from the namespace %s, and keep its CRDs and volumes"
             .formatted(name.name(), name.namespace()),
-        Disruption.NONE,
         Set.of(),
         action);
   }

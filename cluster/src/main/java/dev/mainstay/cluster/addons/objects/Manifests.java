@@ -28,7 +28,6 @@ public final class Manifests {
 
   /** A document is not a Kubernetes object. The message quotes nothing, as it may be a Secret. */
   public static final class Invalid extends RuntimeException {
-    private static final long serialVersionUID = 1;
 
     private Invalid(int line, String what) {
       super("line " + line + ": " + what);

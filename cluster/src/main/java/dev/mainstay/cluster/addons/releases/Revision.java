@@ -1,12 +1,11 @@
 package dev.mainstay.cluster.addons.releases;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.cluster.addons.objects.ApiKind;
 import dev.mainstay.cluster.addons.objects.ApiRequest;
 import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.Manifests;
 import dev.mainstay.cluster.addons.objects.ObjectId;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -152,7 +151,7 @@ public final class Revision {
         .at("/chart/files")
         .valueStream()
         .filter(file -> file.path("name").asString("").matches("crds/.*\\.(ya?ml|json)"))
-        .map(file -> new String(Base64.getDecoder().decode(file.path("data").asString("")), UTF_8))
+        .map(file -> KeyedLines.decode(file.path("data").asString("")))
         .filter(text -> text.contains(name))
         .flatMap(text -> parse(text).stream())
         .filter(crd -> crd.id().name().equals(name));

@@ -5,16 +5,15 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.engine.Apply;
-import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -27,7 +26,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Stdin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +40,7 @@ import java.util.Set;
  */
 public record ReleaseCluster(Hosts hosts, Clock clock) {
   private static final String PHASE = "nodes/release";
-  private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(15);
-
-  private record Release(NodeSpec node) implements Action {}
 
   /**
    * One step for each node that Mainstay still manages.
@@ -61,7 +56,7 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
   static Plan<Action> plan(ClusterSpec spec, ClusterFacts facts) {
     StoredFormat.refuseNewer(facts);
     facts.requireAllReachable("release a cluster");
-    facts.api().flatMap(ClusterApi::recorded).stream()
+    facts.recorded().stream()
         .flatMap(stored -> stored.nodes().stream())
         .filter(node -> spec.node(node.name()).isEmpty())
         .findFirst()
@@ -73,10 +68,11 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
       HostFacts host = facts.host(node.name()).orElseThrow();
       if (host.stage() != Stage.EMPTY) {
         refuseUnfinished(spec, facts, node, host);
+        List<String> role = List.of(node.role().word());
         steps.add(
-            new Step<>(
-                PlanDraft.id(PHASE, node),
-                node.name().value(),
+            Steps.onNode(
+                PHASE,
+                node,
                 StepReason.RELEASE_ASKED,
                 "remove automatic certificate renewal, self-repair and metrics"
                     + (node.isMaster()
@@ -85,7 +81,8 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
                         : ""),
                 Disruption.NONE,
                 Set.of(),
-                new Release(node)));
+                new NodeScript(
+                    node, "releasing the node", "adoption/release/node", role, DEADLINE)));
       }
     }
     return new Plan<>(List.of(new Phase<>(PHASE, "stop managing the nodes", steps)));
@@ -130,19 +127,8 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
   public Map<Step<Action>, StepResult> run(
       Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
       throws InterruptedException {
-    RemoteScripts remote = new RemoteScripts(hosts, stop);
-    StepRunner<Action> runner =
-        (step, _) -> {
-          NodeSpec node = ((Release) step.action()).node();
-          remote.run(
-              node,
-              "releasing the node",
-              "adoption/release/node",
-              List.of(node.role().word()),
-              Stdin.EMPTY,
-              DEADLINE);
-          return true;
-        };
-    return new Apply<>(runner, listeners, stop, WINDOW, System::nanoTime).run(plan);
+
+    return new Apply<>(NodeScript.runner(new RemoteScripts(hosts, stop)), listeners, stop)
+        .run(plan);
   }
 }

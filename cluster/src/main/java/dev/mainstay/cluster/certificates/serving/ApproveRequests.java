@@ -2,10 +2,10 @@ package dev.mainstay.cluster.certificates.serving;
 
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
@@ -21,8 +21,7 @@ public record ApproveRequests(ServingRequests requests, List<NodeSpec> awaited)
     implements RunnableAction {
   /** Its step, without dependencies. */
   public Step<Action> step(String id, String what) {
-    return new Step<>(
-        id, "", StepReason.CERTIFICATE_REQUESTED, what, Disruption.NONE, Set.of(), this);
+    return Steps.onCluster(id, StepReason.CERTIFICATE_REQUESTED, what, Set.of(), this);
   }
 
   @Override

@@ -10,7 +10,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import java.util.stream.Collectors;
 
 /** Approves genuine requests for serving certificates until each awaited kubelet has one. */
 record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock clock) {
-  private static final int WINDOW = 64;
   private static final int NAMES_SHOWN = 5;
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -46,13 +44,9 @@ record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock cloc
       Optional<Integer> approved = approveOnce(requests, objections);
       approvedAny |= approved.orElse(0) > 0;
       waiting =
-          FanOut.map(
-                  waiting,
-                  WINDOW,
-                  node -> isServed(requests, node) ? Optional.<NodeSpec>empty() : Optional.of(node))
-              .stream()
-              .flatMap(Optional::stream)
-              .toList();
+          FanOut.present(
+              waiting,
+              node -> isServed(requests, node) ? Optional.<NodeSpec>empty() : Optional.of(node));
       if (approved.isPresent() && waiting.isEmpty()) {
         return approvedAny;
       }
@@ -113,7 +107,7 @@ record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock cloc
         }
         if (genuine.isEmpty()
             || remote
-                .tryRun(master, "certificates/serving/approve", genuine, Stdin.EMPTY, DEADLINE)
+                .tryRun(master, "certificates/serving/approve", genuine, DEADLINE)
                 .isSuccess()) {
           return Optional.of(genuine.size());
         }

@@ -29,16 +29,10 @@ import java.util.TreeMap;
  * kubectl exec} need. Takes one request to each master and a few seconds at most, so in a large
  * cluster each call checks a random sample of the nodes.
  */
-final class ProbeKubelets {
+record ProbeKubelets(Hosts hosts) {
   private static final int SAMPLE = 256;
   private static final int WINDOW = 16;
   private static final Duration DEADLINE = Duration.ofSeconds(15);
-
-  private final Queries queries;
-
-  ProbeKubelets(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** An error for each Ready node whose kubelet runs and cannot be reached. */
   List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
@@ -50,10 +44,8 @@ final class ProbeKubelets {
     List<String> nodes = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       if (ready.contains(spec.kubernetesName(node).value())
-          && facts
-              .host(node.name())
-              .filter(host -> host.installed().isActive("kubelet") && !host.traces().isInDrill())
-              .isPresent()) {
+          && facts.hostMatches(
+              node, host -> host.installed().isActive("kubelet") && !host.traces().isInDrill())) {
         nodes.add(spec.kubernetesName(node).value());
       }
     }
@@ -69,7 +61,7 @@ final class ProbeKubelets {
             master ->
                 Map.entry(
                     master.name(),
-                    queries
+                    new Queries(hosts)
                         .run(master, "certificates/serving/kubelets", sample, DEADLINE)
                         .orElse("")))
         .forEach(output -> outputs.put(output.getKey(), output.getValue()));

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Decides which kubelet serving certificate requests may be approved. A pure function. With {@code
@@ -30,7 +30,6 @@ import tools.jackson.databind.ObjectMapper;
  * node impersonate another node or the API server.
  */
 public final class ServingRequests {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Set<String> USAGES =
       Set.of("digital signature", "key encipherment", "server auth");
 
@@ -90,7 +89,7 @@ public final class ServingRequests {
   /** The pending requests in a CertificateSigningRequestList that nodes of the file have made. */
   List<Pending> pending(String json) {
     List<Pending> pending = new ArrayList<>();
-    for (JsonNode item : JSON.readTree(json.isBlank() ? "{}" : json).path("items")) {
+    for (JsonNode item : JsonMapper.shared().readTree(json.isBlank() ? "{}" : json).path("items")) {
       NodeSpec node = nodesByUser.get(item.at("/spec/username").asString(""));
       if (node != null
           && item.at("/status/conditions").isEmpty()
@@ -155,10 +154,7 @@ public final class ServingRequests {
   }
 
   private boolean isLocal(NodeSpec node, Address address) {
-    return facts
-        .host(node.name())
-        .filter(host -> host.bindings().local().contains(address.value()))
-        .isPresent();
+    return facts.hostMatches(node, host -> host.bindings().local().contains(address.value()));
   }
 
   /** Whether {@code node}'s kubelet has a valid certificate from the cluster for its addresses. */

@@ -21,15 +21,8 @@ public record ConnectBucket(NodeSpec node, BucketAccess access) implements Runna
 
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    context
-        .remote()
-        .feed(
-            node,
-            "testing the backup bucket",
-            "etcd/bucket/connect",
-            access.settings(),
-            List.of(),
-            StepContext.HOST_DEADLINE);
+    context.feed(
+        node, "testing the backup bucket", "etcd/bucket/connect", access.settings(), List.of());
     return true;
   }
 }

@@ -4,8 +4,8 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.EtcdBackupSpec;
@@ -37,9 +37,9 @@ public record PlanBackups(EtcdBackupSpec spec, Bundle bundle, Optional<BucketAcc
             !access.sha256().equals(installed.files().get(BucketAccess.PATH))
                 || !installed.modes().getOrDefault(BucketAccess.PATH, "600").equals("600"))
         .map(access ->
-            new Step<>(
-                PlanDraft.id(BUCKET, master),
-                master.name().value(),
+            Steps.onNode(
+                BUCKET,
+                master,
                 StepReason.SETTINGS_DIFFER,
                 "test the backup bucket %s, and save its settings and credentials"
                     .formatted(access.spec().url()),

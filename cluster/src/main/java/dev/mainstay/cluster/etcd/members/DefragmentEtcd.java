@@ -5,8 +5,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.engine.Apply;
-import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -19,7 +19,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Stdin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +34,6 @@ import java.util.Set;
 public record DefragmentEtcd(Hosts hosts, Clock clock) {
   private static final String PHASE = "etcd/defragment";
   private static final Duration SHORT = Duration.ofMinutes(13);
-
-  private record Script(NodeSpec node, String doing, String name, Duration deadline)
-      implements Action {}
 
   /**
    * A planned defragmentation.
@@ -77,69 +73,55 @@ public record DefragmentEtcd(Hosts hosts, Clock clock) {
               mainstay("etcd members")));
     }
     List<Step<Action>> steps = new ArrayList<>();
-    steps.add(
-        step(
-            "etcd/compact",
-            members.getFirst(),
-            "compact old revisions",
-            Disruption.NONE,
-            Set.of(),
-            new Script(members.getFirst(), "compacting etcd", "etcd/members/compact", SHORT)));
+    NodeSpec first = members.getFirst();
+    append(
+        steps,
+        "etcd/compact",
+        "compact old revisions",
+        Disruption.NONE,
+        new NodeScript(first, "compacting etcd", "etcd/members/compact", List.of(), SHORT));
     for (NodeSpec member : members) {
-      steps.add(
-          step(
-              PHASE + "/" + member.name(),
+      append(
+          steps,
+          PHASE + "/" + member.name(),
+          "defragment the etcd member; it is unavailable during this step",
+          view.voters() > 2 ? Disruption.NODE : Disruption.CONTROL_PLANE,
+          new NodeScript(
               member,
-              "defragment the etcd member; it is unavailable during this step",
-              view.voters() > 2 ? Disruption.NODE : Disruption.CONTROL_PLANE,
-              Set.of(steps.getLast().id()),
-              new Script(
-                  member, "defragmenting etcd", "etcd/members/defragment", Duration.ofHours(2))));
+              "defragmenting etcd",
+              "etcd/members/defragment",
+              List.of(),
+              Duration.ofHours(2)));
     }
     if (members.stream()
         .anyMatch(member -> view.status(member).map(EtcdFacts.Status::full).orElse(false))) {
-      steps.add(
-          step(
-              "etcd/disarm",
-              members.getFirst(),
-              "clear the NOSPACE alarm so that etcd accepts writes again",
-              Disruption.NONE,
-              Set.of(steps.getLast().id()),
-              new Script(
-                  members.getFirst(), "clearing the NOSPACE alarm", "etcd/members/disarm", SHORT)));
+      append(
+          steps,
+          "etcd/disarm",
+          "clear the NOSPACE alarm so that etcd accepts writes again",
+          Disruption.NONE,
+          new NodeScript(
+              first, "clearing the NOSPACE alarm", "etcd/members/disarm", List.of(), SHORT));
     }
     return new Plan<>(
         List.of(new Phase<>(PHASE, "defragment one member at a time, the leader last", steps)));
-  }
-
-  private static Step<Action> step(
-      String id,
-      NodeSpec node,
-      String what,
-      Disruption disrupts,
-      Set<String> after,
-      Action action) {
-    return new Step<>(
-        id, node.name().value(), StepReason.DEFRAGMENTATION_ASKED, what, disrupts, after, action);
   }
 
   /** Carries it out; one result a step. */
   public Map<Step<Action>, StepResult> run(
       Defragmentation planned, List<RunListener<Action>> listeners, StopSignal stop)
       throws InterruptedException {
-    StepRunner<Action> steps =
-        (step, _) -> {
-          Script script = (Script) step.action();
-          new RemoteScripts(hosts, stop)
-              .run(
-                  script.node(),
-                  script.doing(),
-                  script.name(),
-                  List.of(),
-                  Stdin.EMPTY,
-                  script.deadline());
-          return true;
-        };
-    return new Apply<>(steps, listeners, stop, 1, System::nanoTime).run(planned.plan());
+
+    return new Apply<>(
+            NodeScript.runner(new RemoteScripts(hosts, stop)), listeners, stop, 1, System::nanoTime)
+        .run(planned.plan());
+  }
+
+  private static void append(
+      List<Step<Action>> steps, String id, String what, Disruption disrupts, NodeScript script) {
+    Set<String> after = steps.isEmpty() ? Set.of() : Set.of(steps.getLast().id());
+    String node = script.node().name().value();
+    steps.add(
+        new Step<>(id, node, StepReason.DEFRAGMENTATION_ASKED, what, disrupts, after, script));
   }
 }

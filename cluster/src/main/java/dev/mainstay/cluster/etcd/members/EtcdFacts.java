@@ -8,11 +8,10 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
 import dev.mainstay.cluster.observe.EtcdctlJson;
 import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,33 +57,6 @@ public record EtcdFacts(
 
   public EtcdFacts {
     members = List.copyOf(members);
-  }
-
-  /** Facts of a member that has not crashed, and whose disk is not known. */
-  public EtcdFacts(
-      NodeName node,
-      Stage stage,
-      String clusterId,
-      boolean hasData,
-      boolean healthy,
-      Optional<Status> status,
-      List<Member> members,
-      Optional<UnreachedPeers> peers,
-      OptionalLong fileRevision,
-      Optional<Restoring> restore) {
-    this(
-        node,
-        stage,
-        clusterId,
-        hasData,
-        healthy,
-        status,
-        members,
-        peers,
-        fileRevision,
-        restore,
-        Optional.empty(),
-        Optional.empty());
   }
 
   /**
@@ -185,18 +157,12 @@ public record EtcdFacts(
    */
   public static EtcdFacts parse(NodeName node, String text) {
     Map<String, String> all = new HashMap<>();
-    text.lines()
-        .forEach(line -> {
-          int space = line.indexOf(' ');
-          if (space > 0) {
-            all.put(line.substring(0, space), line.substring(space + 1).strip());
-          }
-        });
+    KeyedLines.parse(text).forEach((key, values) -> all.put(key, values.getLast()));
     if (!all.containsKey("end")) {
       throw new IllegalArgumentException("the output of the inspection script is truncated");
     }
     Optional<Status> status =
-        EtcdctlJson.endpoints(json(all, "status"))
+        EtcdctlJson.endpoints(KeyedLines.decodeOrEmpty(all.getOrDefault("status", "")))
             .flatMap(list -> list.stream().findFirst())
             .map(endpoint -> status(endpoint.status()));
     String stage = all.getOrDefault("stage", "");
@@ -210,7 +176,10 @@ public record EtcdFacts(
             // etcdctl calls it unhealthy, though it answers and has a leader
             || status.filter(one -> one.full() && !one.leader().isEmpty()).isPresent(),
         status,
-        GoJson.tryRead(json(all, "members"), EtcdctlJson.MemberList.class).stream()
+        GoJson.tryRead(
+                KeyedLines.decodeOrEmpty(all.getOrDefault("members", "")),
+                EtcdctlJson.MemberList.class)
+            .stream()
             .flatMap(list -> list.members().stream())
             .map(one -> new Member(hex(one.id()), one.name(), one.peerUrls(), one.isLearner()))
             .toList(),
@@ -239,14 +208,5 @@ public record EtcdFacts(
 
   private static String hex(BigInteger id) {
     return id.signum() == 0 ? "" : id.toString(16);
-  }
-
-  private static String json(Map<String, String> all, String key) {
-    try {
-      return new String(
-          Base64.getDecoder().decode(all.getOrDefault(key, "")), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException truncated) {
-      return "";
-    }
   }
 }

@@ -160,4 +160,11 @@ public record EtcdView(
   public static SuggestedCommand removalOf(String member) {
     return mainstay("apply --remove " + (member.isEmpty() ? "NAME" : member.split("[.]", 2)[0]));
   }
+
+  /**
+   * The last restore or recovery on {@code master}; empty if there is none or it is unreachable.
+   */
+  public Optional<EtcdFacts.Restoring> restore(NodeSpec master) {
+    return of(master).flatMap(EtcdFacts::restore);
+  }
 }

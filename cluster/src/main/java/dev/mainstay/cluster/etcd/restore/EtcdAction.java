@@ -26,11 +26,7 @@ sealed interface EtcdAction extends Action {
   record Swap(NodeSpec node, String id) implements EtcdAction {}
 
   /** Starts a master on its restored data. */
-  record Start(NodeSpec node, String id, List<String> before) implements EtcdAction {
-    public Start {
-      before = List.copyOf(before);
-    }
-  }
+  record Start(NodeSpec node, String id, List<String> before) implements EtcdAction {}
 
   /** Restores the endpoint in ConfigMaps that are from before the adoption. */
   record KeepEndpoint(NodeSpec node) implements EtcdAction {}
@@ -45,22 +41,14 @@ sealed interface EtcdAction extends Action {
    *     nothing is changed
    */
   record Rebuild(NodeSpec node, String id, String name, long bump, List<NodeSpec> unreached)
-      implements EtcdAction {
-    public Rebuild {
-      unreached = List.copyOf(unreached);
-    }
-  }
+      implements EtcdAction {}
 
   /**
    * Deletes Nodes by their full names.
    *
    * @param on the master that sends the request
    */
-  record ForgetNodes(NodeSpec on, List<String> names) implements EtcdAction {
-    public ForgetNodes {
-      names = List.copyOf(names);
-    }
-  }
+  record ForgetNodes(NodeSpec on, List<String> names) implements EtcdAction {}
 
   /** Moves the old data of a master away and resets the master, so that it can rejoin. */
   record SetAside(NodeSpec node, String id) implements EtcdAction {}

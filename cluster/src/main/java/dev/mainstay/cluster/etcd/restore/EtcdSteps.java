@@ -18,10 +18,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,55 +28,22 @@ import java.util.stream.Stream;
 /**
  * Runs the steps of restores and recoveries. Each script checks the stage that its host has
  * reached, so a step can run again after a crash at any point.
+ *
+ * @param warned receives the problems that do not stop the run, from many threads
  */
-final class EtcdSteps implements StepRunner<Action> {
+record EtcdSteps(
+    ClusterSpec spec,
+    RemoteScripts remote,
+    Observe observe,
+    Snapshot snapshot,
+    Consumer<String> warned)
+    implements StepRunner<Action> {
   private static final Duration SENDING = Duration.ofHours(2);
   private static final Duration STOPPING = Duration.ofMinutes(13);
   private static final Duration STARTING = Duration.ofMinutes(15);
   private static final Duration CLEANING = Duration.ofMinutes(13);
   private static final Duration ANSWER = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(250);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-  private final Observe observe;
-  private final Snapshot snapshot;
-  private final Consumer<String> warned;
-
-  /** The steps on {@code spec}'s hosts, under {@code stop}'s guard until it is dismissed. */
-  static EtcdSteps over(
-      Hosts hosts, Clock clock, ClusterSpec spec, Snapshot snapshot, StopSignal stop) {
-    return over(hosts, clock, spec, snapshot, stop, _ -> {});
-  }
-
-  /**
-   * The same.
-   *
-   * @param warned is told what did not go well though the steps go on, from many threads
-   */
-  static EtcdSteps over(
-      Hosts hosts,
-      Clock clock,
-      ClusterSpec spec,
-      Snapshot snapshot,
-      StopSignal stop,
-      Consumer<String> warned) {
-    return new EtcdSteps(
-        spec, new RemoteScripts(hosts, stop), new Observe(hosts, clock), snapshot, warned);
-  }
-
-  EtcdSteps(
-      ClusterSpec spec,
-      RemoteScripts remote,
-      Observe observe,
-      Snapshot snapshot,
-      Consumer<String> warned) {
-    this.warned = warned;
-    this.spec = spec;
-    this.remote = remote;
-    this.observe = observe;
-    this.snapshot = snapshot;
-  }
 
   /**
    * These steps, guarded until the first that disrupts anything. From there to stand still is worse
@@ -164,7 +128,7 @@ final class EtcdSteps implements StepRunner<Action> {
   private boolean did(
       NodeSpec node, String doing, String script, List<String> arguments, Duration deadline)
       throws InterruptedException {
-    remote.run(node, doing, script, arguments, Stdin.EMPTY, deadline);
+    remote.run(node, doing, script, arguments, deadline);
     return true;
   }
 
@@ -201,7 +165,6 @@ final class EtcdSteps implements StepRunner<Action> {
           "checking whether other masters are running",
           "etcd/restore/others",
           namesAndAddresses(spec, unreached),
-          Stdin.EMPTY,
           ANSWER);
     }
   }

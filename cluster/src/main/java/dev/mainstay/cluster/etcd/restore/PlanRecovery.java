@@ -5,11 +5,11 @@ import dev.mainstay.cluster.etcd.members.EtcdFacts.Restoring;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
@@ -20,11 +20,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
- * Plans how a cluster continues with one surviving master after etcd has permanently lost its
- * quorum. Pure.
+ * Mutable, for one plan. Plans how a cluster continues with one surviving master after etcd has
+ * permanently lost its quorum. Pure.
  *
  * <pre>
  * 1. {@link RecoveryGuard} refuses while a quorum exists or could exist. Before it changes
@@ -48,6 +47,7 @@ final class PlanRecovery {
   private final List<NodeSpec> workers;
   private final String freshId;
   private final RecoveryGuard guard;
+  private final PlanDraft draft = new PlanDraft();
 
   /**
    * Prepares a plan.
@@ -94,13 +94,7 @@ final class PlanRecovery {
       boolean goesOn,
       boolean startsOnly,
       List<NodeSpec> unreached,
-      Plan<Action> plan) {
-    Planned {
-      others = List.copyOf(others);
-      givenUp = List.copyOf(givenUp);
-      unreached = List.copyOf(unreached);
-    }
-  }
+      Plan<Action> plan) {}
 
   /**
    * The plan.
@@ -150,7 +144,7 @@ final class PlanRecovery {
         begun.isPresent(),
         false,
         unreached(),
-        new Plan<>(phases(survivor, id, others, givenUp)));
+        steps(survivor, id, others, givenUp));
   }
 
   /**
@@ -158,35 +152,23 @@ final class PlanRecovery {
    * its cluster. The next run sees that.
    */
   private Planned startAlone(NodeSpec begun) {
-    String id = view.of(begun).flatMap(EtcdFacts::restore).orElseThrow().id();
-    return new Planned(
+    String id = view.restore(begun).orElseThrow().id();
+    draft.show(REBUILD, "start the surviving master");
+    draft.add(
+        REBUILD,
         begun,
-        0,
-        List.of(),
-        List.of(),
-        true,
-        true,
-        true,
-        List.of(),
-        new Plan<>(
-            List.of(
-                new Phase<>(
-                    REBUILD,
-                    "start the surviving master",
-                    List.of(
-                        step(
-                            REBUILD + "/" + begun.name(),
-                            begun.name().value(),
-                            "start etcd with the rebuilt data; the recovery then needs a second run"
-                                + " of this command",
-                            Disruption.NONE,
-                            Set.of(),
-                            new EtcdAction.Rebuild(
-                                begun,
-                                id,
-                                spec.kubernetesName(begun).value(),
-                                PlanRestore.BUMP,
-                                List.of())))))));
+        StepReason.QUORUM_LOST,
+        "start etcd with the rebuilt data; the recovery then needs a second run"
+            + " of this command",
+        Disruption.NONE,
+        Set.of(),
+        rebuild(begun, id, List.of()));
+    return new Planned(begun, 0, List.of(), List.of(), true, true, true, List.of(), draft.plan());
+  }
+
+  private Action rebuild(NodeSpec master, String id, List<NodeSpec> unreached) {
+    return new EtcdAction.Rebuild(
+        master, id, spec.kubernetesName(master).value(), PlanRestore.BUMP, unreached);
   }
 
   private List<NodeSpec> unreached() {
@@ -207,52 +189,46 @@ final class PlanRecovery {
   }
 
   private boolean isStarted(NodeSpec begun) {
-    return view.of(begun)
-        .flatMap(EtcdFacts::restore)
+    return view.restore(begun)
         .filter(restore -> restore.step() == Restoring.Step.STARTED)
         .isPresent();
   }
 
-  private List<Phase<Action>> phases(
+  private Plan<Action> steps(
       NodeSpec survivor, String id, List<NodeSpec> others, List<NodeSpec> givenUp) {
-    List<Phase<Action>> phases = new ArrayList<>();
+
     // their data is needed if the survivor cannot be rebuilt, so they are stopped after it; unless
     // they could form a quorum meanwhile: a majority of the members, or one that was rebuilt
     boolean asideFirst =
         others.size() >= view.quorum() || others.stream().anyMatch(other -> isRebuilt(view, other));
-    String rebuilding = REBUILD + "/" + survivor.name();
-    List<Step<Action>> aside = new ArrayList<>();
+
+    Set<String> rebuilt = Set.of(PlanDraft.id(REBUILD, survivor));
     for (NodeSpec other : others) {
-      aside.add(
-          step(
-              SET_ASIDE + "/" + other.name(),
-              other.name().value(),
-              "stop the master, archive its old etcd data and run kubeadm reset so that the master"
-                  + " can rejoin",
-              Disruption.NODE,
-              asideFirst ? Set.of() : Set.of(rebuilding),
-              new EtcdAction.SetAside(other, id)));
+      draft.add(
+          SET_ASIDE,
+          other,
+          StepReason.QUORUM_LOST,
+          "stop the master, archive its old etcd data and run kubeadm reset so that the master"
+              + " can rejoin",
+          Disruption.NODE,
+          asideFirst ? Set.of() : rebuilt,
+          new EtcdAction.SetAside(other, id));
     }
     if (asideFirst) {
-      phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
+      draft.show(SET_ASIDE, "reset the other surviving masters");
     }
-    Step<Action> rebuild =
-        step(
-            rebuilding,
-            survivor.name().value(),
-            "create a single-member etcd cluster from this master's data, and keep a copy of that"
-                + " data",
-            Disruption.CONTROL_PLANE,
-            asideFirst ? aside.stream().map(Step::id).collect(Collectors.toSet()) : Set.of(),
-            new EtcdAction.Rebuild(
-                survivor,
-                id,
-                spec.kubernetesName(survivor).value(),
-                PlanRestore.BUMP,
-                unreached()));
-    phases.add(new Phase<>(REBUILD, "rebuild etcd on the surviving master", List.of(rebuild)));
+    draft.show(REBUILD, "rebuild etcd on the surviving master");
+    draft.add(
+        REBUILD,
+        survivor,
+        StepReason.QUORUM_LOST,
+        "create a single-member etcd cluster from this master's data, and keep a copy of that"
+            + " data",
+        Disruption.CONTROL_PLANE,
+        asideFirst ? draft.ids() : Set.of(),
+        rebuild(survivor, id, unreached()));
     if (!asideFirst) {
-      phases.add(new Phase<>(SET_ASIDE, "reset the other surviving masters", aside));
+      draft.show(SET_ASIDE, "reset the other surviving masters");
     }
     List<String> names =
         spec.masters().stream()
@@ -260,68 +236,44 @@ final class PlanRecovery {
             .map(spec::kubernetesName)
             .map(KubernetesName::value)
             .toList();
-    Set<String> last = aside.stream().map(Step::id).collect(Collectors.toSet());
-    last.add(rebuild.id());
     if (!names.isEmpty()) {
+      draft.show(FORGET, "delete the Nodes of the other masters");
       // deleting a Node deletes its pods, so the other survivors are stopped first
-      Set<String> stopped = Set.copyOf(last);
-      last.add(FORGET);
-      phases.add(
-          new Phase<>(
+      draft.add(
+          FORGET,
+          Steps.onCluster(
               FORGET,
-              "delete the Nodes of the other masters",
-              List.of(
-                  step(
-                      FORGET,
-                      "",
-                      "delete the Node objects of " + String.join(", ", names),
-                      Disruption.NONE,
-                      stopped,
-                      new EtcdAction.ForgetNodes(survivor, names)))));
+              StepReason.QUORUM_LOST,
+              "delete the Node objects of " + String.join(", ", names),
+              draft.ids(),
+              new EtcdAction.ForgetNodes(survivor, names)));
     }
-    phases.addAll(lastPhases(survivor, id, last, rebuild));
-    return phases;
-  }
-
-  private List<Phase<Action>> lastPhases(
-      NodeSpec survivor, String id, Set<String> last, Step<Action> rebuild) {
-    return List.of(
-        new Phase<>(
-            PlanRestore.FINISH,
-            "finish the recovery",
-            List.of(
-                step(
-                    PlanRestore.FINISH + "/" + survivor.name(),
-                    survivor.name().value(),
-                    "mark the recovery as finished; the old data is kept in"
-                        + " /var/lib/mainstay/backup",
-                    Disruption.NONE,
-                    last,
-                    new EtcdAction.Finish(survivor, id)))),
-        new Phase<>(
-            ANSWER,
-            "check API access from the workers",
-            workers.stream()
-                .map(worker ->
-                    step(
-                        ANSWER + "/" + worker.name(),
-                        worker.name().value(),
-                        "wait until the API responds through the local proxy",
-                        Disruption.NONE,
-                        Set.of(rebuild.id()),
-                        new EtcdAction.Answer(worker)))
-                .toList()));
-  }
-
-  private static Step<Action> step(
-      String id, String node, String what, Disruption disrupts, Set<String> after, Action action) {
-    return new Step<>(id, node, StepReason.QUORUM_LOST, what, disrupts, after, action);
+    draft.show(PlanRestore.FINISH, "finish the recovery");
+    draft.add(
+        PlanRestore.FINISH,
+        survivor,
+        StepReason.QUORUM_LOST,
+        "mark the recovery as finished; the old data is kept in" + " /var/lib/mainstay/backup",
+        Disruption.NONE,
+        draft.ids(),
+        new EtcdAction.Finish(survivor, id));
+    draft.show(ANSWER, "check API access from the workers");
+    for (NodeSpec worker : workers) {
+      draft.add(
+          ANSWER,
+          worker,
+          StepReason.QUORUM_LOST,
+          "wait until the API responds through the local proxy",
+          Disruption.NONE,
+          rebuilt,
+          new EtcdAction.Answer(worker));
+    }
+    return draft.plan();
   }
 
   /** Whether an unfinished recovery has made it a cluster of its own. */
   static boolean isRebuilt(EtcdView view, NodeSpec master) {
-    return view.of(master)
-        .flatMap(EtcdFacts::restore)
+    return view.restore(master)
         .filter(one -> one.isUnfinished() && one.isRecovery())
         .map(one -> one.step().compareTo(Restoring.Step.SWAPPED) >= 0)
         .orElse(false);
@@ -334,7 +286,7 @@ final class PlanRecovery {
       if (lost.contains(master.name())) {
         continue; // it is removed like any other
       }
-      Optional<Restoring> restore = view.of(master).flatMap(EtcdFacts::restore);
+      Optional<Restoring> restore = view.restore(master);
       if (restore.isEmpty()
           || !restore.get().isUnfinished()
           // its etcd may have gone on since, so the prepared data is outdated

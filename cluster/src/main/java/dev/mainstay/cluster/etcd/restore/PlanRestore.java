@@ -9,12 +9,11 @@ import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.DnsName;
 import dev.mainstay.model.Failure;
@@ -30,7 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plans the restore of all etcd members from a snapshot. A pure function of the observed state.
+ * Mutable, for one plan. Plans the restore of all etcd members from a snapshot. A pure function of
+ * the observed state.
  *
  * <pre>
  * 1. While the cluster is running, save a verified snapshot of the current data if etcd responds.
@@ -68,6 +68,7 @@ public final class PlanRestore {
   private final long revision;
   private final String freshId;
   private final List<NodeSpec> workers;
+  private final PlanDraft draft = new PlanDraft();
 
   /**
    * Prepares a plan.
@@ -96,11 +97,7 @@ public final class PlanRestore {
    *     others
    */
   record Planned(
-      String id, boolean goesOn, boolean endsOnly, List<NodeSpec> without, Plan<Action> plan) {
-    Planned {
-      without = List.copyOf(without);
-    }
-  }
+      String id, boolean goesOn, boolean endsOnly, List<NodeSpec> without, Plan<Action> plan) {}
 
   /**
    * The plan.
@@ -116,52 +113,60 @@ public final class PlanRestore {
             ? masters
             : masters.stream().filter(master -> stepOf(master, id).isPresent()).toList();
     Set<String> prepared = new HashSet<>();
-    List<Phase<Action>> phases = new ArrayList<>();
+
     if (begun.isEmpty()) {
-      List<Step<Action>> keep = keep(id);
-      phases.add(new Phase<>(KEEP, "back up the current data", keep));
-      keep.forEach(step -> prepared.add(step.id()));
-      List<Step<Action>> prepare =
-          each(
-              masters,
+      Set<String> keep =
+          addPhase(
+              KEEP,
+              "back up the current data",
+              view.healthy().isEmpty() ? List.of() : view.sources().stream().limit(1).toList(),
+              "save a verified snapshot of the current data",
+              Disruption.NONE,
+              Set.of(),
+              master -> new EtcdAction.Keep(master, id));
+      prepared.addAll(keep);
+      Set<String> prepare =
+          addPhase(
               PREPARE,
+              "prepare the snapshot on every master",
+              masters,
               "upload the snapshot and restore it into a new data directory while etcd keeps"
                   + " running",
               Disruption.NONE,
-              ids(keep),
+              keep,
               master ->
                   new EtcdAction.Prepare(
                       master, id, spec.kubernetesName(master).value(), cluster(masters), bump()));
-      phases.add(new Phase<>(PREPARE, "prepare the snapshot on every master", prepare));
-      prepare.forEach(step -> prepared.add(step.id()));
+      prepared.addAll(prepare);
     }
-    List<Step<Action>> stop =
-        each(
-            before(part, id, Restoring.Step.SWAPPED),
+    Set<String> stop =
+        addPhase(
             STOP,
+            "stop every master",
+            before(part, id, Restoring.Step.SWAPPED),
             "stop the kubelet and the control plane; workloads keep running",
             Disruption.CONTROL_PLANE,
             prepared,
             master -> new EtcdAction.Stop(master, id));
-    phases.add(new Phase<>(STOP, "stop every master", stop));
-    List<Step<Action>> swap =
-        each(
-            before(part, id, Restoring.Step.SWAPPED),
+    Set<String> swap =
+        addPhase(
             SWAP,
+            "switch to the restored data",
+            before(part, id, Restoring.Step.SWAPPED),
             "replace the member's data with the restored data, and keep the old data",
             Disruption.CONTROL_PLANE,
-            ids(stop),
+            stop,
             master -> new EtcdAction.Swap(master, id));
-    phases.add(new Phase<>(SWAP, "switch to the restored data", swap));
     List<NodeSpec> starting = before(part, id, Restoring.Step.DONE);
-    List<Step<Action>> start =
-        each(
-            starting,
+    Set<String> start =
+        addPhase(
             START,
+            "start every master",
+            starting,
             "start the control plane with the restored data and wait until etcd and the API"
                 + " respond",
             Disruption.CONTROL_PLANE,
-            ids(swap),
+            swap,
             master ->
                 new EtcdAction.Start(
                     master,
@@ -170,55 +175,50 @@ public final class PlanRestore {
                         .map(spec::dnsName)
                         .map(DnsName::value)
                         .toList()));
-    phases.add(new Phase<>(START, "start every master", start));
-    phases.addAll(afterStart(id, masters, part, start));
+    afterStart(id, masters, part, start);
     return new Planned(
         id,
         begun.isPresent(),
         begun.isPresent() && allServe(part),
         isDispensable() ? unreached() : List.of(),
-        new Plan<>(phases));
+        draft.plan());
   }
 
-  private List<Phase<Action>> afterStart(
-      String id, List<NodeSpec> masters, List<NodeSpec> part, List<Step<Action>> start) {
-    List<Phase<Action>> phases = new ArrayList<>();
-    List<Step<Action>> endpoint =
-        each(
-            ClusterIds.isAdopted(view.clusterId()) ? masters.subList(0, 1) : List.of(),
+  private void afterStart(
+      String id, List<NodeSpec> masters, List<NodeSpec> part, Set<String> start) {
+
+    Set<String> endpoint =
+        addPhase(
             ENDPOINT,
+            "keep the cluster's endpoint",
+            ClusterIds.isAdopted(view.clusterId()) ? masters.subList(0, 1) : List.of(),
             "if the snapshot is from before the adoption, point kube-proxy and the ConfigMap"
                 + " cluster-info to the current endpoint",
             Disruption.NONE,
-            ids(start),
+            start,
             EtcdAction.KeepEndpoint::new);
-    phases.add(new Phase<>(ENDPOINT, "keep the cluster's endpoint", endpoint));
-    List<Step<Action>> register =
-        each(
-            Stream.concat(masters.stream(), workers.stream()).toList(),
+    Set<String> register =
+        addPhase(
             REGISTER,
+            "register nodes that joined after the snapshot",
+            Stream.concat(masters.stream(), workers.stream()).toList(),
             "restart the kubelet and the pods if the node is missing from the snapshot or had a"
                 + " different pod CIDR",
             Disruption.NODE,
-            ids(endpoint.isEmpty() ? start : endpoint),
+            endpoint.isEmpty() ? start : endpoint,
             Action.RegisterNode::new);
-    phases.add(new Phase<>(REGISTER, "register nodes that joined after the snapshot", register));
-    List<Step<Action>> finish =
-        each(
-            before(part, id, Restoring.Step.DONE),
+    Set<String> finish =
+        addPhase(
             FINISH,
+            "archive the old data",
+            before(part, id, Restoring.Step.DONE),
             "move the old data to /var/lib/mainstay/backup",
             Disruption.NONE,
             // a node that does not register is waited for by the same restore, run again
-            ids(register),
+            register,
             master -> new EtcdAction.Finish(master, id));
-    phases.add(new Phase<>(FINISH, "archive the old data", finish));
-    phases.add(
-        new Phase<>(
-            VerifyCluster.ID,
-            VerifyCluster.TITLE,
-            List.of(VerifyCluster.step(StepReason.RESTORE_ASKED, ids(finish)))));
-    return phases;
+    draft.show(VerifyCluster.ID, VerifyCluster.TITLE);
+    draft.add(VerifyCluster.ID, VerifyCluster.step(StepReason.RESTORE_ASKED, finish));
   }
 
   /** The masters that have a member, each of which must take part; but see isDispensable. */
@@ -302,8 +302,7 @@ public final class PlanRestore {
     Set<String> started = new HashSet<>();
     Set<String> unfinished = new HashSet<>();
     for (NodeSpec master : view.reachable()) {
-      view.of(master)
-          .flatMap(EtcdFacts::restore)
+      view.restore(master)
           .filter(one -> one.isOf(sha256))
           .ifPresent(one -> {
             if (one.step().compareTo(Restoring.Step.STARTED) >= 0) {
@@ -325,8 +324,7 @@ public final class PlanRestore {
   private Optional<String> begun(List<NodeSpec> masters) {
     Set<String> ids = new HashSet<>();
     for (NodeSpec master : masters) {
-      view.of(master)
-          .flatMap(EtcdFacts::restore)
+      view.restore(master)
           .filter(one -> one.isUnfinished() && one.step() != Restoring.Step.PREPARED)
           .ifPresent(one -> {
             if (one.isOf(sha256)) {
@@ -381,8 +379,7 @@ public final class PlanRestore {
   private boolean allServe(List<NodeSpec> masters) {
     return masters.stream()
         .allMatch(master ->
-            view.of(master)
-                .flatMap(EtcdFacts::restore)
+            view.restore(master)
                 .map(one -> one.step() == Restoring.Step.DONE || serves(master, one))
                 .orElse(false));
   }
@@ -422,31 +419,13 @@ public final class PlanRestore {
   }
 
   private Optional<Restoring.Step> stepOf(NodeSpec master, String id) {
-    return view.of(master)
-        .flatMap(EtcdFacts::restore)
-        .filter(one -> one.id().equals(id))
-        .map(Restoring::step);
+    return view.restore(master).filter(one -> one.id().equals(id)).map(Restoring::step);
   }
 
   /** Those that have not come to {@code step} of restore {@code id}. */
   private List<NodeSpec> before(List<NodeSpec> masters, String id, Restoring.Step step) {
     return masters.stream()
         .filter(master -> stepOf(master, id).map(is -> is.compareTo(step) < 0).orElse(true))
-        .toList();
-  }
-
-  private List<Step<Action>> keep(String id) {
-    List<NodeSpec> sources = view.healthy().isEmpty() ? List.of() : view.sources();
-    return sources.stream()
-        .limit(1)
-        .map(master ->
-            step(
-                KEEP,
-                master,
-                "save a verified snapshot of the current data",
-                Disruption.NONE,
-                Set.of(),
-                new EtcdAction.Keep(master, id)))
         .toList();
   }
 
@@ -461,36 +440,19 @@ public final class PlanRestore {
         .collect(Collectors.joining(","));
   }
 
-  private static List<Step<Action>> each(
-      List<NodeSpec> masters,
+  /** Adds a phase with one step for each node, and returns the IDs of the steps. */
+  private Set<String> addPhase(
       String path,
+      String title,
+      List<NodeSpec> nodes,
       String what,
       Disruption disrupts,
       Set<String> after,
       Function<NodeSpec, Action> action) {
-    return masters.stream()
-        .map(master -> step(path, master, what, disrupts, after, action.apply(master)))
-        .toList();
-  }
-
-  private static Step<Action> step(
-      String path,
-      NodeSpec master,
-      String what,
-      Disruption disrupts,
-      Set<String> after,
-      Action action) {
-    return new Step<>(
-        path + "/" + master.name(),
-        master.name().value(),
-        StepReason.RESTORE_ASKED,
-        what,
-        disrupts,
-        after,
-        action);
-  }
-
-  private static Set<String> ids(List<Step<Action>> steps) {
-    return steps.stream().map(Step::id).collect(Collectors.toSet());
+    draft.show(path, title);
+    for (NodeSpec node : nodes) {
+      draft.add(path, node, StepReason.RESTORE_ASKED, what, disrupts, after, action.apply(node));
+    }
+    return draft.ids(path);
   }
 }

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.etcd.Snapshot;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
@@ -28,11 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Recovers etcd from a surviving master after too many masters are lost to form a quorum. */
 public record RecoverEtcd(Hosts hosts, Clock clock) {
-  private static final int WINDOW = 64;
 
   /** The exit status of answers.sh if it found that the API does not respond. */
   private static final int NO_API = 75;
@@ -90,7 +89,7 @@ public record RecoverEtcd(Hosts hosts, Clock clock) {
   }
 
   static List<Worker> workers(ClusterSpec spec, Hosts hosts) throws InterruptedException {
-    return FanOut.map(spec.workers(), WINDOW, worker -> look(worker, hosts));
+    return FanOut.map(spec.workers(), worker -> look(worker, hosts));
   }
 
   private static Worker look(NodeSpec worker, Hosts hosts) throws InterruptedException {
@@ -117,7 +116,7 @@ public record RecoverEtcd(Hosts hosts, Clock clock) {
                   + " master and recover from another one.",
               survivor.name(), survivor.name()));
     }
-    String gone = names(planned.givenUp());
+    String gone = RecoveryGuard.names(planned.givenUp());
     boolean isRebuilt = PlanRecovery.isRebuilt(view, survivor);
     text.addAll(isRebuilt ? whatIsLeft(survivor, gone) : whatIsGoneOnWith(view, planned, gone));
     if (!planned.others().isEmpty()) {
@@ -125,7 +124,7 @@ public record RecoverEtcd(Hosts hosts, Clock clock) {
           Message.of(
               "%s will be stopped and reset, and the old etcd data will be kept on the host."
                   + " Afterwards, run %s to rejoin each reset master.",
-              names(planned.others()), mainstay("apply")));
+              RecoveryGuard.names(planned.others()), mainstay("apply")));
     }
     planned.others().stream()
         .filter(master -> PlanRecovery.isRebuilt(view, master))
@@ -191,16 +190,17 @@ public record RecoverEtcd(Hosts hosts, Clock clock) {
     return text;
   }
 
-  private static String names(List<NodeSpec> nodes) {
-    return nodes.stream().map(node -> node.name().value()).collect(Collectors.joining(", "));
-  }
-
   /** Carries it out; one result a step. */
   public Map<Step<Action>, StepResult> run(
       Recovery recovery, List<RunListener<Action>> listeners, StopSignal stop)
       throws InterruptedException {
-    EtcdSteps steps = EtcdSteps.over(hosts, clock, recovery.spec(), Snapshot.NONE, stop);
-    return new Apply<>(steps.guardedBy(stop), listeners, stop, WINDOW, System::nanoTime)
-        .run(recovery.plan());
+    EtcdSteps steps =
+        new EtcdSteps(
+            recovery.spec(),
+            new RemoteScripts(hosts, stop),
+            new Observe(hosts, clock),
+            Snapshot.NONE,
+            _ -> {});
+    return new Apply<>(steps.guardedBy(stop), listeners, stop).run(recovery.plan());
   }
 }

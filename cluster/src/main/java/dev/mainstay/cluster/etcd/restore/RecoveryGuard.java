@@ -224,7 +224,7 @@ final class RecoveryGuard {
     return text.toString();
   }
 
-  private static String names(List<NodeSpec> nodes) {
+  static String names(List<NodeSpec> nodes) {
     return nodes.stream().map(node -> node.name().value()).collect(Collectors.joining(", "));
   }
 }

@@ -10,8 +10,10 @@ import dev.mainstay.cluster.etcd.VerifyBackup;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.Logins;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.RunListener;
@@ -37,7 +39,6 @@ import java.util.function.Consumer;
 
 /** Restores all etcd members from a snapshot. Names, certificates and workers are not changed. */
 public record RestoreEtcd(Hosts hosts, Clock clock) {
-  private static final int WINDOW = 64;
 
   /**
    * A planned restore.
@@ -192,11 +193,14 @@ public record RestoreEtcd(Hosts hosts, Clock clock) {
       throws InterruptedException {
     List<String> warnings = new CopyOnWriteArrayList<>();
     EtcdSteps steps =
-        EtcdSteps.over(
-            hosts, clock, restore.spec(), restore.internals().snapshot, stop, warnings::add);
+        new EtcdSteps(
+            restore.spec(),
+            new RemoteScripts(hosts, stop),
+            new Observe(hosts, clock),
+            restore.internals().snapshot,
+            warnings::add);
     Map<Step<Action>, StepResult> results =
-        new Apply<>(steps.guardedBy(stop), listeners, stop, WINDOW, System::nanoTime)
-            .run(restore.plan());
+        new Apply<>(steps.guardedBy(stop), listeners, stop).run(restore.plan());
     warnings.stream().map(Message::from).forEach(told);
     if (!restore.goesOn() && !hasStarted(results) && hasDisrupted(results)) {
       undo(restore.spec(), stop, told);

@@ -4,12 +4,14 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.Snapshot;
 import dev.mainstay.cluster.etcd.members.EtcdError;
-import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.etcd.members.EtcdFacts.Restoring;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
@@ -37,7 +39,6 @@ import java.util.stream.Collectors;
  * possible only until a master has started on the new data.
  */
 public record UndoEtcd(Hosts hosts, Clock clock) {
-  private static final int WINDOW = 64;
   private static final String UNDO = "etcd/undo";
 
   /**
@@ -68,15 +69,14 @@ public record UndoEtcd(Hosts hosts, Clock clock) {
     List<Step<Action>> steps = new ArrayList<>();
     List<String> before = new ArrayList<>();
     for (NodeSpec master : view.reachable()) {
-      view.of(master)
-          .flatMap(EtcdFacts::restore)
+      view.restore(master)
           .filter(Restoring::isUnfinished)
           .ifPresent(restore -> {
             refuseStarted(view, restore, lost);
             steps.add(
-                new Step<>(
-                    UNDO + "/" + master.name(),
-                    master.name().value(),
+                Steps.onNode(
+                    UNDO,
+                    master,
                     restore.isRecovery() ? StepReason.QUORUM_LOST : StepReason.RESTORE_ASKED,
                     "roll back %s and start the control plane with the previous etcd data"
                         .formatted(restore.id()),
@@ -86,18 +86,14 @@ public record UndoEtcd(Hosts hosts, Clock clock) {
             before.add(view.spec().dnsName(master).value());
           });
     }
-    return new Plan<>(
-        steps.isEmpty()
-            ? List.of()
-            : List.of(new Phase<>(UNDO, "roll back the masters to their old data", steps)));
+    return new Plan<>(List.of(new Phase<>(UNDO, "roll back the masters to their old data", steps)));
   }
 
   private static void refuseStarted(EtcdView view, Restoring restore, Set<NodeName> lost) {
     boolean recovers = restore.isRecovery();
     SuggestedCommand goOn = recovers ? mainstay("etcd recover") : mainstay("etcd restore FILE");
     for (NodeSpec other : view.reachable()) {
-      view.of(other)
-          .flatMap(EtcdFacts::restore)
+      view.restore(other)
           .filter(one -> one.id().equals(restore.id()))
           .filter(one -> one.step().compareTo(Restoring.Step.STARTED) >= 0)
           .ifPresent(one -> {
@@ -140,16 +136,19 @@ public record UndoEtcd(Hosts hosts, Clock clock) {
   }
 
   private static boolean isIn(EtcdView view, NodeSpec master, Restoring restore) {
-    return view.of(master)
-        .flatMap(EtcdFacts::restore)
-        .map(one -> one.id().equals(restore.id()))
-        .orElse(false);
+    return view.restore(master).map(one -> one.id().equals(restore.id())).orElse(false);
   }
 
   /** Carries it out; one result a step. */
   public Map<Step<Action>, StepResult> run(
       Undo undo, List<RunListener<Action>> listeners, StopSignal stop) throws InterruptedException {
-    EtcdSteps steps = EtcdSteps.over(hosts, clock, undo.spec(), Snapshot.NONE, stop);
-    return new Apply<>(steps, listeners, stop, WINDOW, System::nanoTime).run(undo.plan());
+    EtcdSteps steps =
+        new EtcdSteps(
+            undo.spec(),
+            new RemoteScripts(hosts, stop),
+            new Observe(hosts, clock),
+            Snapshot.NONE,
+            _ -> {});
+    return new Apply<>(steps, listeners, stop).run(undo.plan());
   }
 }

@@ -21,7 +21,7 @@ public final class RuntimeBinaries {
         .flatMap(runtime ->
             runtime.getValue().binary().stream()
                 .filter(binary ->
-                    !host.installed().files().containsKey(binary)
+                    !host.installed().hasFile(binary)
                         && !settings.host().files().containsKey(binary))
                 .map(binary ->
                     Problem.warning(

@@ -5,17 +5,13 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.RuntimeSpec;
-import dev.mainstay.ssh.Secret;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +41,17 @@ public final class RuntimeClasses {
   public record Change(Set<String> created, Set<String> deleted) implements RunnableAction {
     @Override
     public boolean run(StepContext context, Progress progress) throws InterruptedException {
-      return change(this, context.remote(), context.controlPlane().readyMaster());
+      String manifest =
+          created.stream()
+              .map(name ->
+                  CLASS.replace("NAME", name).replace("LABEL", RuntimeSpec.LABEL_PREFIX + name))
+              .collect(Collectors.joining());
+      context.feedMaster(
+          "changing RuntimeClasses",
+          "hosts/containerd/runtime-classes",
+          _ -> manifest,
+          List.copyOf(deleted));
+      return true;
     }
   }
 
@@ -53,8 +59,7 @@ public final class RuntimeClasses {
 
   /** The step, if one is needed. If the API is down, this is left to the next plan. */
   public static Optional<Step<Action>> step(ClusterSpec spec, ClusterFacts facts) {
-    if (facts.api().isEmpty()
-        && facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned)) {
+    if (facts.api().isEmpty() && facts.anyHost(HostFacts::isProvisioned)) {
       return Optional.empty();
     }
     Map<String, Boolean> existing = facts.api().map(ClusterApi::runtimeClasses).orElse(Map.of());
@@ -73,31 +78,11 @@ public final class RuntimeClasses {
     return what.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new Step<>(
+            Steps.onCluster(
                 PHASE + "/classes",
-                "",
                 StepReason.SETTINGS_DIFFER,
                 what,
-                Disruption.NONE,
                 Set.of(),
                 new Change(created, deleted)));
-  }
-
-  /** Runs the step on a ready master. */
-  private static boolean change(Change change, RemoteScripts remote, NodeSpec master)
-      throws InterruptedException {
-    String manifest =
-        change.created().stream()
-            .map(name ->
-                CLASS.replace("NAME", name).replace("LABEL", RuntimeSpec.LABEL_PREFIX + name))
-            .collect(Collectors.joining());
-    remote.feed(
-        master,
-        "changing RuntimeClasses",
-        "hosts/containerd/runtime-classes",
-        Secret.of(manifest),
-        List.copyOf(change.deleted()),
-        Duration.ofMinutes(2));
-    return true;
   }
 }

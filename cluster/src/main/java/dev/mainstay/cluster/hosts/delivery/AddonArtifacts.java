@@ -5,8 +5,10 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.steps.NodeScript;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.AddonSpec;
@@ -53,8 +55,7 @@ public final class AddonArtifacts {
     }
     // A user may have removed kubeadm's taint with kubectl.
     return facts
-        .api()
-        .flatMap(api -> api.node(spec.kubernetesName(master)))
+        .kubeNode(spec, master)
         .filter(node -> node.marks().taints().orElse(List.of()).isEmpty())
         .isPresent();
   }
@@ -79,13 +80,18 @@ public final class AddonArtifacts {
       return Optional.empty();
     }
     return Optional.of(
-        new Step<>(
-            PlanDraft.id(DeliveryAction.IMAGES + "/unpin", node),
-            node.name().value(),
+        Steps.onNode(
+            DeliveryAction.IMAGES + "/unpin",
+            node,
             StepReason.HOST_DIFFERS,
             "unpin images that no add-on needs: " + String.join(", ", obsolete),
             Disruption.NONE,
             after,
-            new DeliveryAction.UnpinImages(node, List.copyOf(obsolete))));
+            new NodeScript(
+                node,
+                "unpinning images",
+                "hosts/delivery/unpin-images",
+                List.copyOf(obsolete),
+                StepContext.HOST_DEADLINE)));
   }
 }

@@ -14,7 +14,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
@@ -164,13 +163,7 @@ final class DeliverArtifacts {
   private Set<String> arrived(NodeSpec node) throws InterruptedException {
     return Set.copyOf(
         remote
-            .run(
-                node,
-                "listing artifacts",
-                "hosts/delivery/received",
-                List.of(),
-                Stdin.EMPTY,
-                LISTING)
+            .run(node, "listing artifacts", "hosts/delivery/received", List.of(), LISTING)
             .lines()
             .toList());
   }
@@ -262,7 +255,7 @@ final class DeliverArtifacts {
   private void stopSharing() throws InterruptedException {
     for (NodeSpec source : keepers) {
       try {
-        remote.tryRun(source, "hosts/delivery/stop-sharing", List.of(), Stdin.EMPTY, SHORT);
+        remote.tryRun(source, "hosts/delivery/stop-sharing", List.of(), SHORT);
       } catch (Failure lost) {
         // it ends by itself
       }

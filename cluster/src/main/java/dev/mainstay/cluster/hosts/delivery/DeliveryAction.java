@@ -2,10 +2,13 @@ package dev.mainstay.cluster.hosts.delivery;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +16,8 @@ import java.util.Map;
 public sealed interface DeliveryAction extends RunnableAction {
   /** The phase that imports images. */
   String IMAGES = "hosts/images";
+
+  Duration IMPORTING = Duration.ofMinutes(20);
 
   /**
    * Sends artifacts and installs archives and binaries. Images are only staged on the host.
@@ -43,15 +48,54 @@ public sealed interface DeliveryAction extends RunnableAction {
   /** Imports staged images into containerd. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements DeliveryAction {}
 
-  /** Lets the kubelet delete images of add-ons, which are given by their references. */
-  record UnpinImages(NodeSpec node, List<String> images) implements DeliveryAction {}
-
   @Override
   default boolean run(StepContext context, Progress progress) throws InterruptedException {
-    return context
-        .shared(
-            DeliverySteps.class,
-            () -> new DeliverySteps(context.spec().delivery(), context.bundle(), context.remote()))
-        .run(this, progress);
+    switch (this) {
+      case Deliver deliver ->
+          context
+              .shared(DeliverArtifacts.class, () -> delivery(context, context.bundle()))
+              .run(deliver, progress);
+      case RestoreImages restore -> restoreImages(context, restore, progress);
+      case ImportImages(NodeSpec node, List<Artifact> images) ->
+          importImages(context, node, images);
+    }
+    return true;
+  }
+
+  private static DeliverArtifacts delivery(StepContext context, Bundle bundle) {
+    return new DeliverArtifacts(
+        context.spec().delivery(), bundle, context.remote(), System::nanoTime);
+  }
+
+  private static void restoreImages(StepContext context, RestoreImages restore, Progress progress)
+      throws InterruptedException {
+    RemoteScripts remote = context.remote();
+    NodeSpec node = restore.node();
+    for (Map.Entry<Bundle, List<Artifact>> source : restore.images().entrySet()) {
+      delivery(context, source.getKey())
+          .run(new Deliver(node, source.getValue(), true, 1, Map.of()), progress);
+      importImages(context, node, source.getValue());
+    }
+    progress.at("waiting for the static pods");
+    remote.run(
+        node,
+        "starting static pods",
+        "hosts/delivery/start-static-pods",
+        List.of(),
+        StepContext.HOST_DEADLINE);
+  }
+
+  private static void importImages(StepContext context, NodeSpec node, List<Artifact> images)
+      throws InterruptedException {
+    List<String> arguments = new ArrayList<>();
+    for (Artifact image : images) {
+      arguments.add(image.sha256());
+      arguments.add(image.reference());
+      arguments.add(
+          context.bundle().on(image.arch()).addonArtifacts().contains(image) ? "addon" : "-");
+    }
+    context
+        .remote()
+        .run(node, "importing images", "hosts/delivery/import-images", arguments, IMPORTING);
   }
 }

@@ -11,6 +11,7 @@ import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Step;
@@ -65,9 +66,9 @@ public final class PlanMissingImages {
           host.isEmpty() ? Map.of() : find(spec, host.get(), bundles, problems);
       if (!images.isEmpty()) {
         steps.add(
-            new Step<>(
-                DeliveryAction.IMAGES + "/static-pods/" + master.name(),
-                master.name().value(),
+            Steps.onNode(
+                DeliveryAction.IMAGES + "/static-pods",
+                master,
                 StepReason.ARTIFACTS_MISSING,
                 images.values().stream()
                     .flatMap(List::stream)

@@ -8,7 +8,6 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,17 +29,8 @@ public record ConfigureHost(NodeSpec node, HostDrift drift, String hostsBefore)
         new ArrayList<>(
             List.of(hostsBefore, drift.proxyElsewhere().isPresent() ? "reload-proxy" : "-"));
     arguments.addAll(drift.staleAddresses());
-    Secret files =
-        Secret.of(writtenFiles().stream().map(HostFile::line).collect(Collectors.joining()));
-    context
-        .remote()
-        .feed(
-            node,
-            "configuring the host",
-            "hosts/files/configure",
-            files,
-            arguments,
-            StepContext.HOST_DEADLINE);
+    Secret files = HostFile.input(writtenFiles());
+    context.feed(node, "configuring the host", "hosts/files/configure", files, arguments);
     return true;
   }
 }

@@ -85,12 +85,7 @@ public record HostDrift(
       HostsBlock block,
       int generation) {
     List<HostFile> differing =
-        wanted.stream()
-            .filter(file ->
-                !file.isWhatIsThere(
-                    host.installed().files().get(file.path()),
-                    host.installed().modes().get(file.path())))
-            .toList();
+        wanted.stream().filter(file -> !host.installed().matches(file)).toList();
     HostsFile hosts = host.network().hostsFile();
     Optional<HostFile> newHosts =
         hosts.isCurrent(block) && host.settings().hostsReadable()
@@ -146,9 +141,8 @@ public record HostDrift(
 
   private static Optional<Duration> roundTrip(HostFacts host, List<HostFile> differing) {
     return differing.stream()
-        .filter(file ->
-            file.path().equals(ProxyConfig.PATH)
-                && host.installed().files().containsKey(file.path()))
+        .filter(
+            file -> file.path().equals(ProxyConfig.PATH) && host.installed().hasFile(file.path()))
         .map(file -> ProxyConfig.timeouts(file.content()))
         .filter(wanted -> wanted != ProxyTimeouts.inForce(host.network().roundTrips()))
         .map(ProxyTimeouts::limit)
@@ -218,7 +212,7 @@ public record HostDrift(
     List<String> repaired = new ArrayList<>(phrases());
     Map<String, List<String>> byVerb = new LinkedHashMap<>();
     for (HostService service : HostService.ALL) {
-      boolean isInstalled = host.installed().files().containsKey(service.unitFile());
+      boolean isInstalled = host.installed().hasFile(service.unitFile());
       if (files.stream()
           .anyMatch(
               file -> file.path().equals(service.unitFile()) && file.isAbsent() == isInstalled)) {

@@ -82,18 +82,7 @@ public final class HostFiles {
         KubeadmConfig.kubeletPatch(
             spec, node, facts.settings().resolvConf(), facts.os().cgroup() == 1));
     if (node.isMaster()) {
-      files.addAll(KubeadmConfig.patches(spec, node));
-      files.add(CoreDnsPatch.file(spec.network().dns()));
-      PodPatch.all(spec).forEach(patch -> files.add(patch.file()));
-      // a master in use gets other ones with the apiserver that reads them, when it is its turn
-      if (!facts.isProvisioned()
-          || StaticPod.filesOf(facts.bindings().manifests().getOrDefault("kube-apiserver", ""))
-              .equals(ApiServerSettings.of(spec, Set.of()).digest())) {
-        files.addAll(ApiServerSettings.files(spec));
-      }
-      for (MasterWatch watch : MasterWatch.values()) {
-        files.addAll(watch.files());
-      }
+      addMasterFiles(spec, node, facts, files);
     }
     files.addAll(ContainerdFiles.of(spec, node, facts, pauseImage));
     files.add(
@@ -140,6 +129,22 @@ public final class HostFiles {
     }
     files.sort((a, b) -> a.path().compareTo(b.path()));
     return List.copyOf(files);
+  }
+
+  private static void addMasterFiles(
+      ClusterSpec spec, NodeSpec node, HostFacts facts, List<HostFile> files) {
+    files.addAll(KubeadmConfig.patches(spec, node));
+    files.add(CoreDnsPatch.file(spec.network().dns()));
+    PodPatch.all(spec).forEach(patch -> files.add(patch.file()));
+    // a master in use gets other ones with the apiserver that reads them, when it is its turn
+    if (!facts.isProvisioned()
+        || StaticPod.filesOf(facts.bindings().manifest("kube-apiserver"))
+            .equals(ApiServerSettings.of(spec, Set.of()).digest())) {
+      files.addAll(ApiServerSettings.files(spec));
+    }
+    for (MasterWatch watch : MasterWatch.values()) {
+      files.addAll(watch.files());
+    }
   }
 
   private static HostFile sysctls(NodeSettings settings) {

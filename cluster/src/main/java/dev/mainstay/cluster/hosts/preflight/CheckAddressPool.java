@@ -15,14 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks that the addresses of the add-on {@code load-balancer} are in a network of the nodes. */
-public final class CheckAddressPool {
+public record CheckAddressPool(Hosts hosts) {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
-
-  private final Queries queries;
-
-  public CheckAddressPool(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** A warning for each range that one node, preferably a worker, reaches through a router. */
   public List<Problem> check(ClusterSpec spec, ClusterFacts facts) {
@@ -42,7 +36,7 @@ public final class CheckAddressPool {
     }
     List<String> addresses = ranges.stream().map(range -> range.first().value()).toList();
     Optional<String> output =
-        queries.run(node.get(), "hosts/preflight/routed", addresses, DEADLINE);
+        new Queries(hosts).run(node.get(), "hosts/preflight/routed", addresses, DEADLINE);
     if (output.isEmpty()) {
       return List.of(
           Queries.unchecked("addons.load-balancer", "whether its addresses are behind a router"));

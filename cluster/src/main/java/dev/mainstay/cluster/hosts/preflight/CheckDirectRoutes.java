@@ -18,16 +18,9 @@ import java.util.stream.Collectors;
  * Checks that nodes reach each other without a router. flannel's backend {@code host-gw} uses each
  * node as the next hop for its pods, and the kernel rejects a next hop behind a router.
  */
-public final class CheckDirectRoutes {
-  private static final int WINDOW = 64;
+public record CheckDirectRoutes(Hosts hosts) {
   private static final int PEERS = 16;
   private static final Duration DEADLINE = Duration.ofSeconds(30);
-
-  private final Queries queries;
-
-  public CheckDirectRoutes(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** An error for each new host, and a warning for each moved node, that is behind a router. */
   public List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
@@ -37,21 +30,18 @@ public final class CheckDirectRoutes {
     List<NodeSpec> arriving =
         spec.nodes().stream()
             .filter(node ->
-                facts
-                    .host(node.name())
-                    .filter(host -> !host.bindings().settled().equals(node.address().value()))
-                    .isPresent())
+                facts.hostMatches(
+                    node, host -> !host.bindings().settled().equals(node.address().value())))
             .toList();
-    return FanOut.map(arriving, WINDOW, node -> check(spec, facts, node)).stream()
-        .flatMap(Optional::stream)
-        .toList();
+    return FanOut.present(arriving, node -> check(spec, facts, node));
   }
 
   private Optional<Problem> check(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
     List<NodeSpec> peers =
         spec.nodes().stream().filter(peer -> !peer.equals(node)).limit(PEERS).toList();
     List<String> addresses = peers.stream().map(peer -> peer.address().value()).toList();
-    Optional<String> output = queries.run(node, "hosts/preflight/routed", addresses, DEADLINE);
+    Optional<String> output =
+        new Queries(hosts).run(node, "hosts/preflight/routed", addresses, DEADLINE);
     if (output.isEmpty()) {
       return Optional.of(Queries.unchecked(node.label(), "whether the host is behind a router"));
     }

@@ -19,20 +19,13 @@ import java.util.regex.Pattern;
  * Measures how long the masters' disks take to sync a write, which etcd waits for on every change.
  */
 public record CheckDisks(Hosts hosts) {
-  private static final int WINDOW = 64;
   private static final Pattern SYNCED = Pattern.compile("synced ([0-9]{1,12})\n");
   // etcd asks for less than 10 ms (https://etcd.io/docs/v3.6/faq/); our measure has some of its own
   private static final long MOST_MICROS = 20_000;
 
   /** A warning for each master whose disk is slow. */
   public List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
-    return FanOut.map(
-            spec.masters().stream().filter(node -> facts.host(node.name()).isPresent()).toList(),
-            WINDOW,
-            node -> problem(node, measure(node)))
-        .stream()
-        .flatMap(Optional::stream)
-        .toList();
+    return FanOut.present(facts.reachable(spec.masters()), node -> problem(node, measure(node)));
   }
 
   private String measure(NodeSpec master) throws InterruptedException {

@@ -29,18 +29,11 @@ import java.util.stream.Stream;
  * Sends full-size packets between hosts, and finds the size that passes where they are dropped.
  * Each host probes a few others, so the time does not grow with the square of their number.
  */
-public final class CheckMtu {
-  private static final int WINDOW = 64;
+public record CheckMtu(Hosts hosts) {
   private static final int PEERS = 4;
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private static final Pattern LINK_MTU =
       Pattern.compile("^link-mtu ([0-9]{1,6})$", Pattern.MULTILINE);
-
-  private final Queries queries;
-
-  public CheckMtu(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** Probes from all {@code sources} to the hosts on which {@code listen.sh} echoes datagrams. */
   List<Problem> toNewHosts(
@@ -108,13 +101,12 @@ public final class CheckMtu {
     List<String> outputs =
         FanOut.map(
             IntStream.range(0, sources.size()).boxed().toList(),
-            WINDOW,
             index -> {
               List<String> arguments = new ArrayList<>();
               arguments.add(sources.get(index).address().value());
               arguments.add(mtu.isPresent() ? String.valueOf(mtu.getAsInt()) : "-");
               arguments.addAll(targets.apply(index));
-              return queries
+              return new Queries(hosts)
                   .run(sources.get(index), "hosts/preflight/path-mtu", arguments, DEADLINE)
                   .orElse("");
             });

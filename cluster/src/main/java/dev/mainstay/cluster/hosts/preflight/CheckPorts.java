@@ -32,7 +32,6 @@ public record CheckPorts(Hosts hosts) {
   /** The process of listen.sh, also of another run's. */
   static final String LISTENER = "mainstay-listen";
 
-  private static final int WINDOW = 64;
   // the pods' network of flannel: VXLAN
   private static final Port PODS = new Port("udp", 8472);
   private static final Port KUBELET = new Port("tcp", 10250);
@@ -70,8 +69,7 @@ public record CheckPorts(Hosts hosts) {
    * hosts are nodes already.
    */
   public List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
-    List<NodeSpec> reached =
-        spec.nodes().stream().filter(node -> facts.host(node.name()).isPresent()).toList();
+    List<NodeSpec> reached = facts.reachable(spec.nodes());
     List<NodeSpec> fresh = reached.stream().filter(node -> !facts.isNode(node)).toList();
     if (fresh.isEmpty() || reached.size() < 2) {
       return List.of();
@@ -213,7 +211,6 @@ public record CheckPorts(Hosts hosts) {
   private List<Said> onAll(List<NodeSpec> nodes, Order order) throws InterruptedException {
     return FanOut.map(
         nodes,
-        WINDOW,
         node -> {
           try {
             Output output = hosts.login(node).run(order.of(node));

@@ -3,14 +3,13 @@ package dev.mainstay.cluster.hosts.preflight;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostProblems;
 import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
-import dev.mainstay.model.Problem;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
  * Finds host settings that harm a node later, even though most of them do not prevent it from
  * joining.
  */
-record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem> problems) {
+record HostHazards(ClusterSpec spec, HostFacts seen, HostProblems problems) {
   /**
    * Adds a problem for each hazard that was observed. Each topic returns whether the hazard is one
    * of its own.
@@ -47,7 +46,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
             + "; firewall-cmd --reload";
     switch (hazard) {
       case "drops-forwarded" ->
-          warning(
+          problems.warning(
               ProvisionError.FIREWALL_BLOCKS_PODS,
               "the firewall drops forwarded packets (chain " + at + ")",
               isFirewalld
@@ -58,7 +57,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
       case "drops-incoming", "drops-incoming-ipv6" -> {
         List<Cidr> concerned = concerned(pods, at);
         if (!isFirewalld && !concerned.isEmpty()) {
-          warning(
+          problems.warning(
               ProvisionError.FIREWALL_BLOCKS_PODS,
               "the firewall drops incoming packets by default (chain " + at + ")",
               "Pods must reach the API server on their own host. Allow the pod network with `%s`."
@@ -72,7 +71,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
         boolean isForwarded = hazard.startsWith("rejects-forwarded");
         List<Cidr> concerned = concerned(pods, at);
         if (!concerned.isEmpty()) {
-          warning(
+          problems.warning(
               ProvisionError.FIREWALL_BLOCKS_PODS,
               "a firewall rule rejects all %s packets that no earlier rule accepts (chain %s)"
                   .formatted(isForwarded ? "forwarded" : "incoming", at),
@@ -90,7 +89,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
     switch (hazard) {
       case "no-vxlan" -> {
         if (spec.network().usesFlannelVxlan()) {
-          error(
+          problems.error(
               ProvisionError.KERNEL_MODULE_MISSING,
               "the vxlan kernel module is missing, but the pod network needs it",
               "If the kernel was updated, reboot the host. Otherwise install the extra"
@@ -100,7 +99,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
         }
       }
       case "no-module" ->
-          error(
+          problems.error(
               ProvisionError.KERNEL_MODULE_MISSING,
               "the %s kernel module is missing, and Services do not work without it".formatted(at),
               "Install the extra kernel modules (on Red Hat: `dnf install"
@@ -111,7 +110,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
                 .filter(module -> !module.equals("vxlan") || spec.network().usesFlannelVxlan())
                 .collect(Collectors.joining(" "));
         if (!needed.isEmpty()) {
-          error(
+          problems.error(
               ProvisionError.KERNEL_MODULE_MISSING,
               "the modprobe configuration blocks kernel modules that pods need: " + needed,
               "Remove the entries that block these modules. To find the entries, run `grep -r %s /etc/modprobe.d`."
@@ -119,13 +118,13 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
         }
       }
       case "memory-uncounted" ->
-          error(
+          problems.error(
               ProvisionError.MEMORY_CGROUP_DISABLED,
               "the memory cgroup is disabled in the kernel, but the kubelet needs it",
               "Add `cgroup_enable=memory` to the kernel command line (on a Raspberry Pi,"
                   + " in /boot/firmware/cmdline.txt), then reboot the host.");
       case "no-kmsg" ->
-          error(
+          problems.error(
               ProvisionError.KMSG_MISSING,
               "/dev/kmsg is missing, and the kubelet does not start without it",
               "This usually happens when the host is a container. Pass the device through"
@@ -142,7 +141,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
     switch (hazard) {
       case "vxlan-taken" -> {
         if (spec.network().usesFlannelVxlan()) {
-          error(
+          problems.error(
               ProvisionError.VXLAN_PORT_IN_USE,
               "the interface %s uses UDP port 8472, which the pod network needs".formatted(at),
               "Another cluster left this interface behind. Reboot the host, which also"
@@ -150,7 +149,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
         }
       }
       case "ports-lent" ->
-          warning(
+          problems.warning(
               ProvisionError.EPHEMERAL_PORTS_OVERLAP,
               "outgoing connections can occupy ports that Kubernetes needs"
                   + " (net.ipv4.ip_local_port_range is "
@@ -163,7 +162,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
       case "other-network" -> {
         // flannel's own comes first
         if (spec.network().plugin() == NetworkSpec.Plugin.NONE) {
-          warning(
+          problems.warning(
               ProvisionError.OTHER_CNI_CONFIGURED,
               "another CNI network is already configured: " + at,
               "containerd uses only the first file in /etc/cni/net.d, in alphabetical"
@@ -175,7 +174,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
       case "no-default-route", "no-ipv6-default-route" -> {
         boolean isIpv6 = hazard.contains("ipv6");
         if (spec.network().services().of(isIpv6).isPresent()) {
-          warning(
+          problems.warning(
               ProvisionError.DEFAULT_ROUTE_MISSING,
               "the host has no default route"
                   + (isIpv6 ? " for IPv6" : "")
@@ -185,7 +184,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
         }
       }
       case "cloud-routes" ->
-          warning(
+          problems.warning(
               ProvisionError.CLOUD_ROUTES_CONFLICT,
               at + " adds routes that break pod traffic",
               "Run `systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service`,"
@@ -202,7 +201,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
     switch (hazard) {
       case "nameservers-unreached" -> {
         if (!seen.hasOwnResolvConf(spec)) {
-          warning(
+          problems.warning(
               ProvisionError.NAMESERVER_UNUSABLE,
               "pods cannot reach the host's nameservers, such as " + at,
               "Pods on this host can resolve only cluster names. Add a nameserver with an"
@@ -214,12 +213,12 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
         }
       }
       case "hosts-unread" ->
-          error(
+          problems.error(
               ProvisionError.HOSTS_FILE_NOT_USED,
               at + " makes the host ignore /etc/hosts, which contains the cluster's" + " names",
               "In the `hosts:` line of /etc/nsswitch.conf, put `files` before `dns`.");
       case "dns-first" ->
-          warning(
+          problems.warning(
               ProvisionError.HOSTS_FILE_NOT_USED,
               at
                   + " makes the host query DNS before it reads /etc/hosts, which contains"
@@ -235,32 +234,32 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
   private boolean system(String hazard, String at) {
     switch (hazard) {
       case "disk-nearly-full" ->
-          warning(
+          problems.warning(
               ProvisionError.DISK_NEAR_EVICTION,
               "only %s%% of the disk that holds /var/lib is free".formatted(at),
               "When less than 15% of the disk is free, the kubelet rejects new pods and"
                   + " may evict running ones. Free disk space, or set `kubelet:"
                   + " {evictionHard: ...}` in the cluster file.");
       case "kubelet-flags" ->
-          warning(
+          problems.warning(
               ProvisionError.KUBELET_FLAGS_OVERRIDE,
               "/etc/default/kubelet sets flags that override the cluster file: " + at,
               "Remove that file unless you want to keep these flags.");
       case "programs-denied" ->
-          warning(
+          problems.warning(
               ProvisionError.BINARIES_NOT_ALLOWED,
               at + " allows only trusted binaries to run",
               "It may block the binaries that Mainstay installs. To allow them, add"
                   + " `dir=` rules for /usr/local/bin, /usr/local/lib/mainstay,"
                   + " /opt/cni/bin and /var/lib/containerd in /etc/fapolicyd/rules.d.");
       case "zfs" ->
-          warning(
+          problems.warning(
               ProvisionError.ZFS_VERSION_REQUIRED,
               at + " is on ZFS, and containers need ZFS 2.2 or later",
               "If the host has an older ZFS version, format a zvol with ext4 or XFS and"
                   + " mount it at that path.");
       case "reboots-itself" ->
-          warning(
+          problems.warning(
               ProvisionError.AUTOMATIC_REBOOTS_ENABLED,
               at + " reboots the host automatically",
               Message.of(
@@ -278,14 +277,6 @@ record HostHazards(ClusterSpec spec, HostFacts seen, String where, List<Problem>
       }
     }
     return true;
-  }
-
-  private void warning(ErrorCode code, String what, CharSequence advice) {
-    problems.add(Problem.warning(code, where, what, advice));
-  }
-
-  private void error(ErrorCode code, String what, CharSequence advice) {
-    problems.add(Problem.error(code, where, what, advice));
   }
 
   /** The networks whose packets a chain of the table {@code at} sees. */

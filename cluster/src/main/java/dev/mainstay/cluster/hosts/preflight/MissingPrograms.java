@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.hosts.preflight;
 
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostProblems;
 import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.Problem;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -13,34 +13,30 @@ final class MissingPrograms {
   private MissingPrograms() {}
 
   /** Adds problems for those that it lacks. */
-  static void check(DeliverySpec delivery, HostFacts seen, String where, List<Problem> problems) {
+  static void check(DeliverySpec delivery, HostFacts seen, HostProblems problems) {
     Set<String> lacks = new TreeSet<>(seen.os().lacks());
     if (lacks.remove("bash 5")) {
-      problems.add(
-          Problem.error(
-              ProvisionError.BASH_TOO_OLD,
-              where,
-              "bash is older than version 5",
-              "Upgrade the operating system of the host."));
+      problems.error(
+          ProvisionError.BASH_TOO_OLD,
+          "bash is older than version 5",
+          "Upgrade the operating system of the host.");
     }
     if (lacks.remove("curl or wget") && delivery.mirrorInUse().isPresent()) {
       Problem problem =
           Problem.error(
               ProvisionError.REQUIRED_PROGRAM_MISSING,
-              where,
+              problems.where(),
               "the host needs curl or wget to download from the mirror set in `artifactMirror`, but"
                   + " has neither",
               "Install one of them on the host.");
-      problems.add(delivery.mode() == DeliverySpec.Mode.PULL ? problem : problem.asWarning());
+      problems.all().add(delivery.mode() == DeliverySpec.Mode.PULL ? problem : problem.asWarning());
     }
     if (!lacks.isEmpty()) {
-      problems.add(
-          Problem.error(
-              ProvisionError.REQUIRED_PROGRAM_MISSING,
-              where,
-              "required programs are missing: " + String.join(", ", lacks),
-              "Install the packages that provide them: diffutils, findutils, gawk, gzip, procps,"
-                  + " tar or util-linux."));
+      problems.error(
+          ProvisionError.REQUIRED_PROGRAM_MISSING,
+          "required programs are missing: " + String.join(", ", lacks),
+          "Install the packages that provide them: diffutils, findutils, gawk, gzip, procps,"
+              + " tar or util-linux.");
     }
   }
 }

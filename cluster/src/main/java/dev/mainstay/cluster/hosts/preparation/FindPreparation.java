@@ -74,9 +74,7 @@ public final class FindPreparation {
             .filter(file ->
                 file.isAbsent()
                     || !has.files().contains(file.path())
-                    || !file.isWhatIsThere(
-                        host.installed().files().get(file.path()),
-                        host.installed().modes().get(file.path())))
+                    || !host.installed().matches(file))
             .toList();
     Optional<HostFile> script =
         wanted.prepare().isPresent()

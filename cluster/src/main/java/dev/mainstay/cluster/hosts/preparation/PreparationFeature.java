@@ -8,18 +8,14 @@ import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
-import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
-import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Step;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -59,37 +55,25 @@ public final class PreparationFeature implements Feature {
 
   private static void plan(Planning plan, String phase) {
     FindPreparation differences = plan.input().get(FindPreparation.class);
+    // A rebuilt host counts as new, but runs pods or etcd until the plan has removed its node.
     boolean isRunning = phase.equals(NODES);
     for (NodeSpec node : plan.spec().nodes()) {
       plan.facts()
           .host(node.name())
-          .filter(host -> (host.isNode() || isRebuilt(plan.facts(), node)) == isRunning)
+          .filter(host -> (host.isNode() || plan.facts().isRebuilt(node.name())) == isRunning)
           .map(host -> differences.of(node, host))
           .filter(difference -> !difference.phrases().isEmpty())
           .ifPresent(difference ->
               plan.draft()
                   .add(
                       phase,
-                      new Step<>(
-                          PlanDraft.id(phase, node),
-                          node.name().value(),
-                          isRunning ? StepReason.HOST_DIFFERS : StepReason.HOST_NOT_PREPARED,
-                          String.join("; ", difference.phrases()),
-                          isRunning && difference.isDisruptive()
-                              ? Disruption.NODE
-                              : Disruption.NONE,
-                          isRunning ? afterRepair(NodeLifecycle.of(plan), node) : Set.of(),
-                          new PreparationAction.Prepare(
-                              node, difference.files(), difference.script(), isRunning))));
+                      node,
+                      isRunning ? StepReason.HOST_DIFFERS : StepReason.HOST_NOT_PREPARED,
+                      String.join("; ", difference.phrases()),
+                      isRunning && difference.isDisruptive() ? Disruption.NODE : Disruption.NONE,
+                      isRunning ? afterRepair(NodeLifecycle.of(plan), node) : Set.of(),
+                      new PrepareHost(node, difference.files(), difference.script(), isRunning)));
     }
-  }
-
-  /** Such a host counts as new, but runs pods or etcd until the plan has removed its node. */
-  private static boolean isRebuilt(ClusterFacts facts, NodeSpec node) {
-    return facts.removals().stream()
-        .anyMatch(removal ->
-            removal.cause() == NodeRemoval.Cause.REBUILT
-                && removal.node().name().equals(node.name()));
   }
 
   private static Set<String> afterRepair(NodeLifecycle nodes, NodeSpec node) {

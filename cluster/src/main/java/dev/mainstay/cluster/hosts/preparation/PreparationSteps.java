@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -49,8 +48,7 @@ public final class PreparationSteps {
   }
 
   /** Runs {@code prepare}, and returns true because it always changes something. */
-  public boolean run(PreparationAction.Prepare prepare, Progress progress)
-      throws InterruptedException {
+  public boolean run(PrepareHost prepare, Progress progress) throws InterruptedException {
     if (!prepare.isRunning()) {
       onHost(prepare);
       return true;
@@ -103,17 +101,15 @@ public final class PreparationSteps {
     }
   }
 
-  private void onHost(PreparationAction.Prepare prepare) throws InterruptedException {
+  private void onHost(PrepareHost prepare) throws InterruptedException {
     NodeSpec node = prepare.node();
-    String input =
-        Stream.concat(prepare.files().stream(), prepare.script().stream())
-            .map(HostFile::line)
-            .collect(Collectors.joining());
+    Secret input =
+        HostFile.input(Stream.concat(prepare.files().stream(), prepare.script().stream()).toList());
     remote.feed(
         node,
         "preparing the host",
         "hosts/preparation/prepare",
-        Secret.of(input),
+        input,
         List.of(
             spec.name().value(), node.name().value(), node.role().word(), node.pool().orElse("")),
         DEADLINE);

@@ -8,7 +8,6 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.util.List;
 
 /**
@@ -33,7 +32,6 @@ public record ConfigureDns(DnsChange change, boolean awaitsPods) implements Runn
               "reading the Corefile",
               "network/dns/corefile",
               List.of(),
-              Stdin.EMPTY,
               StepContext.API_DEADLINE);
       corefile =
           Corefile.withForwarding(current, change.wanted().forward(), change.before().forward())

@@ -11,10 +11,9 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.cluster.steps.VerifyCluster;
-import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import java.time.Duration;
 import java.util.HashSet;
@@ -57,7 +56,7 @@ final class PlanDns {
       return;
     }
     Optional<String> corefile = facts.api().map(api -> api.dns().corefile());
-    boolean could = facts.hosts().values().stream().anyMatch(host -> host.givesNameservers(spec));
+    boolean could = facts.anyHost(host -> host.givesNameservers(spec));
     if (could && corefile.map(FORWARDING_WAS_STOPPED.asPredicate()::test).orElse(false)) {
       plan.addApiStep(
           "dns",
@@ -138,12 +137,10 @@ final class PlanDns {
       plan.draft()
           .add(
               AFTER_ADDONS,
-              new Step<>(
+              Steps.onCluster(
                   AFTER_ADDONS + "/spread",
-                  "",
                   StepReason.DNS_ON_ONE_NODE,
                   SPREAD,
-                  Disruption.NONE,
                   all,
                   new SpreadDns(NETWORK_START)));
     }

@@ -5,7 +5,6 @@ import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 
@@ -32,7 +31,6 @@ record SpreadDns(Duration timeout) implements RunnableAction {
                 "spreading the CoreDNS pods across nodes",
                 "network/dns/spread",
                 List.of(),
-                Stdin.EMPTY,
                 StepContext.API_DEADLINE)
             .isBlank();
   }

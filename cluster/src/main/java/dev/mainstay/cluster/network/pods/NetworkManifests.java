@@ -1,16 +1,11 @@
 package dev.mainstay.cluster.network.pods;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
-import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.bundle.Kind;
 import dev.mainstay.cluster.network.NetworkError;
-import dev.mainstay.cluster.plan.PlanError;
+import dev.mainstay.cluster.plan.BundleImages;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.storage.FileErrors;
@@ -56,7 +51,7 @@ public final class NetworkManifests {
               .replace("@NETWORK@", flannelNetwork(spec.network().pods()))
               .replace("@ENDPOINT_NAME@", spec.domain().endpointName())
               .replace("@ENDPOINT_PORT@", String.valueOf(ClusterSpec.ENDPOINT_PORT))
-              .replace("@IMAGE@", flannelImage(bundle)));
+              .replace("@IMAGE@", BundleImages.require(bundle, "flannel")));
     }
     List<String> manifests = new ArrayList<>();
     for (Path file : spec.network().manifests()) {
@@ -87,19 +82,5 @@ public final class NetworkManifests {
     // flannel subtracts 50 bytes for its tunnel, but over IPv6 the tunnel needs 70
     int reserve = network.usesFlannelVxlan() && network.pods().of(true).isPresent() ? 20 : 0;
     return network.mtu().isEmpty() ? "" : format.formatted(network.mtu().getAsInt() - reserve);
-  }
-
-  private static String flannelImage(Bundle bundle) {
-    return bundle.manifest().artifacts().stream()
-        .filter(artifact -> artifact.kind() == Kind.IMAGE && artifact.name().endsWith("/flannel"))
-        .map(Artifact::reference)
-        .findFirst()
-        .orElseThrow(() ->
-            new Failure.Failed(
-                PlanError.BUNDLE_IMAGE_ABSENT,
-                "the bundle in " + bundle.directory() + " has no flannel image",
-                Message.of(
-                    "Rebuild the bundle with %s.",
-                    mainstay("bundle build --kubernetes " + bundle.manifest().kubernetes()))));
   }
 }

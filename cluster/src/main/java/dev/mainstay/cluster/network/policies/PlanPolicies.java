@@ -4,9 +4,13 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.steps.ApiScript;
+import dev.mainstay.cluster.steps.NodeScript;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -15,7 +19,6 @@ import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Plans the installation, update or removal of the NetworkPolicy controller. */
 public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, PlanDraft draft) {
@@ -27,8 +30,7 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
    * the API is down, this is left to the next plan.
    */
   public void plan() {
-    if (facts.api().isEmpty()
-        && facts.hosts().values().stream().anyMatch(HostFacts::isProvisioned)) {
+    if (facts.api().isEmpty() && facts.anyHost(HostFacts::isProvisioned)) {
       return;
     }
     Optional<ClusterApi.Workload> installed =
@@ -54,7 +56,7 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
             ? "enforce NetworkPolicies: run the policy controller of kube-router on every node"
             : "update the NetworkPolicy controller; the policies stay in force",
         draft.ids(),
-        new PolicyAction.Install(manifest, reachable().toList()));
+        new InstallController(manifest, facts.reachable(spec.nodes())));
   }
 
   private static Failure missingImage() {
@@ -67,10 +69,14 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
   private void remove(boolean isInstalled) {
     // While the DaemonSet exists, it may still start on a node that has no rules yet.
     List<NodeSpec> dirty =
-        reachable().filter(node -> isInstalled || PolicyHealth.hasRules(facts, node)).toList();
+        facts.reachable(spec.nodes()).stream()
+            .filter(node -> isInstalled || PolicyHealth.hasRules(facts, node))
+            .toList();
     if (dirty.isEmpty()) {
       return;
     }
+    // Deleting the controller leaves its rules in force.
+    List<String> name = List.of(PolicyManifest.NAME);
     Set<String> after =
         isInstalled
             ? Set.of(
@@ -79,7 +85,8 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
                     "",
                     "stop enforcing NetworkPolicies: delete the policy controller",
                     draft.ids(),
-                    new PolicyAction.Remove()))
+                    new ApiScript(
+                        "deleting the NetworkPolicy controller", "network/policies/remove", name)))
             : draft.ids();
     for (NodeSpec node : dirty) {
       add(
@@ -87,16 +94,16 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
           node.name().value(),
           "remove the firewall rules and ipsets of NetworkPolicies",
           after,
-          new PolicyAction.Clean(node));
+          new NodeScript(
+              node,
+              "removing the rules of NetworkPolicies",
+              "network/policies/clean",
+              name,
+              VerifyCluster.LIMIT));
     }
   }
 
-  private Stream<NodeSpec> reachable() {
-    return spec.nodes().stream().filter(node -> facts.host(node.name()).isPresent());
-  }
-
-  private String add(
-      String name, String node, String what, Set<String> after, PolicyAction action) {
+  private String add(String name, String node, String what, Set<String> after, Action action) {
     return draft.add(
         PHASE,
         new Step<>(

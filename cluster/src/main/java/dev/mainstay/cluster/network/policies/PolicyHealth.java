@@ -80,7 +80,7 @@ public final class PolicyHealth {
   }
 
   static boolean hasRules(ClusterFacts facts, NodeSpec node) {
-    return facts.host(node.name()).filter(host -> host.runtime().hasPolicyRules()).isPresent();
+    return facts.hostMatches(node, host -> host.runtime().hasPolicyRules());
   }
 
   private static Optional<String> otherController(ClusterApi api) {

@@ -38,8 +38,7 @@ record MasterView(
   static List<MasterView> all(
       Queries queries, ClusterSpec spec, ClusterFacts facts, Address address)
       throws InterruptedException {
-    List<NodeSpec> masters =
-        spec.masters().stream().filter(master -> facts.host(master.name()).isPresent()).toList();
+    List<NodeSpec> masters = facts.reachable(spec.masters());
     return FanOut.map(
         masters,
         spec.masters().size(),

@@ -78,7 +78,7 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
     if (steps.isEmpty()) {
       return;
     }
-    if (facts.hosts().values().stream().noneMatch(VirtualIpFiles::isInstalled)) {
+    if (!facts.anyHost(VirtualIpFiles::isInstalled)) {
       steps.addFirst(
           step(
               CHECK,
@@ -95,24 +95,18 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
   }
 
   private boolean takesPart(NodeSpec master) {
-    return facts
-        .host(master.name())
-        .filter(host ->
+    return facts.hostMatches(
+        master,
+        host ->
             VirtualIpFiles.isRunning(host)
-                && host.bindings().settled().equals(master.address().value()))
-        .isPresent();
+                && host.bindings().settled().equals(master.address().value()));
   }
 
   private Optional<Step<Action>> configure(Address address, NodeSpec master, HostFacts host) {
     List<HostFile> files =
         VirtualIpFiles.of(
             spec, address, master, keepalived(bundle.on(host.architecture())).orElseThrow());
-    boolean isCurrent =
-        files.stream()
-            .allMatch(file ->
-                file.isWhatIsThere(
-                    host.installed().files().get(file.path()),
-                    host.installed().modes().get(file.path())));
+    boolean isCurrent = files.stream().allMatch(host.installed()::matches);
     if (isCurrent && VirtualIpFiles.isRunning(host)) {
       return Optional.empty();
     }
@@ -134,7 +128,7 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
 
   private void remove(Set<String> after) {
     for (NodeSpec master : spec.masters()) {
-      if (facts.host(master.name()).filter(VirtualIpFiles::isInstalled).isPresent()) {
+      if (facts.hostMatches(master, VirtualIpFiles::isInstalled)) {
         draft.add(
             PHASE,
             step(

@@ -52,10 +52,8 @@ public record VirtualIpHealth(List<NodeSpec> holders, List<Problem> problems) {
     return spec.masters().stream()
         .filter(_ -> spec.endpoints().virtualIp().isPresent())
         .filter(master ->
-            facts
-                .host(master.name())
-                .filter(host -> host.isProvisioned() && !VirtualIpFiles.isRunning(host))
-                .isPresent())
+            facts.hostMatches(
+                master, host -> host.isProvisioned() && !VirtualIpFiles.isRunning(host)))
         .map(master ->
             Problem.warning(
                 VirtualIpError.VIRTUAL_IP_SERVICE_STOPPED,

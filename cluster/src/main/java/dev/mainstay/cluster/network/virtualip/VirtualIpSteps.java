@@ -10,10 +10,8 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Runs the {@link VirtualIpAction}s. */
 record VirtualIpSteps(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote) {
@@ -32,7 +30,7 @@ record VirtualIpSteps(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote
     return switch (action) {
       case VirtualIpAction.Check() -> check();
       case VirtualIpAction.Configure(NodeSpec node, List<HostFile> files) -> {
-        Secret input = Secret.of(files.stream().map(HostFile::line).collect(Collectors.joining()));
+        Secret input = HostFile.input(files);
         remote.feed(
             node,
             "configuring keepalived",
@@ -43,13 +41,7 @@ record VirtualIpSteps(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote
         yield true;
       }
       case VirtualIpAction.Remove(NodeSpec node) -> {
-        remote.run(
-            node,
-            "removing keepalived",
-            "network/virtualip/remove",
-            List.of(),
-            Stdin.EMPTY,
-            SCRIPT);
+        remote.run(node, "removing keepalived", "network/virtualip/remove", List.of(), SCRIPT);
         yield true;
       }
       case VirtualIpAction.Await() -> await(progress);

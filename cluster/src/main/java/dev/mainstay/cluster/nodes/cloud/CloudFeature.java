@@ -14,9 +14,9 @@ import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
-import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -43,8 +43,7 @@ public final class CloudFeature implements Feature {
     String path = CloudNodes.NODE_IP_SCRIPT;
     return CloudNodes.areUsed(spec)
         ? (_, _) -> List.of(new HostFile(path, "755", Scripts.onHost("nodes/cloud/node-ip")))
-        : (_, host) ->
-            host.installed().files().containsKey(path) ? List.of(HostFile.absent(path)) : List.of();
+        : (_, host) -> host.installed().hasFile(path) ? List.of(HostFile.absent(path)) : List.of();
   }
 
   @Override
@@ -113,13 +112,11 @@ public final class CloudFeature implements Feature {
 
   /** The step that waits for {@code nodes}. */
   private static Step<Action> step(List<NodeSpec> nodes, Set<String> after) {
-    return new Step<>(
+    return Steps.onCluster(
         PHASE + "/initialize",
-        "",
         Why.NODE_UNINITIALIZED,
         "wait until the cloud controller manager has initialized "
             + (nodes.size() == 1 ? nodes.getFirst().name().value() : nodes.size() + " nodes"),
-        Disruption.NONE,
         after,
         new AwaitCloudController(nodes));
   }

@@ -8,7 +8,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 
@@ -54,7 +53,6 @@ public record DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane con
               List.of(
                   spec.kubernetesName(node).value(),
                   String.valueOf(Math.max(1, slice.toSeconds()))),
-              Stdin.EMPTY,
               ONE_DRAIN.plus(SHORT));
       if (output.isSuccess()) {
         return;
@@ -90,7 +88,6 @@ public record DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane con
         "uncordoning " + node.name(),
         "nodes/drain/undrain",
         List.of(spec.kubernetesName(node).value()),
-        Stdin.EMPTY,
         SHORT);
   }
 }

@@ -29,16 +29,10 @@ import tools.jackson.databind.ObjectMapper;
  * It follows the rules of the eviction API:
  * https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
  */
-public final class FindBlockingBudgets {
+public record FindBlockingBudgets(Hosts hosts) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration DEADLINE = Duration.ofMinutes(1);
   private static final int PODS_SHOWN = 3;
-
-  private final Queries queries;
-
-  public FindBlockingBudgets(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** A warning for each budget that blocks a drain in {@code plan}, per node. */
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts, Plan<Action> plan) {
@@ -52,7 +46,7 @@ public final class FindBlockingBudgets {
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
     return drained.isEmpty() || masters.isEmpty()
         ? List.of()
-        : queries
+        : new Queries(hosts)
             .run(masters.getFirst(), "nodes/drain/budgets", drained, DEADLINE)
             .map(FindBlockingBudgets::problems)
             .orElse(

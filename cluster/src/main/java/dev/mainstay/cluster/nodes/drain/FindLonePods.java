@@ -21,14 +21,8 @@ import java.util.stream.Collectors;
  * Finds, before a run starts, the pods that block a drain because no controller would recreate
  * them.
  */
-public final class FindLonePods {
+public record FindLonePods(Hosts hosts) {
   private static final Duration SHORT = Duration.ofSeconds(30);
-
-  private final Queries queries;
-
-  public FindLonePods(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** A warning for each node that {@code plan} drains and that has such pods. */
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts, Plan<Action> plan)
@@ -42,8 +36,8 @@ public final class FindLonePods {
       return List.of();
     }
     Optional<String> said =
-        queries.run(
-            masters.getFirst(), "nodes/drain/lone-pods", List.copyOf(drained.keySet()), SHORT);
+        new Queries(hosts)
+            .run(masters.getFirst(), "nodes/drain/lone-pods", List.copyOf(drained.keySet()), SHORT);
     if (said.isEmpty()) {
       return List.of(
           Queries.unchecked("cluster", "whether pods without a controller block a drain"));

@@ -11,7 +11,6 @@ import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +68,6 @@ record CreateMaster(
         "configuring the master to use its name instead of its IP address",
         "nodes/join/normalise-master",
         List.of(spec.kubernetesName(node).value(), "https://" + spec.endpoint()),
-        Stdin.EMPTY,
         FINISHING);
     remote.feed(
         node,

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.engine.Apply.Progress;
@@ -12,10 +13,8 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 
 /**
@@ -46,7 +45,6 @@ record JoinNode(
         "starting the kubelet",
         "nodes/join/joined-worker",
         List.of(node.address().value()),
-        Stdin.EMPTY,
         SHORT);
     return true;
   }
@@ -60,7 +58,6 @@ record JoinNode(
                 "creating the join credentials for " + node.name(),
                 "nodes/join/credentials",
                 List.of(node.role().word()),
-                Stdin.EMPTY,
                 SHORT));
     remote.feed(
         node,
@@ -77,11 +74,7 @@ record JoinNode(
     String ca = "";
     for (String line : new String(credentials.reveal(), StandardCharsets.UTF_8).split("\n", -1)) {
       if (line.startsWith("token - ")) {
-        token =
-            new String(
-                    Base64.getDecoder().decode(line.substring("token - ".length())),
-                    StandardCharsets.UTF_8)
-                .strip();
+        token = KeyedLines.decode(line.substring("token - ".length())).strip();
       } else if (line.startsWith("ca - ")) {
         ca = line.substring("ca - ".length());
       } else if (!line.isBlank()) {
@@ -110,12 +103,7 @@ record JoinNode(
   boolean cleanUp(NodeSpec node, Stage seen) throws InterruptedException {
     controlPlane.forget(node);
     remote.run(
-        node,
-        "running kubeadm reset",
-        "steps/kubeadm-reset",
-        List.of(seen.word()),
-        Stdin.EMPTY,
-        CLEANING);
+        node, "running kubeadm reset", "steps/kubeadm-reset", List.of(seen.word()), CLEANING);
     return true;
   }
 }

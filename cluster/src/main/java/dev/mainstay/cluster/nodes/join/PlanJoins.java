@@ -7,6 +7,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -60,14 +61,14 @@ public final class PlanJoins {
   }
 
   /**
-   * The step after which there is a finished master; empty where there is one now.
+   * Adds the steps that create the first master, unless it is already provisioned.
    *
    * @param rebuild from what a cluster is made anew
    */
-  public Optional<String> foundCluster(Optional<Rebuild> rebuild) {
+  public void foundCluster(Optional<Rebuild> rebuild) {
     Optional<HostFacts> host = facts.host(founder.name());
     if (host.isEmpty() || host.get().isProvisioned()) {
-      return Optional.empty();
+      return;
     }
     Set<String> after = prepared.apply(founder);
     if (!facts.clusterExists()) {
@@ -78,24 +79,21 @@ public final class PlanJoins {
           Set.of(
               draft.add(
                   INIT,
-                  new Step<>(
-                      PlanDraft.id(INIT, founder),
-                      founder.name().value(),
-                      StepReason.CLUSTER_MISSING,
-                      "create the cluster with kubeadm init"
-                          + rebuild
-                              .map(from ->
-                                  ", using the keys and data of the backup from "
-                                      + from.backup().at())
-                              .orElse(
-                                  spec.security().encryptSecrets()
-                                      ? ", and generate the key that encrypts Secrets"
-                                      : ""),
-                      Disruption.NONE,
-                      after,
-                      new JoinAction.Initialise(founder, rebuild))));
+                  founder,
+                  StepReason.CLUSTER_MISSING,
+                  "create the cluster with kubeadm init"
+                      + rebuild
+                          .map(from ->
+                              ", using the keys and data of the backup from " + from.backup().at())
+                          .orElse(
+                              spec.security().encryptSecrets()
+                                  ? ", and generate the key that encrypts Secrets"
+                                  : ""),
+                  Disruption.NONE,
+                  after,
+                  new JoinAction.Initialise(founder, rebuild)));
     }
-    return Optional.of(finish(INIT, founder, after));
+    finish(INIT, founder, after);
   }
 
   private static String finishId(String phase, NodeSpec master) {
@@ -139,14 +137,12 @@ public final class PlanJoins {
             Set.of(
                 draft.add(
                     MASTERS,
-                    new Step<>(
-                        PlanDraft.id(MASTERS, master),
-                        master.name().value(),
-                        StepReason.NODE_MISSING,
-                        "join the control plane with kubeadm join",
-                        Disruption.NONE,
-                        after,
-                        new JoinAction.JoinMaster(master))));
+                    master,
+                    StepReason.NODE_MISSING,
+                    "join the control plane with kubeadm join",
+                    Disruption.NONE,
+                    after,
+                    new JoinAction.JoinMaster(master)));
       }
       previous = Set.of(finish(MASTERS, master, after));
     }
@@ -171,9 +167,9 @@ public final class PlanJoins {
     return Set.of(
         draft.add(
             MASTERS,
-            new Step<>(
-                "masters/snapshot/" + founder.name(),
-                founder.name().value(),
+            Steps.onNode(
+                "masters/snapshot",
+                founder,
                 StepReason.ONLY_COPY,
                 "save a verified etcd snapshot in /var/lib/mainstay/backup",
                 Disruption.NONE,
@@ -199,9 +195,9 @@ public final class PlanJoins {
   private String cleanUp(String phase, NodeSpec node, Set<String> after) {
     return draft.add(
         phase,
-        new Step<>(
-            PlanDraft.id(CLEAN_UP, node),
-            node.name().value(),
+        Steps.onNode(
+            CLEAN_UP,
+            node,
             StepReason.JOIN_UNFINISHED,
             "remove any leftover etcd member and Node object, then run kubeadm reset",
             Disruption.NODE,
@@ -227,14 +223,12 @@ public final class PlanJoins {
       }
       draft.add(
           WORKERS,
-          new Step<>(
-              PlanDraft.id(WORKERS, worker),
-              worker.name().value(),
-              StepReason.NODE_MISSING,
-              "join the cluster with kubeadm join",
-              Disruption.NONE,
-              after,
-              new JoinAction.JoinWorker(worker)));
+          worker,
+          StepReason.NODE_MISSING,
+          "join the cluster with kubeadm join",
+          Disruption.NONE,
+          after,
+          new JoinAction.JoinWorker(worker));
     }
   }
 
@@ -252,20 +246,18 @@ public final class PlanJoins {
   /** Registers nodes again that somebody deleted, or that a restore of etcd did not know. */
   public void registerNodes() {
     for (NodeSpec node : spec.nodes()) {
-      boolean isNode = facts.host(node.name()).map(HostFacts::isProvisioned).orElse(false);
+
       boolean isForgotten =
           facts.api().map(api -> api.node(spec.kubernetesName(node)).isEmpty()).orElse(false);
-      if (isNode && isForgotten) {
+      if (facts.isProvisioned(node) && isForgotten) {
         draft.add(
             REGISTER,
-            new Step<>(
-                PlanDraft.id(REGISTER, node),
-                node.name().value(),
-                StepReason.NODE_FORGOTTEN,
-                "restart the kubelet so that it registers the node again; its pods are recreated",
-                Disruption.NODE,
-                prepared.apply(node),
-                new Action.RegisterNode(node)));
+            node,
+            StepReason.NODE_FORGOTTEN,
+            "restart the kubelet so that it registers the node again; its pods are recreated",
+            Disruption.NODE,
+            prepared.apply(node),
+            new Action.RegisterNode(node));
       }
     }
   }

@@ -47,12 +47,7 @@ public final class LabelChanges {
         .api()
         .flatMap(api ->
             Optional.ofNullable(api.deleted().get(name.value()))
-                .or(() ->
-                    api.node(name).filter(_ -> isReplaced(facts, node)).map(KubeNode::marks)));
-  }
-
-  private static boolean isReplaced(ClusterFacts facts, NodeSpec node) {
-    return facts.removals().stream().anyMatch(one -> one.node().name().equals(node.name()));
+                .or(() -> api.node(name).filter(_ -> facts.isLeaving(node)).map(KubeNode::marks)));
   }
 
   /**
@@ -69,7 +64,7 @@ public final class LabelChanges {
     }
     Optional<NodeMarks> former = former(spec, facts, node);
     NodeMarks has =
-        former.isPresent() || isReplaced(facts, node)
+        former.isPresent() || facts.isLeaving(node)
             ? ofNewNode(node, facts.stage(node) == Stage.PROVISIONED)
             : known.map(KubeNode::marks).orElse(NodeMarks.NONE);
     NodeMarks wanted = former.map(marks -> withCarried(spec, node, marks)).orElse(node.marks());
@@ -84,7 +79,7 @@ public final class LabelChanges {
         pairs(wanted.annotations(), has.annotations(), old.annotations()));
     add(changes, "taint", name, taints(node, wanted, has, old));
     known
-        .filter(_ -> !isReplaced(facts, node))
+        .filter(_ -> !facts.isLeaving(node))
         .ifPresent(seen -> addCloudChanges(changes, spec, facts, node, seen));
     return changes;
   }

@@ -4,7 +4,6 @@ import static dev.mainstay.cluster.pipeline.Milestone.API_AVAILABLE;
 import static dev.mainstay.cluster.pipeline.Milestone.API_CONFIGURED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanTask;
@@ -38,8 +37,7 @@ public final class LabelsFeature implements Feature {
     Set<String> all = plan.draft().ids();
     List<String> others = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
-      List<String> changes =
-          LabelChanges.changes(spec, facts, node, facts.api().flatMap(ClusterApi::recorded));
+      List<String> changes = LabelChanges.changes(spec, facts, node, facts.recorded());
       if (LabelChanges.former(spec, facts, node).isPresent() && !changes.isEmpty()) {
         Set<String> after = plan.after(API_AVAILABLE, SETTINGS_STORED);
         after.addAll(plan.draft().ids(node.name()));

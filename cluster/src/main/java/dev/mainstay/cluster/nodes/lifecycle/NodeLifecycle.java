@@ -24,11 +24,10 @@ import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.health.SplitBrain;
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.join.PlanJoins;
+import dev.mainstay.cluster.nodes.reconfigure.CloseStaleConnections;
 import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;
 import dev.mainstay.cluster.nodes.reconfigure.PlanReconfiguration;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
 import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
@@ -38,6 +37,7 @@ import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
@@ -166,7 +166,7 @@ public final class NodeLifecycle {
     }
     for (NodeSpec master : spec.masters()) {
       prepare(master, PlanHosts.CONFIGURE, departures, Set.of());
-      if (hasJoined(master)) {
+      if (facts.isNode(master)) {
         plan.reach(
             MASTERS_CONNECTED,
             stepsOf(master, PlanHosts.DELIVER, PlanHosts.CONFIGURE, PlanHosts.IMAGES));
@@ -184,7 +184,7 @@ public final class NodeLifecycle {
   private void prepare(NodeSpec node, String phase, Set<String> departures, Set<String> others) {
     Set<String> after = new HashSet<>(others);
     after.addAll(removals.emptied(node.name()));
-    if (hasJoined(node)) {
+    if (facts.isNode(node)) {
       after.addAll(departures);
     }
     after.addAll(stepsOf(node, PlanRemovals.RETURN));
@@ -341,12 +341,10 @@ public final class NodeLifecycle {
     draft.add(
         VerifyCluster.ID,
         all.isEmpty()
-            ? new Step<>(
+            ? Steps.onCluster(
                 VerifyCluster.ID,
-                "",
                 StepReason.CLUSTER_NOT_WELL,
                 "wait until the cluster is healthy; current problems: " + String.join("; ", lacks),
-                Disruption.NONE,
                 all,
                 new Action.Verify())
             : VerifyCluster.step(StepReason.CLUSTER_CHANGED, all));
@@ -354,19 +352,13 @@ public final class NodeLifecycle {
     if (!abandoned.isEmpty()) {
       draft.add(
           VerifyCluster.ID,
-          new Step<>(
+          Steps.onCluster(
               "cluster/connections",
-              "",
               StepReason.ADDRESS_CHANGED,
               "close stale connections to " + String.join(", ", abandoned),
-              Disruption.NONE,
               Set.of(VerifyCluster.ID),
-              new ReconfigureAction.CloseStaleConnections(abandoned)));
+              new CloseStaleConnections(abandoned)));
     }
-  }
-
-  private boolean hasJoined(NodeSpec node) {
-    return facts.stage(node).compareTo(Stage.JOINED) >= 0;
   }
 
   /** The ids of the steps that {@code node} has in these phases, in a new set. */

@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.nodes.lifecycle;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
@@ -22,16 +20,14 @@ import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.plan.BundleImages;
 import dev.mainstay.cluster.plan.PlanDraft;
-import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.plan.WorkerTurns;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
-import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.HashMap;
@@ -209,8 +205,7 @@ public final class PlanHosts {
   private int lackingHosts() {
     return Math.toIntExact(
         spec.nodes().stream()
-            .filter(node ->
-                facts.host(node.name()).filter(host -> !lacking(node, host).isEmpty()).isPresent())
+            .filter(node -> facts.hostMatches(node, host -> !lacking(node, host).isEmpty()))
             .count());
   }
 
@@ -236,20 +231,18 @@ public final class PlanHosts {
     boolean keepsRunning = upgrades || areAddons(host, lacking);
     return draft.add(
         DELIVER,
-        new Step<>(
-            PlanDraft.id(DELIVER, node),
-            node.name().value(),
-            StepReason.ARTIFACTS_MISSING,
-            transfer(host, lacking) + (upgrades ? "" : " and install them"),
-            fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
-            after,
-            new DeliveryAction.Deliver(node, lacking, keepsRunning, lackingHosts, relayed)));
+        node,
+        StepReason.ARTIFACTS_MISSING,
+        transfer(host, lacking) + (upgrades ? "" : " and install them"),
+        fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
+        after,
+        new DeliveryAction.Deliver(node, lacking, keepsRunning, lackingHosts, relayed));
   }
 
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {
     return lacking.stream()
-        .filter(artifact ->
-            !host.installed().files().containsKey(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
+        .filter(
+            artifact -> !host.installed().hasFile(HostPaths.ARTIFACTS + "/" + artifact.sha256()))
         .toList();
   }
 
@@ -274,9 +267,9 @@ public final class PlanHosts {
       String phase, NodeSpec node, List<Artifact> images, Set<String> after) {
     return draft.add(
         phase,
-        new Step<>(
-            PlanDraft.id(IMAGES, node),
-            node.name().value(),
+        Steps.onNode(
+            IMAGES,
+            node,
             StepReason.ARTIFACTS_MISSING,
             "import %d images".formatted(images.size()),
             Disruption.NONE,
@@ -314,7 +307,7 @@ public final class PlanHosts {
                 node,
                 host,
                 clusterId,
-                Optional.of(pauseImage(bundle)),
+                Optional.of(BundleImages.require(bundle, "pause")),
                 mode(node, host),
                 features),
             block,
@@ -338,9 +331,9 @@ public final class PlanHosts {
     return Optional.of(
         draft.add(
             phase,
-            new Step<>(
-                PlanDraft.id(CONFIGURE, node),
-                node.name().value(),
+            Steps.onNode(
+                CONFIGURE,
+                node,
                 fresh ? StepReason.HOST_NOT_PREPARED : StepReason.HOST_DIFFERS,
                 fresh
                     ? "update /etc/hosts, write %s files and units, and start containerd and the local proxy"
@@ -360,20 +353,5 @@ public final class PlanHosts {
       return ProxyConfig.Mode.SELF;
     }
     return node.equals(facts.founder(spec)) ? ProxyConfig.Mode.BOOTSTRAP : ProxyConfig.Mode.OTHERS;
-  }
-
-  /** The reference of the image that pod sandboxes run. */
-  public static String pauseImage(Bundle bundle) {
-    return bundle.manifest().artifacts().stream()
-        .filter(artifact -> artifact.kind() == Kind.IMAGE && artifact.name().endsWith("/pause"))
-        .map(Artifact::reference)
-        .findFirst()
-        .orElseThrow(() ->
-            new Failure.Failed(
-                PlanError.BUNDLE_IMAGE_ABSENT,
-                "the bundle in " + bundle.directory() + " has no pause image",
-                Message.of(
-                    "Rebuild the bundle with %s.",
-                    mainstay("bundle build --kubernetes " + bundle.manifest().kubernetes()))));
   }
 }

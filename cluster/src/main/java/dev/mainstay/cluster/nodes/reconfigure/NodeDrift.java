@@ -69,8 +69,7 @@ public record NodeDrift(
    * Whether {@code host} is an adopted master whose static pods are still those of plain kubeadm.
    */
   public static boolean awaitsFirstRestart(HostFacts host) {
-    return host.isProvisioned()
-        && StaticPod.bindsEtcdToAddress(host.bindings().manifests().getOrDefault("etcd", ""));
+    return host.isProvisioned() && StaticPod.bindsEtcdToAddress(host.bindings().manifest("etcd"));
   }
 
   /** What differs on {@code host}, which is a node already: joined or finished. */
@@ -169,10 +168,7 @@ public record NodeDrift(
     Optional<HostFile> changed =
         manifests.stream().filter(file -> file.path().equals(path)).findFirst();
     Optional<String> patched =
-        patch.applyTo(
-            changed
-                .map(HostFile::content)
-                .orElse(bindings.manifests().getOrDefault(patch.component(), "")));
+        patch.applyTo(changed.map(HostFile::content).orElse(bindings.manifest(patch.component())));
     patched.ifPresent(text -> {
       changed.ifPresent(manifests::remove);
       manifests.add(new HostFile(path, "600", text));
@@ -293,7 +289,7 @@ public record NodeDrift(
       Set<String> containers,
       List<String> differs) {
     void apiServer(boolean keepsFiles, boolean isAdopted, boolean hasMoved) {
-      String apiserver = bindings.manifests().getOrDefault("kube-apiserver", "");
+      String apiserver = bindings.manifest("kube-apiserver");
       ApiServerSettings wanted = ApiServerSettings.of(spec, before.apiServer().keySet());
       ApiServerSettings settings =
           keepsFiles ? wanted.withFiles(StaticPod.filesOf(apiserver)) : wanted;
@@ -322,7 +318,7 @@ public record NodeDrift(
     void controllers() {
       for (Controller controller : Controller.values()) {
         String component = controller.component();
-        String manifest = bindings.manifests().getOrDefault(component, "");
+        String manifest = bindings.manifest(component);
         StaticPod.controller(
                 manifest, ComponentFlags.of(controller, spec, before.of(controller).keySet()))
             .ifPresent(text -> {
@@ -334,7 +330,7 @@ public record NodeDrift(
     }
 
     void etcd() {
-      String etcd = bindings.manifests().getOrDefault("etcd", "");
+      String etcd = bindings.manifest("etcd");
       Optional<String> unbound = StaticPod.etcdByName(etcd, spec.dnsName(node));
       Optional<String> named =
           StaticPod.etcd(

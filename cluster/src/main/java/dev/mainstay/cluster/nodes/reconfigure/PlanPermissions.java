@@ -3,8 +3,10 @@ package dev.mainstay.cluster.nodes.reconfigure;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.steps.NodeScript;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -36,18 +38,19 @@ public final class PlanPermissions {
                 ? "; make the system user etcd the owner of that directory, and create that user if"
                     + " necessary"
                 : "");
+    Action action =
+        new NodeScript(
+            node,
+            "setting file permissions",
+            "nodes/reconfigure/restrict-files",
+            List.of(node.role().word(), needsEtcdUser(spec, node) ? "etcd" : "-"),
+            StepContext.HOST_DEADLINE);
     return facts
         .host(node.name())
         .filter(host -> !host.isProvisioned() || !differences(spec, node, host).isEmpty())
         .map(_ ->
-            new Step<Action>(
-                PlanDraft.id(PHASE, node),
-                node.name().value(),
-                StepReason.HOST_DIFFERS,
-                what,
-                Disruption.NONE,
-                Set.of(),
-                new ReconfigureAction.RestrictFiles(node, needsEtcdUser(spec, node))));
+            Steps.onNode(
+                PHASE, node, StepReason.HOST_DIFFERS, what, Disruption.NONE, Set.of(), action));
   }
 
   /** One phrase for each file of {@code host} that violates the profile. */

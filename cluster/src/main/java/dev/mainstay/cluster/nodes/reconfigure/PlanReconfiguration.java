@@ -1,16 +1,19 @@
 package dev.mainstay.cluster.nodes.reconfigure;
 
 import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.steps.NodeScript;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,6 +36,7 @@ import java.util.function.Function;
 public final class PlanReconfiguration {
   public static final String MASTERS = "masters/amend";
   public static final String WORKERS = "workers/move";
+  private static final Duration MOVING = Duration.ofMinutes(15);
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -50,7 +54,7 @@ public final class PlanReconfiguration {
     boolean allServe =
         facts.removals().isEmpty()
             && spec.masters().stream()
-                .allMatch(master -> isFinished(master) && facts.isReady(master))
+                .allMatch(master -> facts.isProvisioned(master) && facts.isReady(master))
             && facts
                 .api()
                 .filter(api -> api.members().size() == spec.masters().size())
@@ -61,7 +65,7 @@ public final class PlanReconfiguration {
     for (NodeSpec node : spec.nodes()) {
       facts
           .host(node.name())
-          .filter(host -> host.stage().compareTo(Stage.JOINED) >= 0)
+          .filter(HostFacts::isNode)
           .map(host -> {
             boolean isUpgraded = upgraded.contains(node.name());
             NodeDrift all =
@@ -140,16 +144,16 @@ public final class PlanReconfiguration {
         continue;
       }
       Step<Action> step =
-          new Step<>(
-              MASTERS + "/" + master.name(),
-              master.name().value(),
+          Steps.onNode(
+              MASTERS,
+              master,
               amendment.isMoved() ? StepReason.ADDRESS_CHANGED : StepReason.STATIC_POD_DIFFERS,
               "restart %s (%s)".formatted(restarts(amendment), String.join("; ", amendment.why())),
               lost || (members.size() <= 2 && !amendment.leavesApiUp())
                   ? Disruption.CONTROL_PLANE
                   : Disruption.NODE,
               lost ? prepared.apply(master) : previous,
-              new ReconfigureAction.RestartMaster(
+              new RestartMaster(
                   master, amendment.manifests(), amendment.containers(), amendment.from(), lost));
       steps.add(step);
       previous = Set.of(step.id());
@@ -177,7 +181,7 @@ public final class PlanReconfiguration {
     Set<String> previous = after;
     for (NodeSpec master : spec.masters()) {
       NodeDrift amendment = amendments.get(master.name());
-      if (amendment == null || !isFinished(master)) {
+      if (amendment == null || !facts.isProvisioned(master)) {
         continue;
       }
       List<String> parts = new ArrayList<>(amendment.phrasesOfKubeconfigs());
@@ -188,9 +192,9 @@ public final class PlanReconfiguration {
         continue;
       }
       Step<Action> step =
-          new Step<>(
-              "masters/kubeconfigs/" + master.name(),
-              master.name().value(),
+          Steps.onNode(
+              "masters/kubeconfigs",
+              master,
               StepReason.KUBECONFIG_DIFFERS,
               "correct the server addresses and restart the affected components (%s)"
                   .formatted(String.join("; ", parts)),
@@ -201,10 +205,6 @@ public final class PlanReconfiguration {
       previous = Set.of(step.id());
     }
     return steps;
-  }
-
-  private boolean isFinished(NodeSpec node) {
-    return facts.host(node.name()).map(HostFacts::isProvisioned).orElse(false);
   }
 
   private boolean memberIsKnownByAddress(NodeSpec master) {
@@ -231,30 +231,45 @@ public final class PlanReconfiguration {
       Set<String> after = prepared.apply(worker);
       if (!amendment.get().kubeconfigs().isEmpty()) {
         Step<Action> step =
-            new Step<>(
-                "workers/kubeconfig/" + worker.name(),
-                worker.name().value(),
+            Steps.onNode(
+                "workers/kubeconfig",
+                worker,
                 StepReason.KUBECONFIG_DIFFERS,
                 "point kubelet.conf back to the cluster endpoint and restart the kubelet",
                 Disruption.NODE,
                 after,
-                new ReconfigureAction.PointKubelet(worker));
+                pointKubelet(spec, worker));
         steps.add(step);
         after = Set.of(step.id());
       }
       if (amendment.get().isMoved()) {
         steps.add(
-            new Step<>(
-                WORKERS + "/" + worker.name(),
-                worker.name().value(),
+            Steps.onNode(
+                WORKERS,
+                worker,
                 StepReason.ADDRESS_CHANGED,
                 "restart %s (%s)"
                     .formatted(restarts(amendment.get()), String.join("; ", amendment.get().why())),
                 Disruption.NODE,
                 after,
-                new ReconfigureAction.MoveWorker(worker)));
+                new NodeScript(
+                    worker,
+                    "switching to the new address",
+                    "nodes/reconfigure/move-worker",
+                    List.of(spec.kubernetesName(worker).value(), worker.address().value()),
+                    MOVING)));
       }
     }
     return steps;
+  }
+
+  /** Points a worker's kubelet to the cluster's endpoint. */
+  public static NodeScript pointKubelet(ClusterSpec spec, NodeSpec worker) {
+    return new NodeScript(
+        worker,
+        "pointing the kubelet to the cluster endpoint",
+        "nodes/reconfigure/point-kubelet",
+        List.of("https://" + spec.endpoint()),
+        StepContext.HOST_DEADLINE);
   }
 }

@@ -89,7 +89,7 @@ public final class ExpectedRemovals {
     Optional<ClusterApi.KubeNode> kube = api.node(spec.kubernetesName(now));
     Set<String> members = membersOf(spec, last, api);
     boolean isItsMachine =
-        host.stage().compareTo(Stage.JOINED) >= 0
+        host.isNode()
             || kube.map(node -> node.machineId().equals(host.machine().machineId())).orElse(false);
     if (!isItsMachine) {
       return kube.isEmpty() && members.isEmpty()
@@ -148,10 +148,7 @@ public final class ExpectedRemovals {
     Set<String> members = new HashSet<>();
     api.members().forEach(member -> members.add(member.name()));
     // newer blocks override older ones
-    List<HostsFile> blocks =
-        blocks(
-            facts.hosts().values().stream()
-                .filter(host -> host.stage().compareTo(Stage.JOINED) >= 0));
+    List<HostsFile> blocks = blocks(facts.hosts().values().stream().filter(HostFacts::isNode));
     blocks.forEach(block ->
         block
             .addresses()

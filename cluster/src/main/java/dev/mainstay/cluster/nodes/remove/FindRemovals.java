@@ -36,7 +36,6 @@ import java.util.TreeSet;
  * are.
  */
 public final class FindRemovals {
-  private static final int WINDOW = 64;
 
   /**
    * The result of the inspection.
@@ -77,7 +76,6 @@ public final class FindRemovals {
     List<NodeRemoval> looked =
         FanOut.map(
             ExpectedRemovals.of(spec, facts, replaced, new ArrayList<>()),
-            WINDOW,
             one -> look(spec, facts, one));
     // a host that was in the middle of a step may have become a member meanwhile
     List<Problem> notes = new ArrayList<>();
@@ -102,8 +100,7 @@ public final class FindRemovals {
 
   /** Only the API tells which nodes there are, and whether the others have a quorum. */
   static void refuseWithoutApi(ClusterSpec spec, ClusterFacts facts, Set<NodeName> replaced) {
-    if (facts.api().isPresent()
-        || facts.hosts().values().stream().noneMatch(HostFacts::isProvisioned)) {
+    if (facts.api().isPresent() || !facts.anyHost(HostFacts::isProvisioned)) {
       return;
     }
     Set<String> unwanted = new TreeSet<>();
@@ -287,8 +284,7 @@ public final class FindRemovals {
       ClusterSpec spec, ClusterFacts facts, NodeRemoval expected, HostFacts host) {
     return host.stage() == Stage.EMPTY
         && facts
-            .api()
-            .flatMap(api -> api.node(spec.kubernetesName(expected.node())))
+            .kubeNode(spec, expected.node())
             .map(node -> node.machineId().equals(host.machine().machineId()))
             .orElse(false);
   }

@@ -23,14 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
  * Stores the SSH login of each node on the control machine, as one JSON object keyed by node name.
  * A node that was deleted from the cluster file must be reached once more to be reset.
  */
-public final class KnownLogins {
+public record KnownLogins(Path file) {
   private static final ObjectMapper JSON = JsonMapper.builder().build();
-
-  private final Path file;
-
-  public KnownLogins(Path file) {
-    this.file = file;
-  }
 
   /** What is known; nothing where the file was lost or cannot be read, which harms nobody. */
   public Map<NodeName, SshSpec> all() {

@@ -15,6 +15,7 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.NodeRemoval.Cause;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -101,14 +102,7 @@ public final class PlanRemovals {
       Set<String> after,
       Action action) {
     Step<Action> step =
-        new Step<>(
-            phase + "/" + removal.node().name(),
-            removal.node().name().value(),
-            why(removal),
-            what,
-            disrupts,
-            after,
-            action);
+        Steps.onNode(phase, removal.node(), why(removal), what, disrupts, after, action);
     lastOf.put(removal.node().name(), Set.of(step.id()));
     return step;
   }
@@ -173,10 +167,7 @@ public final class PlanRemovals {
 
   /** What a machine that is made anew has to be through before its files are written. */
   public Set<String> emptied(NodeName name) {
-    return removals.stream()
-            .anyMatch(one -> one.cause() == Cause.REBUILT && one.node().name().equals(name))
-        ? lastOf(name)
-        : Set.of();
+    return facts.isRebuilt(name) ? lastOf(name) : Set.of();
   }
 
   /** The last steps of all machines that leave. */
@@ -330,10 +321,9 @@ public final class PlanRemovals {
     }
     List<Member> members = facts.api().get().members();
     for (NodeSpec master : spec.masters()) {
-      boolean retired =
-          facts.host(master.name()).map(host -> host.traces().isRetired()).orElse(false);
+      boolean retired = facts.hostMatches(master, host -> host.traces().isRetired());
       if (retired
-          && removals.stream().noneMatch(one -> one.node().name().equals(master.name()))
+          && !facts.isLeaving(master)
           && members.stream()
               .noneMatch(one -> one.name().equals(spec.kubernetesName(master).value()))) {
         throw new Failure.Refused(
@@ -352,18 +342,16 @@ public final class PlanRemovals {
 
   /** Steps for nodes that were to leave and that the file has (again). */
   public List<Step<Action>> returns() {
-    Set<NodeName> leaving = new HashSet<>();
-    removals.forEach(removal -> leaving.add(removal.node().name()));
+
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       boolean drained = facts.kubeNode(spec, node).map(ClusterApi.KubeNode::drained).orElse(false);
-      boolean retired =
-          facts.host(node.name()).map(host -> host.traces().isRetired()).orElse(false);
-      if (!leaving.contains(node.name()) && (drained || retired)) {
+      boolean retired = facts.hostMatches(node, host -> host.traces().isRetired());
+      if (!facts.isLeaving(node) && (drained || retired)) {
         steps.add(
-            new Step<>(
-                RETURN + "/" + node.name(),
-                node.name().value(),
+            Steps.onNode(
+                RETURN,
+                node,
                 StepReason.REMOVAL_ABANDONED,
                 (retired ? "restart the static pods and " : "") + "uncordon the node",
                 Disruption.NONE,

@@ -33,22 +33,14 @@ public sealed interface RemovalAction extends RunnableAction {
    * @param timeouts the timeouts with which its proxy forwards to the other masters afterwards
    */
   record RetireMaster(NodeSpec node, Set<String> memberIds, ProxyTimeouts timeouts)
-      implements RemovalAction {
-    public RetireMaster {
-      memberIds = Set.copyOf(memberIds);
-    }
-  }
+      implements RemovalAction {}
 
   /**
    * Removes the etcd members of a node.
    *
    * @param memberIds decimal
    */
-  record RemoveMember(NodeSpec node, Set<String> memberIds) implements RemovalAction {
-    public RemoveMember {
-      memberIds = Set.copyOf(memberIds);
-    }
-  }
+  record RemoveMember(NodeSpec node, Set<String> memberIds) implements RemovalAction {}
 
   /** Deletes the Node object of a removed machine. */
   record DeleteNode(NodeSpec node) implements RemovalAction {

@@ -16,14 +16,14 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Removes nodes from the cluster, and returns them to service if a removal is canceled. */
-final class RemoveNode {
+record RemoveNode(
+    ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane, Observe observe) {
   private static final Duration SHORT = Duration.ofMinutes(1);
 
   /** A Node and its pods, one after the other. */
@@ -33,32 +33,19 @@ final class RemoveNode {
   private static final Duration GATE = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-  private final ControlPlane controlPlane;
-  private final Observe observe;
-  private final DrainNode drainNode;
-
-  RemoveNode(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane, Observe observe) {
-    this.spec = spec;
-    this.remote = remote;
-    this.controlPlane = controlPlane;
-    this.observe = observe;
-    this.drainNode = new DrainNode(spec, remote, controlPlane);
-  }
-
   /**
    * Empties a node that is about to leave.
    *
    * @throws Failure.Failed as {@link DrainNode#drain} does
    */
   public boolean drain(RemovalAction.Drain drain, Progress progress) throws InterruptedException {
+    DrainNode drainNode = new DrainNode(spec, remote, controlPlane);
     drainNode.drain(
         drain.node(),
         drain.patience(),
         Message.of(
-            "The node is cordoned and still in the cluster. %s To keep the node, add it back to the"
-                + " cluster file and run %s, which uncordons it.",
+            "The node is cordoned and still in the cluster. %s To keep the node, add it back to"
+                + " the cluster file and run %s, which uncordons it.",
             DrainNode.ADVICE, mainstay("apply")),
         progress);
     return true;
@@ -103,7 +90,6 @@ final class RemoveNode {
             "removing the etcd member of " + removal.node().name(),
             "nodes/remove/remove-members",
             List.copyOf(removal.memberIds()),
-            Stdin.EMPTY,
             SHORT);
         return true;
       } catch (Failure.Locked lost) {
@@ -167,7 +153,6 @@ final class RemoveNode {
         "deleting the Node object of " + node.name(),
         "steps/delete-nodes",
         List.of(spec.kubernetesName(node).value()),
-        Stdin.EMPTY,
         DELETING);
     return true;
   }
@@ -177,14 +162,9 @@ final class RemoveNode {
     NodeSpec node = comeback.node();
     if (comeback.retired()) {
       remote.run(
-          node,
-          "starting the static pods",
-          "nodes/remove/return-master",
-          List.of(),
-          Stdin.EMPTY,
-          RETIRING);
+          node, "starting the static pods", "nodes/remove/return-master", List.of(), RETIRING);
     }
-    drainNode.undrain(node);
+    new DrainNode(spec, remote, controlPlane).undrain(node);
     return true;
   }
 }

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply;
@@ -39,7 +40,6 @@ import java.util.stream.Collectors;
  * Restores hosts to their state before Mainstay, which permanently destroys the cluster on them.
  */
 public record ResetCluster(Hosts hosts, Clock clock) {
-  private static final int WINDOW = 64;
   private static final Duration DEADLINE = Duration.ofMinutes(20);
 
   /**
@@ -75,9 +75,9 @@ public record ResetCluster(Hosts hosts, Clock clock) {
                 + " first, or run `kubeadm reset` on its nodes.");
       }
       steps.add(
-          new Step<>(
-              "hosts/reset/" + node.name(),
-              node.name().value(),
+          Steps.onNode(
+              "hosts/reset",
+              node,
               StepReason.RESET_ASKED,
               describe(spec),
               Disruption.CONTROL_PLANE,
@@ -156,9 +156,7 @@ public record ResetCluster(Hosts hosts, Clock clock) {
               return reset(remote, host);
             },
             listeners,
-            stop,
-            WINDOW,
-            System::nanoTime)
+            stop)
         .run(reset.plan());
   }
 

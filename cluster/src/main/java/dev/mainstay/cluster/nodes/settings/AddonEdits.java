@@ -1,8 +1,7 @@
 package dev.mainstay.cluster.nodes.settings;
 
-import java.nio.charset.StandardCharsets;
+import dev.mainstay.cluster.remote.KeyedLines;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,9 +56,10 @@ final class AddonEdits {
     for (String line : output.lines().toList()) {
       String[] words = line.split(" ", 2);
       if (words[0].equals("live") && words.length == 2) {
-        JSON.readTree(decode(words[1])).path("items").forEach(live::add);
+        JSON.readTree(KeyedLines.decode(words[1].strip())).path("items").forEach(live::add);
       } else if (words[0].equals("generated") && words.length == 2) {
-        documents(decode(words[1])).forEach(object -> generated.put(title(object), object));
+        documents(KeyedLines.decode(words[1].strip()))
+            .forEach(object -> generated.put(title(object), object));
       }
     }
     // Another version of kubeadm may generate fields that this cluster never had.
@@ -172,10 +172,6 @@ final class AddonEdits {
 
   private static String title(JsonNode object) {
     return object.path("kind").asString("") + " " + object.at("/metadata/name").asString("");
-  }
-
-  private static String decode(String base64) {
-    return new String(Base64.getDecoder().decode(base64.strip()), StandardCharsets.UTF_8);
   }
 
   private static JsonNode yaml(JsonNode text) {

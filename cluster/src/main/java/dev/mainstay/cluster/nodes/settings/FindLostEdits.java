@@ -3,7 +3,6 @@ package dev.mainstay.cluster.nodes.settings;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -50,7 +49,7 @@ public final class FindLostEdits {
     if (addons.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    ClusterSpec applied = facts.api().flatMap(ClusterApi::recorded).orElse(spec);
+    ClusterSpec applied = facts.recorded().orElse(spec);
     ClusterSpec before = spec.with(applied.kubernetes()).with(applied.settings());
     List<String> arguments = new ArrayList<>(List.of(applied.kubernetes().tag()));
     arguments.addAll(new TreeSet<>(addons));

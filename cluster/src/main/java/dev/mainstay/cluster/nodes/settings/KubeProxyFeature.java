@@ -14,8 +14,6 @@ import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Secret;
 import java.util.List;
 import java.util.Set;
 
@@ -43,16 +41,11 @@ public final class KubeProxyFeature implements Feature {
   record Configure() implements RunnableAction {
     @Override
     public boolean run(StepContext context, Progress progress) throws InterruptedException {
-      NodeSpec master = context.controlPlane().readyMaster();
-      context
-          .remote()
-          .feed(
-              master,
-              "configuring kube-proxy",
-              "nodes/settings/configure-kube-proxy",
-              Secret.of(KubeadmConfig.ofKubeProxy(context.spec(), master, context.traits())),
-              List.of(StoredSettings.of(context.spec()).kubeProxy()),
-              StepContext.API_DEADLINE);
+      context.feedMaster(
+          "configuring kube-proxy",
+          "nodes/settings/configure-kube-proxy",
+          master -> KubeadmConfig.ofKubeProxy(context.spec(), master, context.traits()),
+          List.of(StoredSettings.of(context.spec()).kubeProxy()));
       return true;
     }
   }

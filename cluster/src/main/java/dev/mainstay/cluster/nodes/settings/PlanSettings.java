@@ -6,9 +6,8 @@ import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.stored.StoredSettings;
-import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import java.util.List;
 import java.util.Optional;
@@ -22,20 +21,12 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
 
   /** Whether kubeadm knows the settings of the file. */
   public boolean hasSettingsStored() {
-    return isStored(Stored::controlPlane, this::hasSameFlags)
+    return isStored(spec, facts, Stored::controlPlane, this::hasSameFlags)
         && isStored(
+            spec,
+            facts,
             Stored::kubelet,
             before -> before.settings().kubelet().equals(spec.settings().kubelet()));
-  }
-
-  /**
-   * Whether kubeadm was told {@code part} of the file's settings.
-   *
-   * @param isSame says it by the recorded file, where kubeadm was told nothing since the cluster
-   *     was made
-   */
-  private boolean isStored(Function<Stored, String> part, Predicate<ClusterSpec> isSame) {
-    return isStored(spec, facts, part, isSame);
   }
 
   /** Whether kube-proxy has other settings than the file. */
@@ -47,6 +38,12 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
         before -> before.settings().kubeProxy().equals(spec.settings().kubeProxy()));
   }
 
+  /**
+   * Whether kubeadm has {@code part} of the file's settings.
+   *
+   * @param isSame decides by the stored configuration if nothing was uploaded since the cluster was
+   *     created
+   */
   private static boolean isStored(
       ClusterSpec spec,
       ClusterFacts facts,
@@ -54,7 +51,7 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
       Predicate<ClusterSpec> isSame) {
     String told = facts.api().map(ClusterApi::stored).map(part).orElse("");
     return told.isEmpty()
-        ? facts.api().flatMap(ClusterApi::recorded).map(isSame::test).orElse(true)
+        ? facts.recorded().map(isSame::test).orElse(true)
         : told.equals(part.apply(StoredSettings.of(spec)));
   }
 
@@ -65,44 +62,37 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
    * @param upgrades whether this plan upgrades masters: kubeadm stores the new version then
    * @param apiComesBack whether nodes join while the stored settings are unknown, because the API
    *     is down until moved masters reconnect
-   * @return the step; empty where nothing changed
    */
-  public Optional<String> uploadSettings(
-      Set<String> after, boolean upgrades, boolean apiComesBack) {
-    Optional<ClusterSpec> recorded = facts.api().flatMap(ClusterApi::recorded);
+  public void uploadSettings(Set<String> after, boolean upgrades, boolean apiComesBack) {
+    Optional<ClusterSpec> recorded = facts.recorded();
     if (recorded.isEmpty() && !apiComesBack && hasSettingsStored()) {
-      return Optional.empty();
+      return;
     }
     boolean isOlder =
         !upgrades && recorded.filter(it -> !it.kubernetes().equals(spec.kubernetes())).isPresent();
     List<String> missing =
         facts.api().map(api -> ClusterHealth.missingAddons(spec, api)).orElse(List.of());
     if (!isOlder && !apiComesBack && missing.isEmpty() && hasSettingsStored()) {
-      return Optional.empty();
+      return;
     }
-    return Optional.of(
-        draft.add(
-            SETTINGS,
-            new Step<>(
-                SETTINGS + "/kubeadm-config",
-                "",
-                isOlder ? StepReason.VERSION_DIFFERS : StepReason.SETTINGS_DIFFER,
-                isOlder
-                    ? "update %s%sthe node join settings to %s (currently %s)"
-                        .formatted(
-                            spec.network().hasKubeProxy() ? "kube-proxy, " : "",
-                            spec.network().dns().managed() ? "CoreDNS and " : "",
-                            spec.kubernetes(),
-                            recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
-                    : missing.isEmpty()
-                        ? "store the settings for joining nodes in the ConfigMaps kubeadm-config"
-                            + " and kubelet-config"
-                        : "recreate the missing add-ons: %s"
-                            .formatted(String.join(" and ", missing)),
-                Disruption.NONE,
-                after,
-                new UploadConfig(
-                    UploadConfig.Settings.NODES, isOlder ? addons(missing) : missing))));
+    draft.add(
+        SETTINGS,
+        Steps.onCluster(
+            SETTINGS + "/kubeadm-config",
+            isOlder ? StepReason.VERSION_DIFFERS : StepReason.SETTINGS_DIFFER,
+            isOlder
+                ? "update %s%sthe node join settings to %s (currently %s)"
+                    .formatted(
+                        spec.network().hasKubeProxy() ? "kube-proxy, " : "",
+                        spec.network().dns().managed() ? "CoreDNS and " : "",
+                        spec.kubernetes(),
+                        recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
+                : missing.isEmpty()
+                    ? "store the settings for joining nodes in the ConfigMaps kubeadm-config"
+                        + " and kubelet-config"
+                    : "recreate the missing add-ons: %s".formatted(String.join(" and ", missing)),
+            after,
+            new UploadConfig(UploadConfig.Settings.NODES, isOlder ? addons(missing) : missing)));
   }
 
   /** Those that the cluster has, and {@code missing}. */
@@ -128,12 +118,10 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
     return Optional.of(
         draft.add(
             phase,
-            new Step<>(
+            Steps.onCluster(
                 phase + "/settings",
-                "",
                 StepReason.SETTINGS_DIFFER,
                 "store the control plane settings in the ConfigMap kubeadm-config",
-                Disruption.NONE,
                 after,
                 new UploadConfig(UploadConfig.Settings.CONTROL_PLANE, List.of()))));
   }

@@ -6,8 +6,6 @@ import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.stored.StoredSettings;
 import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Secret;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,16 +33,11 @@ public record UploadConfig(Settings settings, List<String> addons) implements Ru
                 digests.controlPlane(),
                 digests.kubelet()));
     arguments.addAll(addons);
-    NodeSpec master = context.controlPlane().readyMaster();
-    context
-        .remote()
-        .feed(
-            master,
-            "storing the cluster's settings",
-            "nodes/settings/upload-config",
-            Secret.of(KubeadmConfig.ofAll(context.spec(), master, context.traits())),
-            arguments,
-            StepContext.API_DEADLINE);
+    context.feedMaster(
+        "storing the cluster's settings",
+        "nodes/settings/upload-config",
+        master -> KubeadmConfig.ofAll(context.spec(), master, context.traits()),
+        arguments);
     return true;
   }
 }

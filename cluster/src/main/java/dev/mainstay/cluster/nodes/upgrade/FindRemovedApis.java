@@ -12,15 +12,9 @@ import java.time.Duration;
 import java.util.List;
 
 /** Finds the APIs that clients still use and that the target version has removed. */
-public final class FindRemovedApis {
+public record FindRemovedApis(Hosts hosts) {
   private static final int WINDOW = 16;
   private static final Duration SHORT = Duration.ofSeconds(30);
-
-  private final Queries queries;
-
-  public FindRemovedApis(Hosts hosts) {
-    this.queries = new Queries(hosts);
-  }
 
   /** A warning for each of them; nothing is asked where no master gets another version. */
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
@@ -41,7 +35,7 @@ public final class FindRemovedApis {
 
   /** Each apiserver knows what it was asked for itself. */
   private List<Problem> ask(NodeSpec master, KubernetesVersion version) {
-    return queries
+    return new Queries(hosts)
         .run(master, "nodes/upgrade/removed-apis", List.of(), SHORT)
         .map(said -> problems(said, version))
         .orElse(

@@ -10,12 +10,12 @@ import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.plan.WorkerTurns;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
@@ -75,7 +75,7 @@ public final class PlanUpgrade {
     this.bundle = bundle;
     this.drains = new Drains(spec, facts, patience);
     this.draft = draft;
-    this.before = facts.api().flatMap(ClusterApi::recorded);
+    this.before = facts.recorded();
     this.upgraded =
         spec.nodes().stream()
             .map(NodeSpec::name)
@@ -112,7 +112,7 @@ public final class PlanUpgrade {
   public boolean hasBegun() {
     return spec.masters().stream()
         .filter(master -> !upgraded.contains(master.name()))
-        .anyMatch(master -> facts.host(master.name()).map(HostFacts::isProvisioned).orElse(false));
+        .anyMatch(facts::isProvisioned);
   }
 
   /**
@@ -166,9 +166,7 @@ public final class PlanUpgrade {
   /** Whether a master has its new version, or was about to get it when a run broke off. */
   private boolean isUnderWay() {
     return hasBegun()
-        || spec.masters().stream()
-            .flatMap(master -> facts.host(master.name()).stream())
-            .anyMatch(host -> host.traces().isInUpgrade());
+        || facts.hostsOf(spec.masters()).anyMatch(host -> host.traces().isInUpgrade());
   }
 
   /** Whether the cluster knows {@code node} with the new version. */
@@ -195,17 +193,13 @@ public final class PlanUpgrade {
     // without any that answers there is one from before this upgrade began
     boolean answers =
         spec.masters().stream().anyMatch(facts::isReady)
-            || masters.stream()
-                .flatMap(master -> facts.host(master.name()).stream())
-                .noneMatch(host -> host.traces().isInUpgrade());
+            || facts.hostsOf(masters).noneMatch(host -> host.traces().isInUpgrade());
     if (!masters.isEmpty() && answers) {
       previous = Set.of(snapshot(ready));
     }
     Set<String> prepared = new HashSet<>(previous);
     // one that a run left half upgraded waits for nobody; each does the same when its turn comes
-    if (masters.stream()
-        .flatMap(master -> facts.host(master.name()).stream())
-        .noneMatch(host -> host.traces().isInUpgrade())) {
+    if (facts.hostsOf(masters).noneMatch(host -> host.traces().isInUpgrade())) {
       masters.stream()
           .filter(facts::isReady)
           .forEach(master -> prepared.add(prepare(master, ready)));
@@ -214,7 +208,7 @@ public final class PlanUpgrade {
     for (NodeSpec master : masters) {
       previous =
           Set.of(
-              add(
+              draft.add(
                   MASTERS,
                   master,
                   StepReason.VERSION_DIFFERS,
@@ -234,7 +228,7 @@ public final class PlanUpgrade {
         spec.workers().stream().filter(worker -> upgraded.contains(worker.name())).toList(),
         previous,
         (worker, after) ->
-            add(
+            draft.add(
                 WORKERS,
                 worker,
                 StepReason.VERSION_DIFFERS,
@@ -287,7 +281,7 @@ public final class PlanUpgrade {
   }
 
   private String reboot(NodeSpec node, Set<String> after) {
-    return add(
+    return draft.add(
         REBOOTS,
         node,
         StepReason.REBOOT_ASKED,
@@ -322,7 +316,7 @@ public final class PlanUpgrade {
   }
 
   private String configure(NodeSpec node, Set<String> after) {
-    return add(
+    return draft.add(
         KUBELETS,
         node,
         StepReason.SETTINGS_DIFFER,
@@ -356,7 +350,7 @@ public final class PlanUpgrade {
     if (host.isEmpty() || upgraded.contains(node.name())) {
       return false;
     }
-    if (host.get().installed().files().containsKey(HostPaths.KUBELET_BEFORE)) {
+    if (host.get().installed().hasFile(HostPaths.KUBELET_BEFORE)) {
       return true; // a change of them did not end
     }
     HostSettings settings = host.get().settings();
@@ -414,29 +408,15 @@ public final class PlanUpgrade {
   private String prepare(NodeSpec master, Set<String> after) {
     return draft.add(
         MASTERS,
-        new Step<>(
-            MASTERS + "/prepare/" + master.name(),
-            master.name().value(),
+        Steps.onNode(
+            MASTERS + "/prepare",
+            master,
             StepReason.VERSION_DIFFERS,
             "check that Kubernetes %s accepts the master's settings, without stopping anything"
                 .formatted(spec.kubernetes()),
             Disruption.NONE,
             after,
             new UpgradeAction.PrepareMaster(master, binaries(master))));
-  }
-
-  private String add(
-      String phase,
-      NodeSpec node,
-      StepReason reason,
-      String what,
-      Disruption disrupts,
-      Set<String> after,
-      Action action) {
-    return draft.add(
-        phase,
-        new Step<>(
-            PlanDraft.id(phase, node), node.name().value(), reason, what, disrupts, after, action));
   }
 
   private String versions(NodeSpec node) {

@@ -28,11 +28,7 @@ sealed interface UpgradeAction extends RunnableAction {
    *
    * @param binaries the new binaries, which are already staged on the host
    */
-  record PrepareMaster(NodeSpec node, List<Artifact> binaries) implements UpgradeAction {
-    public PrepareMaster {
-      binaries = List.copyOf(binaries);
-    }
-  }
+  record PrepareMaster(NodeSpec node, List<Artifact> binaries) implements UpgradeAction {}
 
   /**
    * Restarts a master's static pods and kubelet with the new version.
@@ -41,11 +37,7 @@ sealed interface UpgradeAction extends RunnableAction {
    * @param patience the drain timeout; empty if the node is not drained
    */
   record UpgradeMaster(NodeSpec node, List<Artifact> binaries, Optional<Duration> patience)
-      implements UpgradeAction {
-    public UpgradeMaster {
-      binaries = List.copyOf(binaries);
-    }
-  }
+      implements UpgradeAction {}
 
   /**
    * Drains, upgrades and uncordons a worker.
@@ -54,11 +46,7 @@ sealed interface UpgradeAction extends RunnableAction {
    * @param patience the drain timeout; empty if the node is not drained
    */
   record UpgradeWorker(NodeSpec node, List<Artifact> binaries, Optional<Duration> patience)
-      implements UpgradeAction {
-    public UpgradeWorker {
-      binaries = List.copyOf(binaries);
-    }
-  }
+      implements UpgradeAction {}
 
   /**
    * Drains a node and reboots its host. A master reboots only while the others are healthy.

@@ -4,7 +4,6 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -51,8 +50,7 @@ public final class UpgradePath {
    */
   static Optional<KubernetesVersion> runs(HostFacts host) {
     Optional<KubernetesVersion> kubelet = KubernetesVersion.parse(host.kubernetes().kubelet());
-    Matcher apiserver =
-        APISERVER.matcher(host.bindings().manifests().getOrDefault("kube-apiserver", ""));
+    Matcher apiserver = APISERVER.matcher(host.bindings().manifest("kube-apiserver"));
     Optional<KubernetesVersion> serves =
         apiserver.find() ? KubernetesVersion.parse(apiserver.group(1)) : Optional.empty();
     return Stream.of(kubelet, serves).flatMap(Optional::stream).min(Comparator.naturalOrder());
@@ -93,8 +91,8 @@ public final class UpgradePath {
   public static List<Problem> lackingRoom(
       ClusterSpec spec, ClusterFacts facts, Bundle bundle, int further) {
     long needed = ROOM_MIB + further * FURTHER_MIB;
-    return spec.nodes().stream()
-        .flatMap(node -> facts.host(node.name()).stream())
+    return facts
+        .hostsOf(spec.nodes())
         .filter(host -> isBehind(host, spec.kubernetes()) && !host.traces().isInUpgrade())
         // images take the most of it
         .filter(host ->
@@ -213,8 +211,7 @@ public final class UpgradePath {
     boolean saysOlder =
         wanted.minor() > lowest.minor()
             && facts
-                .api()
-                .flatMap(ClusterApi::recorded)
+                .recorded()
                 .filter(said -> said.kubernetes().minor() < lowest.minor())
                 .isPresent();
     return joins || saysOlder ? Optional.of(lowest) : Optional.empty();

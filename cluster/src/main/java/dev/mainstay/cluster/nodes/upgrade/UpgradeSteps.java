@@ -17,7 +17,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,13 +238,7 @@ final class UpgradeSteps {
   }
 
   private void restart(NodeSpec node, Progress progress) throws InterruptedException {
-    remote.run(
-        node,
-        "rebooting",
-        "nodes/upgrade/reboot",
-        List.of(node.role().word()),
-        Stdin.EMPTY,
-        CONFIGURING);
+    remote.run(node, "rebooting", "nodes/upgrade/reboot", List.of(node.role().word()), CONFIGURING);
     long giveUp = System.nanoTime() + REBOOTING.toNanos();
     String lacks;
     do {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.hosts.HostProblems;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.Problem;
@@ -19,7 +20,9 @@ final class MissingProgramsTest {
     host.lacks = Set.of("curl or wget");
     List<Problem> problems = new ArrayList<>();
     MissingPrograms.check(
-        new DeliverySpec(mode, Optional.of("https://example.com")), host.facts(), "m1", problems);
+        new DeliverySpec(mode, Optional.of("https://example.com")),
+        host.facts(),
+        new HostProblems("m1", problems));
     return problems;
   }
 

@@ -120,8 +120,7 @@ final class PlanReconfigurationTest {
         .startsWith(
             "restart kube-scheduler, kubelet (kube-scheduler has settings that differ from the"
                 + " cluster file: profiling");
-    assertThat(((ReconfigureAction.RestartMaster) last.action()).containers())
-        .containsExactly("kube-scheduler");
+    assertThat(((RestartMaster) last.action()).containers()).containsExactly("kube-scheduler");
   }
 
   @Test
@@ -147,8 +146,7 @@ final class PlanReconfigurationTest {
                 .replace("    - --etcd", "    - --no-such=1\n    - --etcd"));
     Plan<Action> plan = alive(spec);
     assertThat(ids(plan)).contains("masters/upgrade/m1");
-    assertThat(
-            ((ReconfigureAction.RestartMaster) step(plan, "masters/amend/m1").action()).manifests())
+    assertThat(((RestartMaster) step(plan, "masters/amend/m1").action()).manifests())
         .first()
         .satisfies(file -> assertThat(file.content()).doesNotContain("--no-such", "--v=4"));
   }
@@ -172,9 +170,7 @@ final class PlanReconfigurationTest {
     assertThat(step(plan, "hosts/configure/w1").after()).isEmpty();
     ConfigureHost hosts = (ConfigureHost) step(plan, "hosts/configure/m1").action();
     assertThat(hosts.drift().staleAddresses()).containsExactly("10.77.0.21");
-    assertThat(
-            ((ReconfigureAction.CloseStaleConnections) step(plan, "cluster/connections").action())
-                .addresses())
+    assertThat(((CloseStaleConnections) step(plan, "cluster/connections").action()).addresses())
         .containsExactly("10.77.0.21");
   }
 
@@ -186,7 +182,7 @@ final class PlanReconfigurationTest {
         .containsExactlyInAnyOrder(
             "hosts/configure/m1", "hosts/configure/m2", "hosts/configure/m3");
     assertThat(amend.disrupts()).isEqualTo(Disruption.NODE);
-    ReconfigureAction.RestartMaster action = (ReconfigureAction.RestartMaster) amend.action();
+    RestartMaster action = (RestartMaster) amend.action();
     assertThat(action.containers()).containsExactly("kube-apiserver");
     assertThat(action.from()).contains("10.77.0.13");
     assertThat(action.quorumIsLost()).isFalse();
@@ -214,7 +210,7 @@ final class PlanReconfigurationTest {
       Step<Action> amend = step(plan, "masters/amend/" + master);
       assertThat(amend.after()).containsExactly("hosts/configure/" + master);
       assertThat(amend.disrupts()).isEqualTo(Disruption.CONTROL_PLANE);
-      assertThat(((ReconfigureAction.RestartMaster) amend.action()).quorumIsLost()).isTrue();
+      assertThat(((RestartMaster) amend.action()).quorumIsLost()).isTrue();
     }
     assertThat(step(plan, "hosts/configure/w1").after()).isEmpty();
     // What the cluster has stored is unknown, so the next plan compares it.
@@ -225,10 +221,7 @@ final class PlanReconfigurationTest {
   @Test
   void oneOfThreeMovedAndASilentApiIsNoLostQuorum() {
     Plan<Action> plan = plan(moved("m3"), Optional.empty());
-    assertThat(
-            ((ReconfigureAction.RestartMaster) step(plan, "masters/amend/m3").action())
-                .quorumIsLost())
-        .isFalse();
+    assertThat(((RestartMaster) step(plan, "masters/amend/m3").action()).quorumIsLost()).isFalse();
   }
 
   @Test
@@ -284,9 +277,9 @@ final class PlanReconfigurationTest {
     host("m2").etcdSeesOtherHosts = true;
     Step<Action> amend = step(alive(BEFORE), "masters/amend/m2");
     assertThat(amend.reason()).isEqualTo(StepReason.STATIC_POD_DIFFERS);
-    assertThat(((ReconfigureAction.RestartMaster) amend.action()).containers())
+    assertThat(((RestartMaster) amend.action()).containers())
         .containsExactly("etcd", "kube-apiserver");
-    assertThat(((ReconfigureAction.RestartMaster) amend.action()).manifests()).isEmpty();
+    assertThat(((RestartMaster) amend.action()).manifests()).isEmpty();
   }
 
   @Test
@@ -298,7 +291,7 @@ final class PlanReconfigurationTest {
     Step<Action> amend = step(alive(BEFORE), "masters/amend/m1");
     assertThat(amend.reason()).isEqualTo(StepReason.STATIC_POD_DIFFERS);
     assertThat(amend.what()).contains("is missing --initial-cluster-state=existing");
-    ReconfigureAction.RestartMaster amendment = (ReconfigureAction.RestartMaster) amend.action();
+    RestartMaster amendment = (RestartMaster) amend.action();
     assertThat(amendment.containers()).containsExactly("etcd", "kube-apiserver");
     assertThat(amendment.manifests())
         .singleElement()
@@ -312,9 +305,7 @@ final class PlanReconfigurationTest {
     assertThat(ids(alive(BEFORE))).doesNotContain("masters/amend/m1");
     // but what has to be done anyhow does it, too
     host("m1").etcdSeesOtherHosts = true;
-    assertThat(
-            ((ReconfigureAction.RestartMaster) step(alive(BEFORE), "masters/amend/m1").action())
-                .manifests())
+    assertThat(((RestartMaster) step(alive(BEFORE), "masters/amend/m1").action()).manifests())
         .hasSize(1);
   }
 
@@ -342,7 +333,7 @@ final class PlanReconfigurationTest {
     Plan<Action> plan = plan(spec, Optional.empty());
     Step<Action> amend = step(plan, "masters/amend/m1");
     // two of three stand, not two of five
-    assertThat(((ReconfigureAction.RestartMaster) amend.action()).quorumIsLost()).isFalse();
+    assertThat(((RestartMaster) amend.action()).quorumIsLost()).isFalse();
     assertThat(amend.after())
         .containsExactlyInAnyOrder(
             "hosts/configure/m1", "hosts/configure/m2", "hosts/configure/m3");
@@ -351,9 +342,7 @@ final class PlanReconfigurationTest {
   @Test
   void whatAnEarlierRunWantedToRestartIsRestarted() {
     host("m2").amending.add("kube-apiserver");
-    assertThat(
-            ((ReconfigureAction.RestartMaster) step(alive(BEFORE), "masters/amend/m2").action())
-                .containers())
+    assertThat(((RestartMaster) step(alive(BEFORE), "masters/amend/m2").action()).containers())
         .containsExactly("kube-apiserver");
   }
 
@@ -390,7 +379,7 @@ final class PlanReconfigurationTest {
     assertThat(step(plan, "masters/kubeconfigs/m3").after())
         .containsExactly("masters/kubeconfigs/m1");
     assertThat(step(plan, "workers/kubeconfig/w1").action())
-        .isEqualTo(new ReconfigureAction.PointKubelet(Fixture.node(BEFORE, "w1")));
+        .isEqualTo(PlanReconfiguration.pointKubelet(BEFORE, Fixture.node(BEFORE, "w1")));
   }
 
   @Test

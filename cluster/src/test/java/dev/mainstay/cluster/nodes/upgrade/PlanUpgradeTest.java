@@ -18,7 +18,7 @@ import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
 import dev.mainstay.cluster.kubeadm.StaticPodTest;
-import dev.mainstay.cluster.nodes.reconfigure.ReconfigureAction;
+import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.nodes.settings.UploadConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
@@ -415,9 +415,7 @@ final class PlanUpgradeTest {
       host.manifests.put("kube-apiserver", StaticPodTest.APISERVER);
     }
     hosts.getFirst().etcdSeesOtherHosts = true; // its etcd has to restart before
-    assertThat(
-            ((ReconfigureAction.RestartMaster) step(plan(next, hosts), "masters/amend/m1").action())
-                .manifests())
+    assertThat(((RestartMaster) step(plan(next, hosts), "masters/amend/m1").action()).manifests())
         .noneMatch(file -> file.content().contains("OnlyNew"));
   }
 

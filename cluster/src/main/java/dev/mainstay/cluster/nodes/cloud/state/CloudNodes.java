@@ -2,7 +2,6 @@ package dev.mainstay.cluster.nodes.cloud.state;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -91,8 +90,7 @@ public final class CloudNodes {
   /** Whether the cluster was last applied with another value of {@code cloudProvider}. */
   public static boolean isSwitched(ClusterSpec spec, ClusterFacts facts) {
     return facts
-        .api()
-        .flatMap(ClusterApi::recorded)
+        .recorded()
         .filter(before -> before.cloudProvider() != spec.cloudProvider())
         .isPresent();
   }
@@ -124,9 +122,8 @@ public final class CloudNodes {
       if (!wanted.isEmpty()
           && !actual.isEmpty()
           && !wanted.equals(actual)
-          && facts.stage(node).compareTo(Stage.JOINED) >= 0
-          && facts.removals().stream()
-              .noneMatch(removal -> removal.node().name().equals(node.name()))) {
+          && facts.isNode(node)
+          && !facts.isLeaving(node)) {
         throw new Failure.Refused(
             CloudError.PROVIDER_ID_IMMUTABLE,
             "%s has the provider ID %s, which Kubernetes does not allow to change to %s"

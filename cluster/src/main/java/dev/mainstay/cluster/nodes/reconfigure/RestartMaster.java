@@ -2,15 +2,19 @@ package dev.mainstay.cluster.nodes.reconfigure;
 
 import dev.mainstay.cluster.nodes.OtherMasters;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.DnsName;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Secret;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Restarts a master's static pods with new manifests, because its address changed or the manifests
@@ -28,44 +32,53 @@ import java.util.List;
  *
  * <p>Certificates and etcd data are never changed. While etcd has a quorum, only one master is
  * reconfigured at a time.
+ *
+ * @param containers the containers to restart
+ * @param from the address that the master had before, if it moved
+ * @param quorumIsLost whether etcd has no quorum, so that the other masters are not waited for
  */
-public final class ReconfigureMaster {
+public record RestartMaster(
+    NodeSpec node,
+    List<HostFile> manifests,
+    Set<String> containers,
+    Optional<String> from,
+    boolean quorumIsLost)
+    implements RunnableAction {
   private static final Duration DEADLINE = Duration.ofMinutes(15);
 
-  private final ClusterSpec spec;
-  private final OtherMasters others;
-  private final RemoteScripts remote;
-
-  public ReconfigureMaster(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote) {
-    this.spec = spec;
-    this.others = new OtherMasters(spec, facts, remote);
-    this.remote = remote;
+  @Override
+  public List<HostFile> writtenFiles() {
+    return manifests;
   }
 
-  public boolean run(ReconfigureAction.RestartMaster action, Progress progress)
+  @Override
+  public boolean run(StepContext context, Progress progress) throws InterruptedException {
+    return run(context.spec(), context.facts(), context.remote(), progress);
+  }
+
+  public boolean run(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote, Progress progress)
       throws InterruptedException {
-    NodeSpec node = action.node();
+
     List<DnsName> serving = List.of();
-    if (!action.quorumIsLost()) {
+    if (!quorumIsLost) {
       progress.at("waiting for the other masters to be healthy");
-      serving = others.await(node, action.containers().contains("etcd"));
+      serving = new OtherMasters(spec, facts, remote).await(node, containers.contains("etcd"));
     }
     progress.at("restarting the static pods");
-    StringBuilder files = new StringBuilder();
-    action.manifests().forEach(file -> files.append(file.line()));
+
     List<String> arguments = new ArrayList<>();
     arguments.add(spec.kubernetesName(node).value());
     arguments.add(node.address().value());
-    arguments.add(action.from().orElse("-"));
+    arguments.add(from.orElse("-"));
     // nobody was led to a master that moved, so that there is nothing to drain
-    arguments.add(action.from().isPresent() ? "1" : "-");
-    arguments.add(action.containers().isEmpty() ? "-" : String.join(",", action.containers()));
+    arguments.add(from.isPresent() ? "1" : "-");
+    arguments.add(containers.isEmpty() ? "-" : String.join(",", containers));
     serving.forEach(other -> arguments.add(other.value()));
     remote.feed(
         node,
         "restarting the static pods",
         "nodes/reconfigure/master",
-        Secret.of(files.toString()),
+        HostFile.input(manifests),
         arguments,
         DEADLINE);
     return true;

@@ -16,16 +16,8 @@ import java.util.List;
  * with its CA key. TLS bootstrapping cannot be used, because it needs the API and
  * kube-controller-manager, which may in turn need this kubelet to start.
  */
-final class RenewKubelet {
+record KubeletRenewal(ClusterSpec spec, RemoteScripts remote) {
   private static final Duration DEADLINE = Duration.ofMinutes(12);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-
-  RenewKubelet(ClusterSpec spec, RemoteScripts remote) {
-    this.spec = spec;
-    this.remote = remote;
-  }
 
   boolean renew(CertificateAction.RenewKubelet action, Progress progress)
       throws InterruptedException {

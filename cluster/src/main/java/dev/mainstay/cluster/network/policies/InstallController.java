@@ -2,7 +2,8 @@ package dev.mainstay.cluster.network.policies;
 
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
@@ -10,8 +11,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,48 +18,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Runs the {@link PolicyAction}s. */
-record PolicySteps(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane) {
+/** Applies the controller's manifest, and waits until it has synchronized on {@code nodes}. */
+public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
+    implements RunnableAction {
   private static final Duration SHORT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int NODES_SHOWN = 10;
 
   /** Runs {@code action}, and returns true because every action changes something. */
-  boolean run(PolicyAction action, Progress progress) throws InterruptedException {
-    List<String> name = List.of(PolicyManifest.NAME);
-    switch (action) {
-      case PolicyAction.Install(PolicyManifest manifest, List<NodeSpec> nodes) -> {
-        remote.feed(
-            controlPlane.readyMaster(),
-            "installing the NetworkPolicy controller",
-            "steps/apply-manifest",
-            Secret.of(manifest.text()),
-            List.of(),
-            SHORT);
-        await(manifest, nodes, progress);
-      }
-      case PolicyAction.Remove() ->
-          remote.run(
-              controlPlane.readyMaster(),
-              "deleting the NetworkPolicy controller",
-              "network/policies/remove",
-              name,
-              Stdin.EMPTY,
-              SHORT);
-      case PolicyAction.Clean(NodeSpec node) ->
-          remote.run(
-              node,
-              "removing the rules of NetworkPolicies",
-              "network/policies/clean",
-              name,
-              Stdin.EMPTY,
-              VerifyCluster.LIMIT);
-    }
+  @Override
+  public boolean run(StepContext context, Progress progress) throws InterruptedException {
+    context.feedMaster(
+        "installing the NetworkPolicy controller",
+        "steps/apply-manifest",
+        _ -> manifest.text(),
+        List.of());
+    await(context, progress);
     return true;
   }
 
-  private void await(PolicyManifest manifest, List<NodeSpec> nodes, Progress progress)
-      throws InterruptedException {
+  private void await(StepContext context, Progress progress) throws InterruptedException {
+    RemoteScripts remote = context.remote();
     List<String> selector =
         List.of(
             "k8s-app=%s,%s=%s"
@@ -68,8 +46,9 @@ record PolicySteps(ClusterSpec spec, RemoteScripts remote, ControlPlane controlP
     long deadline = System.nanoTime() + VerifyCluster.LIMIT.toNanos();
     while (true) {
       Output pods =
-          remote.look(controlPlane.readyMaster(), "network/policies/pods", selector, SHORT);
-      List<String> waiting = waiting(spec, nodes, pods.stdout());
+          remote.look(
+              context.controlPlane().readyMaster(), "network/policies/pods", selector, SHORT);
+      List<String> waiting = waiting(context.spec(), nodes, pods.stdout());
       if (waiting.isEmpty()) {
         return;
       }
