@@ -58,6 +58,9 @@ public final class FanOut {
         if (failed.getCause() instanceof RuntimeException cause) {
           throw cause;
         }
+        if (failed.getCause() instanceof InterruptedException cause) {
+          throw cause;
+        }
         throw new IllegalStateException(failed.getCause());
       }
     }

@@ -56,7 +56,7 @@ public record NodeSpec(
     return host.contains(":") ? "\"" + host + "\"" : host;
   }
 
-  /** The ID of its machine at the cloud provider, if its own entry specifies one. */
+  /** The {@code spec.providerID} of its Node, if its own entry specifies one. */
   public Optional<String> providerId() {
     return Optional.ofNullable(settings.kubelet().get(PROVIDER_ID))
         .map(String::valueOf)

@@ -1,11 +1,11 @@
 package dev.mainstay.operations;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.access.LogIn;
 import dev.mainstay.cluster.certificates.CertificateList;
 import dev.mainstay.cluster.certificates.ListCertificates;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.ListMembers;
+import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.MeasureEndpoints;
 import dev.mainstay.cluster.status.ShowStatus;
@@ -45,7 +45,7 @@ public final class StatusOperation {
 
   public ClusterStatus show() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      LogIn.all(hosts, cluster.spec().nodes());
+      logIn(hosts);
       return new ShowStatus(hosts, cluster.clock()).show(cluster.spec(), TIMEOUT);
     }
   }
@@ -53,7 +53,7 @@ public final class StatusOperation {
   /** Passes samples to {@code wantsMore} until it returns false, and returns the last status. */
   public ClusterStatus watch(Predicate<Sample> wantsMore) throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      LogIn.all(hosts, cluster.spec().nodes());
+      logIn(hosts);
       ShowStatus show = new ShowStatus(hosts, cluster.clock());
       try (MeasureEndpoints measure = new MeasureEndpoints(cluster.spec(), hosts)) {
         // a longer first timeout keeps a slow host from being reported as down and then up again
@@ -108,5 +108,10 @@ public final class StatusOperation {
     return Bundle.versions().stream()
         .filter(version -> version.compareTo(spec.kubernetes()) > 0)
         .toList();
+  }
+
+  /** The user may have to confirm a host key, which must not count toward a host's timeout. */
+  private void logIn(Hosts hosts) throws InterruptedException {
+    Logins.refused(hosts, cluster.spec().nodes());
   }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * recipe. An entry is either complete or absent, and never changes, because hosts mount overlays on
  * it.
  */
-final class RootFileSystems {
+record RootFileSystems(Path cache) {
   /** What a plain server has. HAProxy, containerd and the like are Mainstay's to install. */
   private static final List<String> PACKAGES =
       List.of(
@@ -44,12 +44,6 @@ final class RootFileSystems {
   private static final Duration OTHER_BUILDER = Duration.ofMinutes(20);
   private static final String LEFTOVER = ".building-";
   private static final long ROOM = 2L << 30;
-
-  private final Path cache;
-
-  RootFileSystems(Path cache) {
-    this.cache = cache;
-  }
 
   /** The key for hosts with {@code options}. */
   static String key(HostOptions options) {

@@ -1,7 +1,7 @@
 package dev.mainstay.bundle.addons;
 
 import dev.mainstay.bundle.tools.DebianPack;
-import dev.mainstay.bundle.tools.Keepalived;
+import dev.mainstay.bundle.virtualip.Keepalived;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.BuiltInAddon;

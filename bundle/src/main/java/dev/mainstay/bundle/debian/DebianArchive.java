@@ -41,7 +41,9 @@ import java.util.stream.Stream;
  *   <li>Download the newest version of each package and of the libraries that it depends on.
  * </ol>
  */
-final class DebianArchive implements DebianSource {
+record DebianArchive(
+    Downloads downloads, Upstream upstream, Architecture architecture, Parts.Part part)
+    implements DebianSource {
   /** The signing keys of Debian 13: archive, security archive and stable release. */
   private static final Set<String> FINGERPRINTS =
       Set.of(
@@ -56,19 +58,6 @@ final class DebianArchive implements DebianSource {
 
   private record Entry(
       String name, String version, List<String> dependencies, String url, String sha256) {}
-
-  private final Downloads downloads;
-  private final Upstream upstream;
-  private final Architecture architecture;
-  private final Parts.Part part;
-
-  DebianArchive(
-      Downloads downloads, Upstream upstream, Architecture architecture, Parts.Part part) {
-    this.downloads = downloads;
-    this.upstream = upstream;
-    this.architecture = architecture;
-    this.part = part;
-  }
 
   @Override
   public DebianPackages.Downloaded download(String suite, List<String> names, Path work)

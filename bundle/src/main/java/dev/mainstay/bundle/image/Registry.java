@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  * (https://github.com/opencontainers/distribution-spec/blob/main/spec.md). The registry is trusted
  * only to resolve the tag. Everything that the resulting index refers to is verified by digest.
  */
-public final class Registry {
+public record Registry(Downloads downloads, Upstream upstream) {
   private static final String LISTS =
       "application/vnd.oci.image.index.v1+json,"
           + "application/vnd.docker.distribution.manifest.list.v2+json";
@@ -34,14 +34,6 @@ public final class Registry {
       OciArchive.MANIFEST_TYPE + ",application/vnd.docker.distribution.manifest.v2+json";
   private static final String CHART = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
   private static final String SHA256 = "sha256:";
-
-  private final Downloads downloads;
-  private final Upstream upstream;
-
-  public Registry(Downloads downloads, Upstream upstream) {
-    this.downloads = downloads;
-    this.upstream = upstream;
-  }
 
   /**
    * Downloads the image for {@code arch} and writes it as an archive.

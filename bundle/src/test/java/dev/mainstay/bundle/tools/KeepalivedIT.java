@@ -3,6 +3,7 @@ package dev.mainstay.bundle.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.debian.DebianPackages;
+import dev.mainstay.bundle.virtualip.Keepalived;
 import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.SshOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +27,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Inspect a running kubeadm cluster and write its cluster file. Nothing changes until you"
             + " apply that file.")
-public final class AdoptCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
+public final class AdoptCommand extends ClusterCommand {
   @Mixin SshOptions ssh = new SshOptions();
 
   @Parameters(
@@ -46,10 +44,8 @@ public final class AdoptCommand implements Callable<Integer> {
       description = "The name of the cluster (default: kubeadm's clusterName).")
   @Nullable String name;
 
-  private final Session session;
-
   public AdoptCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,13 +1,12 @@
 package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ApplyOptions;
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,8 +14,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "apply",
     description = "Make the cluster match the cluster file. A second run changes nothing.")
-public final class ApplyCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
+public final class ApplyCommand extends ClusterCommand {
   @Mixin ApplyOptions apply = new ApplyOptions();
 
   @Option(
@@ -27,10 +25,8 @@ public final class ApplyCommand implements Callable<Integer> {
               + " file. Can be repeated.")
   List<String> remove = List.of();
 
-  private final Session session;
-
   public ApplyCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.Source;
 import dev.mainstay.cli.options.BundleChoice;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,14 +74,12 @@ public final class BundleCommand {
         "Download the official binaries and images from the upstream projects.",
         WITH_ADDONS
       })
-  static final class Fetch implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
+  static final class Fetch extends ClusterCommand {
     @Mixin BundleChoice choice = new BundleChoice();
     @Mixin ArchitectureOption arch = new ArchitectureOption();
-    private final Session session;
 
     Fetch(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override
@@ -95,14 +93,12 @@ public final class BundleCommand {
   @Command(
       name = "build",
       description = {"Build all binaries and images from source.", WITH_ADDONS})
-  static final class Build implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
+  static final class Build extends ClusterCommand {
     @Mixin BundleChoice choice = new BundleChoice();
     @Mixin ArchitectureOption arch = new ArchitectureOption();
-    private final Session session;
 
     Build(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override
@@ -120,8 +116,7 @@ public final class BundleCommand {
         "Select the bundle with --kubernetes and --arch. The export includes the images of the"
             + " cluster file's add-ons."
       })
-  static final class Export implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
+  static final class Export extends ClusterCommand {
     @Mixin BundleChoice choice = new BundleChoice();
     @Mixin ArchitectureOption arch = new ArchitectureOption();
 
@@ -131,10 +126,8 @@ public final class BundleCommand {
             "The target directory. It is created if necessary, and other files in it are kept.")
     Path folder = Path.of("");
 
-    private final Session session;
-
     Export(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override
@@ -161,12 +154,10 @@ public final class BundleCommand {
   @Command(
       name = "verify",
       description = "Check every cached file of bundles and add-ons against its checksum.")
-  static final class Verify implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-    private final Session session;
+  static final class Verify extends ClusterCommand {
 
     Verify(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override
@@ -201,16 +192,12 @@ public final class BundleCommand {
   }
 
   @Command(name = "list", description = "List the bundles in the cache.")
-  static final class ListBundles implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-
+  static final class ListBundles extends ClusterCommand {
     @Option(names = "--addons", description = "List the cached files of add-ons instead.")
     boolean addons;
 
-    private final Session session;
-
     ListBundles(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
@@ -20,11 +20,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code certs} group of commands. */
@@ -51,9 +49,7 @@ public final class CertsCommand {
           "List the certificates and kubeconfigs of every node with their expiry dates. Also check"
               + " that each TLS port presents the certificate that is stored on disk. This works"
               + " even if the API is down.")
-  static final class ListAll implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-
+  static final class ListAll extends ClusterCommand {
     @Option(
         names = "--prometheus",
         paramLabel = "FILE",
@@ -62,10 +58,8 @@ public final class CertsCommand {
                 + " printing the list. Use - for standard output.")
     @Nullable Path metrics;
 
-    private final Session session;
-
     ListAll(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override
@@ -102,9 +96,7 @@ public final class CertsCommand {
       description =
           "Renew the certificates that are about to expire, one master at a time, and verify that"
               + " the components present the new certificates. The CAs stay the same.")
-  static final class Renew implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-
+  static final class Renew extends ClusterCommand {
     @Option(
         names = "--within",
         paramLabel = "DURATION",
@@ -120,10 +112,8 @@ public final class CertsCommand {
                 + " included, because the kubelets rotate them automatically.")
     boolean all;
 
-    private final Session session;
-
     Renew(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override

@@ -1,29 +1,23 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.operations.CheckOperation;
 import dev.mainstay.operations.json.CheckJson;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
     name = "check",
     description = "Validate the cluster file, then check that every host meets the requirements.")
-public final class CheckCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+public final class CheckCommand extends ClusterCommand {
   @Option(names = "--file-only", description = "Validate the file without connecting to any host.")
   boolean fileOnly;
 
-  private final Session session;
-
   public CheckCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.MergeOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.options.UserOptions;
@@ -24,7 +24,6 @@ import dev.mainstay.ssh.Shell;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,9 +36,7 @@ import picocli.CommandLine.Option;
         "Serve a Kubernetes API endpoint on 127.0.0.1 that fails over between masters, and write a"
             + " kubeconfig for it. The endpoint connects directly to each master whose port 6443 is"
             + " reachable, and through SSH to the other masters. It runs until you press Ctrl-C.")
-public final class ConnectCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+public final class ConnectCommand extends ClusterCommand {
   @Option(
       names = "--ssh",
       description = "Always connect through SSH, even to masters that are directly reachable.")
@@ -54,10 +51,8 @@ public final class ConnectCommand implements Callable<Integer> {
   @Mixin UserOptions user = new UserOptions();
   @Mixin MergeOptions merging = new MergeOptions();
 
-  private final Session session;
-
   public ConnectCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

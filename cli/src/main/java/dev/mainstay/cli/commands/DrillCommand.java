@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.DrillProgress;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.OnInterrupt;
@@ -22,10 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,11 +44,9 @@ import picocli.CommandLine.Parameters;
           + " refuses to start the drill (exit code 6) if the cluster is not healthy or cannot"
           + " tolerate the fault."
     })
-public final class DrillCommand implements Callable<Integer> {
+public final class DrillCommand extends ClusterCommand {
   /** How long a drill that was interrupted may take to heal and to tell. */
   private static final Duration HEALING = Duration.ofMinutes(5);
-
-  @Mixin GlobalOptions options = new GlobalOptions();
 
   @Parameters(index = "0", paramLabel = "FAULT", description = "The fault to inject; see above.")
   String fault = "";
@@ -71,10 +67,8 @@ public final class DrillCommand implements Callable<Integer> {
               + " proxy-restart.")
   String lasts = "20s";
 
-  private final Session session;
-
   public DrillCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.mainstay.cli.commands;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.SshOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -16,7 +16,6 @@ import dev.mainstay.operations.InitOperation;
 import dev.mainstay.operations.json.InitJson;
 import dev.mainstay.operations.json.Json;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,9 +26,7 @@ import picocli.CommandLine.Option;
     description =
         "Write a commented template for a cluster file, or recreate the cluster file of a running"
             + " cluster. An existing file is never overwritten.")
-public final class InitCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+public final class InitCommand extends ClusterCommand {
   @Option(
       names = "--from-cluster",
       paramLabel = "ADDRESS",
@@ -40,10 +37,8 @@ public final class InitCommand implements Callable<Integer> {
 
   @Mixin SshOptions ssh = new SshOptions();
 
-  private final Session session;
-
   public InitCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.mainstay.cli.commands;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.MergeOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.options.UserOptions;
@@ -18,7 +18,6 @@ import dev.mainstay.operations.json.AccessJson;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,9 +29,7 @@ import picocli.CommandLine.Option;
         "Print a kubeconfig, write it to a file, or merge it into your existing kubeconfig. By"
             + " default, it contains the administrator's credentials. With --user, it contains"
             + " short-lived credentials instead.")
-public final class KubeconfigCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+public final class KubeconfigCommand extends ClusterCommand {
   @Option(
       names = "--out",
       paramLabel = "FILE",
@@ -44,11 +41,10 @@ public final class KubeconfigCommand implements Callable<Integer> {
   @Mixin UserOptions user = new UserOptions();
   @Mixin MergeOptions merging = new MergeOptions();
 
-  private final Session session;
   private boolean hasSharedAddress;
 
   public KubeconfigCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

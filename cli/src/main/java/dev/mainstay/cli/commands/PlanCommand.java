@@ -1,7 +1,7 @@
 package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ApplyOptions;
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.text.FileDiffText;
@@ -14,7 +14,6 @@ import dev.mainstay.operations.run.Proposal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,8 +23,7 @@ import picocli.CommandLine.Option;
     description =
         "Show what apply would do, and why, without changing anything. Exits with 10 if changes are"
             + " pending.")
-public final class PlanCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
+public final class PlanCommand extends ClusterCommand {
   @Mixin ApplyOptions apply = new ApplyOptions();
 
   @Option(
@@ -35,10 +33,8 @@ public final class PlanCommand implements Callable<Integer> {
               + " shown once, and secrets are hidden.")
   boolean diff;
 
-  private final Session session;
-
   public PlanCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,25 +1,20 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.ResetOperation;
 import dev.mainstay.operations.run.ManagedCluster;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "reset",
     description =
         "Delete the cluster and remove everything that Mainstay installed, including the etcd"
             + " backups on the masters.")
-public final class ResetCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
-  private final Session session;
+public final class ResetCommand extends ClusterCommand {
 
   public ResetCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

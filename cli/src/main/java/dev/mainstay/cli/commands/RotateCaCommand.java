@@ -1,14 +1,12 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cluster.rotation.RotationRequest;
 import dev.mainstay.operations.RotateCaOperation;
 import dev.mainstay.operations.run.ManagedCluster;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code certs rotate-ca} command. */
@@ -18,9 +16,7 @@ import picocli.CommandLine.Option;
         "Replace the Kubernetes, etcd and front-proxy CAs and every certificate. Existing"
             + " kubeconfigs stop working. With three or more masters, the API stays available. Run"
             + " the command again to resume an unfinished rotation.")
-final class RotateCaCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+final class RotateCaCommand extends ClusterCommand {
   @Option(
       names = "--keep-old-ca",
       description =
@@ -40,10 +36,8 @@ final class RotateCaCommand implements Callable<Integer> {
       description = "Also replace the key that signs service account tokens.")
   boolean serviceAccountKey;
 
-  private final Session session;
-
   RotateCaCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

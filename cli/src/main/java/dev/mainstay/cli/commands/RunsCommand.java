@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.engine.Runs;
@@ -10,10 +10,8 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runs} group of commands. */
@@ -39,12 +37,10 @@ public final class RunsCommand {
   static final class Group {}
 
   @Command(name = "list", description = "List the recorded runs, oldest first.")
-  static final class ListRuns implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-    private final Session session;
+  static final class ListRuns extends ClusterCommand {
 
     ListRuns(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override
@@ -74,9 +70,7 @@ public final class RunsCommand {
   }
 
   @Command(name = "show", description = "Show what a run did, step by step.")
-  static final class ShowRun implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-
+  static final class ShowRun extends ClusterCommand {
     @Parameters(
         paramLabel = "RUN",
         arity = "0..1",
@@ -84,10 +78,8 @@ public final class RunsCommand {
         description = "The ID of the run (default: the last run).")
     String id = "last";
 
-    private final Session session;
-
     ShowRun(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override
@@ -120,12 +112,10 @@ public final class RunsCommand {
       description =
           "Resume the last apply if it did not succeed. Mainstay reuses the options of that apply,"
               + " inspects the hosts and performs the remaining steps.")
-  static final class ResumeRun implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-    private final Session session;
+  static final class ResumeRun extends ClusterCommand {
 
     ResumeRun(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override

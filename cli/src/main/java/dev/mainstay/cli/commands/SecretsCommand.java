@@ -1,13 +1,11 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.RotateKeyOperation;
 import dev.mainstay.operations.run.ManagedCluster;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** The {@code secrets} group of commands. */
 public final class SecretsCommand {
@@ -28,12 +26,10 @@ public final class SecretsCommand {
       description =
           "Encrypt all Secrets with a new key. The API servers restart one at a time. If a rotation"
               + " was interrupted, this command finishes it.")
-  static final class RotateKeyCommand implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
-    private final Session session;
+  static final class RotateKeyCommand extends ClusterCommand {
 
     RotateKeyCommand(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.text.StatusText;
@@ -12,10 +12,8 @@ import dev.mainstay.operations.json.StatusJson;
 import java.io.PrintStream;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -24,9 +22,7 @@ import picocli.CommandLine.Option;
         "Show the health of nodes, etcd, certificates and the local proxies through which nodes"
             + " reach the API servers. Exits with 0 if the cluster is healthy, 11 if it is degraded"
             + " or its state is unknown, and 12 if it is down or no host is reachable.")
-public final class StatusCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+public final class StatusCommand extends ClusterCommand {
   @Option(
       names = {"-w", "--watch"},
       description =
@@ -35,10 +31,8 @@ public final class StatusCommand implements Callable<Integer> {
               + " you pass --no-color.")
   boolean watch;
 
-  private final Session session;
-
   public StatusCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

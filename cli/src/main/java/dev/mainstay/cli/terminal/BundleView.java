@@ -9,12 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Prints a line for each part of a bundle that is fetched or built, and their times at the end. */
-public final class BundleView implements BundleSupply.Listener {
-  private final Session session;
-
-  public BundleView(Session session) {
-    this.session = session;
-  }
+public record BundleView(Session session) implements BundleSupply.Listener {
 
   @Override
   public void note(Message message) {

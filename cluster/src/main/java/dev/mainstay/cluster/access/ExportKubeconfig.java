@@ -45,10 +45,7 @@ public record ExportKubeconfig(Hosts hosts) {
         AccessError.ADMIN_CONF_UNAVAILABLE, "admin.conf could not be read on any master", failures);
   }
 
-  /**
-   * A kubeconfig with {@code credentials}; its current context uses the external endpoint, the
-   * virtual IP or the master that provided them, in that order of preference.
-   */
+  /** A kubeconfig with {@code credentials}. {@link Kubeconfig} chooses its current context. */
   public static Kubeconfig export(ClusterSpec spec, Credentials credentials) {
     return Kubeconfig.overMasters(spec, credentials);
   }

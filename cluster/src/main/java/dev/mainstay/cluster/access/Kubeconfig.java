@@ -23,9 +23,8 @@ public record Kubeconfig(Map<String, Object> document) {
   /**
    * For use outside the cluster: one context a master, at the master's address but checked against
    * the endpoint's name, so that it needs no hosts entry; and one for the endpoint's name, for
-   * machines that know it. The external endpoint and the virtual IP have a context each. The
-   * current context is the first of these two that exists, or else that of the master the
-   * credentials are from.
+   * machines that know it. Each address of {@code EndpointSpec} has a context. The current context
+   * is the first of these that exists, or else that of the master the credentials are from.
    *
    * <p>Names carry the person's, so that several people's can be in one file; those of clusters do
    * not, for they are the same to all.

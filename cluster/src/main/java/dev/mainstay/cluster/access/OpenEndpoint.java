@@ -2,6 +2,7 @@ package dev.mainstay.cluster.access;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.endpoint.Change;
 import dev.mainstay.endpoint.Endpoint;
 import dev.mainstay.endpoint.MasterState;
@@ -68,7 +69,8 @@ public final class OpenEndpoint {
       silent.append(silence(endpoint));
       endpoint.close();
     }
-    LogIn.all(hosts, walled);
+    // The user may have to confirm a host key, which takes longer than a health check may.
+    Logins.refused(hosts, walled);
     List<NodeSpec> throughSsh = walled;
     Endpoint endpoint =
         look(

@@ -228,7 +228,7 @@ public record AdoptionGuard(Hosts hosts, Clock clock) {
     values.put("network.services", spec.network().services());
     values.put("network.dnsDomain", spec.network().dnsDomain());
     values.put("kubeProxy", spec.network().hasKubeProxy());
-    values.put("cloudProvider", spec.cloudProvider());
+    values.putAll(UnitFiles.describedValues(spec));
     values.put("profile or secrets", spec.security());
     values.put("apiServerVolumes", Set.copyOf(settings.apiServerVolumes()));
     settings.staticPods().forEach((pod, additions) -> values.put("staticPods." + pod, additions));

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What {@code adopt/inspect.sh} reports about a node. It contains secrets.
+ * What {@code inspect.sh} reports about a node. It contains secrets.
  *
  * @param login how the host was reached; its name may be a placeholder
  * @param files the content of configuration files, by path

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.adoption;
 
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.CloudProvider;
+import dev.mainstay.model.ClusterSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -194,5 +195,10 @@ final class UnitFiles {
           "only some kubelets run with --cloud-provider=external",
           "Set the flag on all nodes or on none.");
     }
+  }
+
+  /** The values that {@code spec} has for the keys of {@link #describe}. */
+  static Map<String, Object> describedValues(ClusterSpec spec) {
+    return Map.of("cloudProvider", spec.cloudProvider());
   }
 }

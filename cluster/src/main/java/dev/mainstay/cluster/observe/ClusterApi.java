@@ -108,7 +108,7 @@ public record ClusterApi(
    * @param marks its labels, annotations and taints
    * @param podNetworks its pod CIDRs, one for each IP family
    * @param awaitsNetwork whether its kubelet runs and reports that no pod network is installed
-   * @param providerId the ID of its machine at the cloud provider; empty if it has none
+   * @param providerId its {@code spec.providerID}; empty if it has none
    */
   public record KubeNode(
       String name,

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * The health of a cluster.
  *
- * @param addresses its external endpoint and its virtual IP, if it has them
+ * @param addresses the API addresses that the cluster file specifies
  */
 public record ClusterStatus(
     ClusterSpec spec,
@@ -28,7 +28,7 @@ public record ClusterStatus(
     problems = List.copyOf(problems);
   }
 
-  /** A cluster without an external endpoint and a virtual IP. */
+  /** A cluster without API addresses for people. */
   public ClusterStatus(
       ClusterSpec spec, State state, Etcd etcd, List<NodeStatus> nodes, List<Problem> problems) {
     this(spec, state, etcd, nodes, problems, List.of());
@@ -43,7 +43,7 @@ public record ClusterStatus(
    *
    * @param key its key in the cluster file
    * @param responds whether an API server of this cluster responded there to the control machine
-   * @param holders the masters that hold the virtual IP
+   * @param holders the masters that hold the address, if it moves between them
    */
   public record ApiAddress(String key, String url, boolean responds, List<String> holders) {
     public ApiAddress {

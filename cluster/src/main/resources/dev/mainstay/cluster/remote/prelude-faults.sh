@@ -1,4 +1,4 @@
-# Faults of a host that both observe.sh and etcd/look.sh report.
+# Faults of a host that both observe.sh and etcd/members/look.sh report.
 # Needs: health node
 # Prints "disk DIRECTORY FILE_SYSTEM_ID BLOCK_SIZE BLOCKS FREE_BLOCKS INODES FREE_INODES" for each of the directories $@ that exists.
 disk_usage() { stat -f -c 'disk %n %i %S %b %a %c %d' "$@" 2> /dev/null || true; }

@@ -21,7 +21,11 @@ final class FailedReadsIT extends ScriptSandbox {
 
   /** The programs are taken from a trace, so one that is added later is included by itself. */
   @ParameterizedTest
-  @CsvSource({"observe/observe, 0 /etc/hosts", "etcd/look, ''", "certificates/certificates, disk"})
+  @CsvSource({
+    "observe/observe, 0 /etc/hosts",
+    "etcd/members/look, ''",
+    "certificates/certificates, disk"
+  })
   void aKilledProgramNeverMakesSomethingLookAbsent(String name, String arguments) throws Exception {
     Result result =
         sandbox(

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Reads and validates the etcd flags that a cluster file may set. */
-public final class EtcdFlags {
+public record EtcdFlags(YamlFile yaml, ManagedSettings.Values managed) {
   private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,17}");
   private static final Pattern DURATION = Pattern.compile("([0-9]+(ms|s|m|h))+");
 
@@ -46,14 +46,6 @@ public final class EtcdFlags {
   private static final long HEARTBEAT_MILLIS = 100;
   private static final long ELECTION_MILLIS = 1000;
   private static final long LONGEST_ELECTION_MILLIS = 50_000;
-
-  private final YamlFile yaml;
-  private final ManagedSettings.Values managed;
-
-  public EtcdFlags(YamlFile yaml, ManagedSettings.Values managed) {
-    this.yaml = yaml;
-    this.managed = managed;
-  }
 
   /** The flags under {@code value}, without dashes. */
   public Map<String, String> read(Value value) {

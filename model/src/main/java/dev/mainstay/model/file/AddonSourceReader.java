@@ -26,23 +26,11 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 /**
  * Reads where the objects of one add-on come from, and rejects keys that do not fit that source.
  */
-final class AddonSourceReader {
+record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkSpec network) {
   private static final List<String> DOWNLOAD_KEYS =
       List.of("repo", "version", "username", "password", "ca");
   private static final Pattern EXACT_VERSION =
       Pattern.compile("v?\\d+\\.\\d+\\.\\d+([-+][0-9A-Za-z.+-]+)?");
-
-  private final YamlFile yaml;
-  private final Fields fields;
-  private final List<NodeSpec> nodes;
-  private final NetworkSpec network;
-
-  AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkSpec network) {
-    this.yaml = yaml;
-    this.fields = fields;
-    this.nodes = nodes;
-    this.network = network;
-  }
 
   /** Empty after an error. A chart or manifests take precedence over a built-in add-on's name. */
   Optional<AddonSource> read(String name, Value addon, Section entries) {

@@ -27,7 +27,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Reads {@code addons}. */
-final class AddonsReader {
+record AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkSpec network) {
   /** Helm's limit for the name of a release. */
   private static final int MAX_NAME_LENGTH = 53;
 
@@ -35,18 +35,6 @@ final class AddonsReader {
   private static final Pattern IMAGE =
       Pattern.compile(
           "([\\w.-]+(:\\d+)?/)?[a-z0-9][a-z0-9._/-]*(?=[:@])(:\\w[\\w.-]{0,127})?(@sha256:[0-9a-f]{64})?");
-
-  private final YamlFile yaml;
-  private final Fields fields;
-  private final List<NodeSpec> nodes;
-  private final NetworkSpec network;
-
-  AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkSpec network) {
-    this.yaml = yaml;
-    this.fields = fields;
-    this.nodes = nodes;
-    this.network = network;
-  }
 
   /** The add-ons of the file whose top level is {@code top}, in file order. */
   List<AddonSpec> read(Section top) {

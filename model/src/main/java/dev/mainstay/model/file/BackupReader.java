@@ -8,6 +8,7 @@ import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Reads {@code etcd.backup.recipient} and {@code etcd.backup.s3}. */
-final class BackupReader {
+record BackupReader(YamlFile yaml, References references) {
   private static final Pattern URL =
       Pattern.compile("https?://[^/?#]+(/(?!\\.\\.?(/|$))[\\w.-]+)+");
 
@@ -25,14 +26,6 @@ final class BackupReader {
 
   /** The prefix {@code age}, expanded as BIP 173 specifies and written in the Bech32 alphabet. */
   private static final String BECH32_PREFIX = "rrrqp89";
-
-  private final YamlFile yaml;
-  private final References references;
-
-  BackupReader(YamlFile yaml, References references) {
-    this.yaml = yaml;
-    this.references = references;
-  }
 
   /** The valid recipients in the section {@code backup}. */
   List<String> recipients(Section backup) {

@@ -15,17 +15,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the {@code containerd} key of the cluster, of a pool or of a node. */
-final class ContainerdReader {
+record ContainerdReader(YamlFile yaml, Fields fields) {
   private static final Pattern PROXY =
       Pattern.compile("(https?|socks5h?)://[^\\s\"'\\\\%$/]+(:[0-9]{1,5})?/?");
-
-  private final YamlFile yaml;
-  private final Fields fields;
-
-  ContainerdReader(YamlFile yaml, Fields fields) {
-    this.yaml = yaml;
-    this.fields = fields;
-  }
 
   ContainerdSettings read(Section parent) {
     if (!parent.has("containerd")) {

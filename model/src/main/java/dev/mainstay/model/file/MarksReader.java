@@ -12,7 +12,7 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Reads the labels, annotations and taints of a node, and validates them as Kubernetes does. */
-final class MarksReader {
+record MarksReader(YamlFile yaml) {
 
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?");
@@ -27,12 +27,6 @@ final class MarksReader {
   private static final String VALUE_ADVICE =
       "Use at most 63 letters, digits, dots, underscores and hyphens. Start and end with a letter"
           + " or digit.";
-
-  private final YamlFile yaml;
-
-  MarksReader(YamlFile yaml) {
-    this.yaml = yaml;
-  }
 
   /** Reads what {@code node}, a node's entries, has of them. */
   NodeMarks read(Section node) {

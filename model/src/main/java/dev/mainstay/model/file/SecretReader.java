@@ -10,16 +10,8 @@ import java.util.Optional;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Reads any key whose value is a secret. Its problems never quote the secret. */
-final class SecretReader {
+record SecretReader(YamlFile yaml, References references) {
   private static final String FORMS = "Use {env: NAME} or {file: PATH}.";
-
-  private final YamlFile yaml;
-  private final References references;
-
-  SecretReader(YamlFile yaml, References references) {
-    this.yaml = yaml;
-    this.references = references;
-  }
 
   /** Empty, with a problem, if {@code value} is neither text nor one of the two references. */
   Optional<SecretSource> read(Value value) {

@@ -12,12 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the security settings, and reports component settings that conflict with them. */
-final class SecurityReader {
-  private final YamlFile yaml;
-
-  SecurityReader(YamlFile yaml) {
-    this.yaml = yaml;
-  }
+record SecurityReader(YamlFile yaml) {
 
   /** The settings of the file whose top level has {@code entries}. */
   SecuritySpec read(Section entries) {

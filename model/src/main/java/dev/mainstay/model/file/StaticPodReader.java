@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Reads the {@code staticPods} key. */
-final class StaticPodReader {
+record StaticPodReader(YamlFile yaml, List<HostVolume> apiServerVolumes) {
   /** The fields of each kind of mapping. The first one is required. */
   private static final Map<String, List<String>> FIELDS =
       Map.of(
@@ -39,14 +39,6 @@ final class StaticPodReader {
       "k8s-certs|kubeconfig|etcd-(data|certs)|host-hosts|mainstay-.*";
   private static final String OWN_MOUNTS =
       "(/etc/kubernetes/(pki(/etcd)?|(scheduler|controller-manager)\\.conf)|/var/lib/etcd(/.*)?|/etc/mainstay/.*)/?";
-
-  private final YamlFile yaml;
-  private final List<HostVolume> apiServerVolumes;
-
-  StaticPodReader(YamlFile yaml, List<HostVolume> apiServerVolumes) {
-    this.yaml = yaml;
-    this.apiServerVolumes = apiServerVolumes;
-  }
 
   Map<String, PodSettings> read(Section top) {
     Map<String, PodSettings> pods = new TreeMap<>();

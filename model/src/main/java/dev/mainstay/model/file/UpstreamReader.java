@@ -16,20 +16,12 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Reads {@code upstream}. */
-final class UpstreamReader {
+record UpstreamReader(YamlFile yaml, SecretReader secrets) {
   private static final Pattern VERSION =
       Pattern.compile("v?((\\d{1,3})\\.\\d{1,3}\\.\\d{1,3}(-(rc|beta)\\.\\d{1,3})?)");
 
   /** The configuration that Mainstay writes for containerd needs major version 2. */
   private static final Map<String, String> MAJORS = Map.of("containerd", "2", "runc", "1");
-
-  private final YamlFile yaml;
-  private final SecretReader secrets;
-
-  UpstreamReader(YamlFile yaml, SecretReader secrets) {
-    this.yaml = yaml;
-    this.secrets = secrets;
-  }
 
   UpstreamSpec read(Section entries) {
     Map<String, String> versions = new HashMap<>();

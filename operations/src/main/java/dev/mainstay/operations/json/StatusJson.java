@@ -26,7 +26,7 @@ public record StatusJson(
     Etcd etcd,
     List<NodeJson> nodes,
     List<ProblemJson> problems) {
-  /** The external endpoint or the virtual IP. */
+  /** An API address for people. */
   public record AddressJson(String key, String url, boolean responds, List<String> holders) {}
 
   /** The health of etcd. */

@@ -17,14 +17,10 @@ import java.util.Optional;
 /**
  * Sessions, API tokens and one-time sign-in links. Only the digests of their secrets are stored.
  */
-public final class Credentials implements Gate.Identities {
+public record Credentials(Database database, Users users, Grants grants, Clock clock)
+    implements Gate.Identities {
   static final Duration SESSION_VALIDITY = Duration.ofHours(12);
   private static final Duration LINK_VALIDITY = Duration.ofMinutes(15);
-
-  private final Database database;
-  private final Users users;
-  private final Grants grants;
-  private final Clock clock;
 
   private enum Kind {
     SESSION,
@@ -37,13 +33,6 @@ public final class Credentials implements Gate.Identities {
 
   /** A token and its secret, which cannot be shown again. */
   public record NewToken(Token token, String secret) {}
-
-  public Credentials(Database database, Users users, Grants grants, Clock clock) {
-    this.database = database;
-    this.users = users;
-    this.grants = grants;
-    this.clock = clock;
-  }
 
   @Override
   public Optional<Gate.Identity> ofSession(String secret) {

@@ -10,10 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /** The roles of users, and of groups from OpenID Connect. */
-public final class Grants {
+public record Grants(Database database) {
   static final String GROUP = "group:";
-
-  private final Database database;
 
   /**
    * One role.
@@ -22,10 +20,6 @@ public final class Grants {
    * @param cluster its name, or {@code *} for all clusters
    */
   public record Grant(String subject, String cluster, Role role) {}
-
-  public Grants(Database database) {
-    this.database = database;
-  }
 
   /** The grants for exactly {@code cluster}, which may be {@link Caller#ALL}. */
   public List<Grant> in(String cluster) {

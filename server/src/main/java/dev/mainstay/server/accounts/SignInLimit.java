@@ -7,7 +7,7 @@ import java.time.Clock;
 import java.time.Duration;
 
 /** Limits the guesses of passwords. The counts are in the database, so all instances share them. */
-final class SignInLimit {
+record SignInLimit(Database database, Clock clock) {
   private static final Duration WINDOW = Duration.ofMinutes(15);
 
   /** The lowest limit includes the address, so that one attacker cannot lock a user out. */
@@ -15,14 +15,6 @@ final class SignInLimit {
 
   private static final int FOR_ADDRESS = 30;
   private static final int FOR_USER = 100;
-
-  private final Database database;
-  private final Clock clock;
-
-  SignInLimit(Database database, Clock clock) {
-    this.database = database;
-    this.clock = clock;
-  }
 
   /** Counts an attempt before its password is checked. Throws {@link Rejected} past a limit. */
   synchronized void count(String user, String address) {

@@ -17,14 +17,11 @@ import java.util.Optional;
  * Records sign-ins, changes, refused requests and the results of runs. Entries are never changed or
  * deleted.
  */
-public final class AuditLog implements Gate.Refusals {
+public record AuditLog(Database database, Clock clock) implements Gate.Refusals {
   /** The actor of what the server does by itself. */
   public static final String SERVER = "(server)";
 
   private static final int PAGE = 100;
-
-  private final Database database;
-  private final Clock clock;
 
   /**
    * {@code cluster} is empty for an action on the server, and {@code address} for the server's own.
@@ -44,11 +41,6 @@ public final class AuditLog implements Gate.Refusals {
    * @param next the value of {@code skip} for the next page, if there is one
    */
   public record Entries(List<Entry> entries, Optional<Long> next) {}
-
-  public AuditLog(Database database, Clock clock) {
-    this.database = database;
-    this.clock = clock;
-  }
 
   public void addTo(Routes routes) {
     String skip = "How many of the newest entries to skip.";

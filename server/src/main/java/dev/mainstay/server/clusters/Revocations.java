@@ -3,18 +3,13 @@ package dev.mainstay.server.clusters;
 import dev.mainstay.server.storage.Database;
 
 /** What admins have deleted. An import does not bring it back. */
-public final class Revocations {
-  private final Database database;
+public record Revocations(Database database) {
 
   /** The names are a stored format. */
   enum Kind {
     CLUSTER,
     SECRET,
     HOST_KEY
-  }
-
-  public Revocations(Database database) {
-    this.database = database;
   }
 
   /** Runs {@code deletion}, and records it in the same transaction. */

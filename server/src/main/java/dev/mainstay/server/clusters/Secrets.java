@@ -16,25 +16,15 @@ import java.util.stream.Collectors;
  * workspace. The name of a secret says where it may be used, so a cluster file cannot use an SSH
  * key as a password, or copy a password to a host as an ordinary file.
  */
-public final class Secrets {
+public record Secrets(Database database, Vault vault, Clock clock) {
   static final String SSH_KEY = "ssh-key";
   static final String SUDO_PASSWORD = "sudo-password";
   static final String AGE_IDENTITY = "age-identity";
   static final String NAMES =
       "ssh-key, ssh-key:PATH, file:PATH, env:NAME, sudo-password or age-identity";
 
-  private final Database database;
-  private final Vault vault;
-  private final Clock clock;
-
   /** A secret without its value. */
   public record StoredSecret(String name, String updatedBy, Instant updatedAt) {}
-
-  public Secrets(Database database, Vault vault, Clock clock) {
-    this.database = database;
-    this.vault = vault;
-    this.clock = clock;
-  }
 
   static String ofSshKey(String path) {
     return SSH_KEY + ":" + FileNames.normalize(path);

@@ -19,9 +19,7 @@ import java.util.stream.Stream;
  * What the command line keeps beside a cluster file, such as the pinned host keys. None of it is
  * secret.
  */
-public final class StateFiles {
-  private final Database database;
-  private final Clusters clusters;
+public record StateFiles(Database database, Clusters clusters) {
 
   /** The files. Their names are a stored format. */
   enum Name {
@@ -43,11 +41,6 @@ public final class StateFiles {
 
   /** {@code fingerprint} is what {@code ssh-keygen -l} prints. */
   public record HostKey(String node, String fingerprint) {}
-
-  public StateFiles(Database database, Clusters clusters) {
-    this.database = database;
-    this.clusters = clusters;
-  }
 
   /** Empty if the file was never written. */
   String read(String cluster, Name name) {

@@ -31,25 +31,14 @@ import java.util.stream.Stream;
  * The worker of {@link Job#CHECK}. Webhooks hear of a problem only if two checks in a row find the
  * cluster unhealthy and no run of this server explains it.
  */
-public final class CheckCluster implements Jobs.Worker {
+public record CheckCluster(
+    Workspaces workspaces, Observations observations, Runs runs, Notifier notifier)
+    implements Jobs.Worker {
   private static final Duration INTERVAL = Duration.ofMinutes(4);
   private static final Duration CONFIRMATION = Duration.ofSeconds(20);
   private static final Duration REMINDER = Duration.ofDays(1);
   private static final Set<String> CERTIFICATE_CODES =
       Set.of(CertificateError.CERTIFICATE_EXPIRING.id(), CertificateError.CERTIFICATE_EXPIRED.id());
-
-  private final Workspaces workspaces;
-  private final Observations observations;
-  private final Runs runs;
-  private final Notifier notifier;
-
-  public CheckCluster(
-      Workspaces workspaces, Observations observations, Runs runs, Notifier notifier) {
-    this.workspaces = workspaces;
-    this.observations = observations;
-    this.runs = runs;
-    this.notifier = notifier;
-  }
 
   @Override
   public Optional<Instant> run(String name) throws InterruptedException {

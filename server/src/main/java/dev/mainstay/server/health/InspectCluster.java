@@ -26,31 +26,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The worker of {@link Job#INSPECT}: finds drift, and lists certificates and backups. */
-public final class InspectCluster implements Jobs.Worker {
+public record InspectCluster(
+    Workspaces workspaces, Observations observations, Runs runs, Backups backups, Notifier notifier)
+    implements Jobs.Worker {
   private static final Duration INTERVAL = Duration.ofHours(1);
   private static final Duration AFTER_RUN = Duration.ofSeconds(10);
 
-  private final Workspaces workspaces;
-  private final Observations observations;
-  private final Runs runs;
-  private final Backups backups;
-  private final Notifier notifier;
-
   private interface Query<T> {
     T ask() throws InterruptedException;
-  }
-
-  public InspectCluster(
-      Workspaces workspaces,
-      Observations observations,
-      Runs runs,
-      Backups backups,
-      Notifier notifier) {
-    this.workspaces = workspaces;
-    this.observations = observations;
-    this.runs = runs;
-    this.backups = backups;
-    this.notifier = notifier;
   }
 
   @Override

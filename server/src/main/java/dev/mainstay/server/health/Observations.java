@@ -17,8 +17,7 @@ import java.util.Optional;
 /**
  * The stored results of checks and inspections. Pages read only these, and never wait for a host.
  */
-public final class Observations {
-  private final Database database;
+public record Observations(Database database) {
 
   /**
    * A cluster in the fleet. A value that a check could not read is that of an earlier check.
@@ -39,10 +38,6 @@ public final class Observations {
 
   /** What webhooks have been told about a cluster. */
   record Reported(Health health, boolean isUnhealthy, Instant certificatesAt) {}
-
-  public Observations(Database database) {
-    this.database = database;
-  }
 
   /** The clusters that {@code caller} may see, worst first. */
   public List<Summary> fleet(Caller caller) {

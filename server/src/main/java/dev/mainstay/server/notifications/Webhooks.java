@@ -25,10 +25,7 @@ import java.util.function.Predicate;
  * The configured webhooks. Their URLs are secrets. Only administrators of the server can add one,
  * because the server sends requests to it from its own network.
  */
-public final class Webhooks {
-  private final Database database;
-  private final Vault vault;
-  private final AuditLog audit;
+public record Webhooks(Database database, Vault vault, AuditLog audit) {
 
   /** {@code cluster} may be {@code *}. {@code lastResult} is empty before the first delivery. */
   public record Webhook(
@@ -36,12 +33,6 @@ public final class Webhooks {
 
   /** All webhooks. */
   public record WebhookList(List<Webhook> webhooks) {}
-
-  public Webhooks(Database database, Vault vault, AuditLog audit) {
-    this.database = database;
-    this.vault = vault;
-    this.audit = audit;
-  }
 
   public void addTo(Routes routes, Notifier notifier, Predicate<String> clusterExists) {
     routes

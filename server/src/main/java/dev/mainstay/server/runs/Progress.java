@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The stored steps and log lines of runs. */
-public final class Progress {
-  private final Database database;
+public record Progress(Database database) {
 
   /** The state of a step. */
   public enum StepState {
@@ -52,10 +51,6 @@ public final class Progress {
 
   /** One line of the log. */
   public record LogLine(Instant at, String line) {}
-
-  public Progress(Database database) {
-    this.database = database;
-  }
 
   /** The steps of all plans of the run, in order. */
   public List<RunStep> steps(Run run) {

@@ -16,27 +16,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** How long the server keeps history and backups, and how long plans and approvals are valid. */
-public final class Retention {
+public record Retention(
+    Database database, Clusters clusters, Runs runs, AuditLog audit, Clock clock) {
   private static final long LARGEST = 36_500;
-
-  private final Database database;
-  private final Clusters clusters;
-  private final Runs runs;
-  private final AuditLog audit;
-  private final Clock clock;
 
   /** {@link #addTo} describes the components. It is a stored format. */
   public record Periods(
       long historyDays, long backupDays, long minBackups, long planHours, long approvalHours) {
     static final Periods DEFAULT = new Periods(365, 30, 30, 168, 12);
-  }
-
-  public Retention(Database database, Clusters clusters, Runs runs, AuditLog audit, Clock clock) {
-    this.database = database;
-    this.clusters = clusters;
-    this.runs = runs;
-    this.audit = audit;
-    this.clock = clock;
   }
 
   public void addTo(Routes routes) {

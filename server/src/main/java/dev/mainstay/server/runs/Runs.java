@@ -17,25 +17,13 @@ import java.util.stream.Stream;
  * The stored runs. Each change of state names the state that it expects, so of two concurrent
  * changes only one succeeds. Those methods return whether they did.
  */
-public final class Runs {
+public record Runs(Database database, Clusters clusters, AuditLog audit, Clock clock) {
   private static final String SELECT =
       "SELECT cluster, number, state, request, revision, base_revision, requested_by, requested_at,"
           + " authors, reason, approved_by, approved_at, started_at, finished_at, attempt,"
           + " is_stopping, message FROM runs WHERE ";
   private static final String ONE = " WHERE cluster = ? AND number = ?";
   private static final int MAX_UNFINISHED = 20;
-
-  private final Database database;
-  private final Clusters clusters;
-  private final AuditLog audit;
-  private final Clock clock;
-
-  public Runs(Database database, Clusters clusters, AuditLog audit, Clock clock) {
-    this.audit = audit;
-    this.database = database;
-    this.clusters = clusters;
-    this.clock = clock;
-  }
 
   /**
    * Stores a run in the state {@code PLANNING}. Without {@code revision}, it uses the current one.

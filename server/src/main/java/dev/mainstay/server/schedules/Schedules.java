@@ -34,16 +34,10 @@ import java.util.Optional;
  * The schedules of clusters. Each due time fires once, whichever instance notices it. Times that
  * pass while no instance is running fire once together, except that a late drill is skipped.
  */
-public final class Schedules {
+public record Schedules(
+    Database database, RunsApi runs, Accounts accounts, Jobs jobs, AuditLog audit, Clock clock) {
   private static final String PATH = "/clusters/{cluster}/schedules";
   private static final Duration LATEST_DRILL = Duration.ofMinutes(10);
-
-  private final Database database;
-  private final RunsApi runs;
-  private final Accounts accounts;
-  private final Jobs jobs;
-  private final AuditLog audit;
-  private final Clock clock;
 
   /** What a schedule starts. */
   public enum ScheduledTask {
@@ -66,16 +60,6 @@ public final class Schedules {
 
   /** The schedules of a cluster, the next one first. */
   public record ScheduleList(List<Schedule> schedules) {}
-
-  public Schedules(
-      Database database, RunsApi runs, Accounts accounts, Jobs jobs, AuditLog audit, Clock clock) {
-    this.database = database;
-    this.runs = runs;
-    this.accounts = accounts;
-    this.jobs = jobs;
-    this.audit = audit;
-    this.clock = clock;
-  }
 
   public void addTo(Routes routes) {
     String page = "/clusters/{cluster}/schedules";

@@ -24,16 +24,11 @@ import org.apache.sshd.common.AttributeRepository;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
 
 /** Opens one authenticated connection: directly, through jump hosts or through a ProxyCommand. */
-final class Dialer {
+record Dialer(SshClient client, HostKeys hostKeys, PrivateKeys privateKeys, Jumps jumps) {
   // three attempts of TCP
   private static final Duration CONNECT_DEADLINE = Duration.ofSeconds(5);
   private static final Duration LOGIN_DEADLINE = Duration.ofSeconds(20);
   private static final String LOOPBACK = "127.0.0.1";
-
-  private final SshClient client;
-  private final HostKeys hostKeys;
-  private final PrivateKeys privateKeys;
-  private final Jumps jumps;
 
   /** Provides the session to a jump host. */
   interface Jumps {
@@ -49,13 +44,6 @@ final class Dialer {
         // it was closed together with the session to the jump host
       }
     }
-  }
-
-  Dialer(SshClient client, HostKeys hostKeys, PrivateKeys privateKeys, Jumps jumps) {
-    this.client = client;
-    this.hostKeys = hostKeys;
-    this.privateKeys = privateKeys;
-    this.jumps = jumps;
   }
 
   /** Logs in, or throws a {@link Failure.Unreachable} that says why that is not possible. */

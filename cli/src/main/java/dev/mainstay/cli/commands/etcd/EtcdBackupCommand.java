@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
@@ -17,10 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -29,9 +27,7 @@ import picocli.CommandLine.Option;
         "Take a snapshot from a healthy etcd follower and download it. To verify the snapshot,"
             + " Mainstay restores it into a temporary directory and compares the result with the"
             + " running members. The snapshot contains every Secret of the cluster.")
-final class EtcdBackupCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+final class EtcdBackupCommand extends ClusterCommand {
   @Option(
       names = "--to",
       paramLabel = "DIR",
@@ -63,10 +59,8 @@ final class EtcdBackupCommand implements Callable<Integer> {
               + " etcd.backup.recipient in the cluster file.")
   List<String> recipients = List.of();
 
-  private final Session session;
-
   EtcdBackupCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
@@ -12,10 +12,8 @@ import dev.mainstay.operations.json.Json;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -24,9 +22,7 @@ import picocli.CommandLine.Option;
         "List the verified backups on this machine, on the masters and in the S3 bucket. The list"
             + " includes the snapshots that Mainstay took before upgrades. This works even if all"
             + " masters are down.")
-final class EtcdBackupsCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+final class EtcdBackupsCommand extends ClusterCommand {
   @Option(
       names = "--in",
       paramLabel = "DIR",
@@ -37,10 +33,8 @@ final class EtcdBackupsCommand implements Callable<Integer> {
       })
   @Nullable Path folder;
 
-  private final Session session;
-
   EtcdBackupsCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

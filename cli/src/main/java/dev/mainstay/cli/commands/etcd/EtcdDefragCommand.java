@@ -1,12 +1,10 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.DefragOperation;
 import dev.mainstay.operations.run.ManagedCluster;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "defrag",
@@ -14,13 +12,10 @@ import picocli.CommandLine.Mixin;
         "Reclaim space in the etcd database: compact old revisions, then defragment one member at a"
             + " time, ending with the leader. This also clears the NOSPACE alarm that etcd raises"
             + " when its database is full.")
-final class EtcdDefragCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
-  private final Session session;
+final class EtcdDefragCommand extends ClusterCommand {
 
   EtcdDefragCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

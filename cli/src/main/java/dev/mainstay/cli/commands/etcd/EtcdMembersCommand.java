@@ -1,6 +1,6 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
@@ -9,9 +9,7 @@ import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.operations.json.EtcdJson;
 import dev.mainstay.operations.json.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "members",
@@ -19,12 +17,10 @@ import picocli.CommandLine.Mixin;
         "List the etcd members with their role, health, database size and replication lag. This"
             + " works even without quorum. Exits with 11 if a member is unhealthy and 12 if quorum"
             + " is lost.")
-final class EtcdMembersCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-  private final Session session;
+final class EtcdMembersCommand extends ClusterCommand {
 
   EtcdMembersCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,14 +1,12 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.NodeOptions;
 import dev.mainstay.operations.RecoverOperation;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -17,9 +15,7 @@ import picocli.CommandLine.Option;
         "Recover from a permanent loss of quorum. Mainstay rebuilds etcd as a single member on the"
             + " surviving master that has the newest data. Afterwards, run `apply` to add"
             + " the other masters again.")
-final class EtcdRecoverCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+final class EtcdRecoverCommand extends ClusterCommand {
   @Option(
       names = "--lost",
       paramLabel = "NAME",
@@ -28,10 +24,8 @@ final class EtcdRecoverCommand implements Callable<Integer> {
               + " repeated.")
   List<String> lost = List.of();
 
-  private final Session session;
-
   EtcdRecoverCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,13 +1,12 @@
 package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.BackupChoice;
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.NodeOptions;
 import dev.mainstay.operations.RestoreOperation;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,8 +18,7 @@ import picocli.CommandLine.Option;
             + " since the backup. Mainstay keeps a copy of the replaced etcd data on the masters."
             + " If all masters are lost, this command rebuilds the cluster from an encrypted"
             + " backup.")
-final class EtcdRestoreCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
+final class EtcdRestoreCommand extends ClusterCommand {
   @Mixin BackupChoice backup = new BackupChoice();
 
   @Option(
@@ -31,10 +29,8 @@ final class EtcdRestoreCommand implements Callable<Integer> {
               + " machine. Can be repeated.")
   List<String> replace = List.of();
 
-  private final Session session;
-
   EtcdRestoreCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,14 +1,12 @@
 package dev.mainstay.cli.commands.etcd;
 
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.NodeOptions;
 import dev.mainstay.operations.UndoOperation;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -16,9 +14,7 @@ import picocli.CommandLine.Option;
     description =
         "Roll back an interrupted restore or recovery. This is possible only until a master runs"
             + " etcd with the restored or recovered data.")
-final class EtcdUndoCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+final class EtcdUndoCommand extends ClusterCommand {
   @Option(
       names = "--lost",
       paramLabel = "NAME",
@@ -26,10 +22,8 @@ final class EtcdUndoCommand implements Callable<Integer> {
           "Continue without this master, because it is permanently lost. Can be repeated.")
   List<String> lost = List.of();
 
-  private final Session session;
-
   EtcdUndoCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -1,14 +1,13 @@
 package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.BackupChoice;
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cluster.etcd.VerifyBackup;
 import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.operations.json.EtcdJson;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -17,14 +16,11 @@ import picocli.CommandLine.Mixin;
     description =
         "Verify a backup: check its checksums and metadata, and restore it into a temporary"
             + " directory on a master. The output lists what was and was not verified.")
-final class EtcdVerifyCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
-
+final class EtcdVerifyCommand extends ClusterCommand {
   @Mixin BackupChoice backup = new BackupChoice();
-  private final Session session;
 
   EtcdVerifyCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.mainstay.cli.commands.playground;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.CliError;
@@ -172,13 +173,11 @@ public final class PlaygroundCommand {
   }
 
   @Command(name = "hosts", description = "List the hosts.")
-  static final class ListHosts implements Callable<Integer> {
-    @Mixin GlobalOptions options = new GlobalOptions();
+  static final class ListHosts extends ClusterCommand {
     @Mixin Choice choice = new Choice();
-    private final Session session;
 
     ListHosts(Session session) {
-      this.session = session;
+      super(session);
     }
 
     @Override

@@ -4,7 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.cli.options.BundleChoice;
-import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,8 +41,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "up",
     description = "Create hosts and install a cluster on them. A second run changes nothing.")
-final class PlaygroundUpCommand implements Callable<Integer> {
-  @Mixin GlobalOptions options = new GlobalOptions();
+final class PlaygroundUpCommand extends ClusterCommand {
   @Mixin PlaygroundCommand.Choice choice = new PlaygroundCommand.Choice();
 
   @Option(
@@ -87,10 +85,8 @@ final class PlaygroundUpCommand implements Callable<Integer> {
 
   @Spec @Nullable CommandSpec command;
 
-  private final Session session;
-
   PlaygroundUpCommand(Session session) {
-    this.session = session;
+    super(session);
   }
 
   @Override

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The names and addresses that Nodes report, such as a second IP address or those that a cloud
- * controller manager has added. A kubelet requests its serving certificate for all of them. It can
- * also write them itself, so one counts only if nothing else in the cluster is known by it.
+ * The names and addresses that Nodes report, such as a second IP address or those that a controller
+ * has added. A kubelet requests its serving certificate for all of them. It can also write them
+ * itself, so one counts only if nothing else in the cluster is known by it.
  *
  * @param nodesByName the Kubernetes names of the Nodes that list each name or address
  * @param reserved the names of the API server's certificate

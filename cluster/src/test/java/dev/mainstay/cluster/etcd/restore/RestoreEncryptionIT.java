@@ -22,7 +22,7 @@ final class RestoreEncryptionIT extends ScriptSandbox {
   }
 
   private String step(String name) throws IOException {
-    return script("etcd/" + name) + " r1 > /dev/null\n";
+    return script("etcd/restore/" + name) + " r1 > /dev/null\n";
   }
 
   @Test

@@ -9,7 +9,7 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.addons.Pack;
-import dev.mainstay.bundle.tools.Keepalived;
+import dev.mainstay.bundle.virtualip.Keepalived;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;

@@ -1,5 +1,6 @@
-package dev.mainstay.bundle.tools;
+package dev.mainstay.bundle.virtualip;
 
+import dev.mainstay.bundle.tools.DebianPack;
 import java.util.Map;
 
 /** keepalived for the virtual IP. */
