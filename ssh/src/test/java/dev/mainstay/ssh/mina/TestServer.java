@@ -1,6 +1,5 @@
 package dev.mainstay.ssh.mina;
 
-import java.security.KeyPairGenerator;
 import dev.mainstay.ssh.Shell;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.PublicKey;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +109,7 @@ final class TestServer implements AutoCloseable {
     if (!type.equals("ssh-rsa")) {
       return KeyUtils.generateKeyPair(type, 256);
     }
-    // The search for primes takes a random time. For a longer key, that can be minutes on a busy machine.
+    // The search for primes takes a random time. It grows quickly with the key length.
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA", "SunRsaSign");
     generator.initialize(2048);
     return generator.generateKeyPair();
