@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -58,8 +59,8 @@ public final class FanOut {
         if (failed.getCause() instanceof RuntimeException cause) {
           throw cause;
         }
-        if (failed.getCause() instanceof InterruptedException cause) {
-          throw cause;
+        if (failed.getCause() instanceof InterruptedException) {
+          throw new CancellationException();
         }
         throw new IllegalStateException(failed.getCause());
       }

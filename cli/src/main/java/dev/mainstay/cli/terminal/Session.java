@@ -21,4 +21,10 @@ public record Session(Terminal terminal, Map<String, String> environment, Clock 
         clock,
         home);
   }
+
+  /** Omits the environment, which may contain secrets. */
+  @Override
+  public String toString() {
+    return "Session";
+  }
 }

@@ -103,6 +103,12 @@ public final class ErrorCatalog {
     for (ErrorMessages.Report report : messages.of(code)) {
       adviceByMessage.computeIfAbsent(report.what(), _ -> new TreeSet<>()).add(report.advice());
     }
+    // A message for any key also stands for the same message about a specific key.
+    Set<String> all = Set.copyOf(adviceByMessage.keySet());
+    adviceByMessage
+        .keySet()
+        .removeIf(what ->
+            what.matches("\\w+: must be .*") && all.contains(what.replaceFirst("\\w+", "…")));
     if (adviceByMessage.size() > 1) {
       adviceByMessage.remove("");
     }

@@ -36,7 +36,7 @@ sealed interface AdoptAction extends RunnableAction {
   /** Points a node's kubeconfigs to the new endpoint, and marks the node as managed. */
   record Finish(NodeSpec node) implements AdoptAction {}
 
-  /** Runs {@code action}, which always counts as a change. */
+  /** Runs the action, which always counts as a change. */
   @Override
   default boolean run(StepContext context, Progress progress) throws InterruptedException {
     ClusterSpec spec = context.spec();

@@ -4,7 +4,7 @@ import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Problem;
 import java.util.List;
 
-/** Mutable. Adds the problems of the host that {@code where} names to {@code all}. */
+/** Mutable: adds the problems of the host that {@code where} names to {@code all}. */
 public record HostProblems(String where, List<Problem> all) {
   public void error(ErrorCode code, String what, CharSequence advice) {
     all.add(Problem.error(code, where, what, advice));

@@ -28,7 +28,7 @@ public record ClusterStatus(
     problems = List.copyOf(problems);
   }
 
-  /** A cluster without API addresses for people. */
+  /** A cluster without external API addresses. */
   public ClusterStatus(
       ClusterSpec spec, State state, Etcd etcd, List<NodeStatus> nodes, List<Problem> problems) {
     this(spec, state, etcd, nodes, problems, List.of());

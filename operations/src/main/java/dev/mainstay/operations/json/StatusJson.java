@@ -26,7 +26,7 @@ public record StatusJson(
     Etcd etcd,
     List<NodeJson> nodes,
     List<ProblemJson> problems) {
-  /** An API address for people. */
+  /** An external API address. */
   public record AddressJson(String key, String url, boolean responds, List<String> holders) {}
 
   /** The health of etcd. */

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Mutable, for one plan. Plans how a cluster continues with one surviving master after etcd has
- * permanently lost its quorum. Pure.
+ * Mutable: plans how a cluster continues with one surviving master after etcd has permanently lost
+ * its quorum. Each instance makes one plan.
  *
  * <pre>
  * 1. {@link RecoveryGuard} refuses while a quorum exists or could exist. Before it changes

@@ -29,8 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Mutable, for one plan. Plans the restore of all etcd members from a snapshot. A pure function of
- * the observed state.
+ * Mutable: plans the restore of all etcd members from a snapshot. Each instance makes one plan.
  *
  * <pre>
  * 1. While the cluster is running, save a verified snapshot of the current data if etcd responds.

@@ -25,7 +25,7 @@ public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int NODES_SHOWN = 10;
 
-  /** Runs {@code action}, and returns true because every action changes something. */
+  /** Runs the action, and returns true because every action changes something. */
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     context.feedMaster(
