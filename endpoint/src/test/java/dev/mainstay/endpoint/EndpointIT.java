@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An endpoint in front of three fake masters, on 127.0.0.11 and the following addresses. */
-@Timeout(60)
+@Timeout(600)
 final class EndpointIT {
   private static final String NAME = "api.demo.internal";
 

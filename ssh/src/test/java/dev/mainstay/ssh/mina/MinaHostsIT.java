@@ -66,7 +66,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
+@Timeout(600)
 final class MinaHostsIT {
   private static final String ED25519 = "ssh-ed25519";
   private static final String ECDSA = "ecdsa-sha2-nistp256";

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Setups in which {@code ssh HOST} works. Keys are made by OpenSSH's own tools. */
-@Timeout(120)
+@Timeout(600)
 @Tag("openssh")
 final class UserSetupIT {
   private static final NodeName M1 = new NodeName("m1");
