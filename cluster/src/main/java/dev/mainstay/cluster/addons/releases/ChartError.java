@@ -5,6 +5,7 @@ import dev.mainstay.model.ErrorCode;
 /** Error codes for add-ons. */
 public enum ChartError implements ErrorCode {
   ADDON_INVALID,
+  /** The add-on's release, or one of its objects, already exists and has another owner. */
   ADDON_CONFLICT,
   ADDON_FAILED,
   ADDON_REJECTED,

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
@@ -399,7 +400,7 @@ final class RenderedFilesTest {
                   ProxyConfig.Mode.OTHERS,
                   Features.files(SPEC)))
           .extracting(HostFile::path)
-          .isSubsetOf(HostPaths.ALL);
+          .isSubsetOf(Stream.concat(HostPaths.ALL.stream(), Features.paths().stream()).toList());
     }
   }
 
