@@ -149,8 +149,8 @@ public final class ProveCertificates {
             .orElse(false)
         && changes.plan().steps().stream()
             .noneMatch(step ->
-                step.action() instanceof JoinAction.CleanUp(NodeSpec anew)
-                    && anew.name().equals(node));
+                step.action() instanceof JoinAction.CleanUp(NodeSpec reset)
+                    && reset.name().equals(node));
   }
 
   private static Map<String, String> before(Changes changes, NodeName node) {

@@ -106,7 +106,7 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
 
   /**
    * Lets kubeadm know the file's flags before it makes the static pods of another version: an
-   * upgrade that broke off may have left it others than the cluster has recorded.
+   * interrupted upgrade may have uploaded other flags than the stored configuration has.
    *
    * @param phase the one that the step belongs to
    * @return the step; empty where no API answers that could be told
