@@ -171,27 +171,35 @@ public record ClusterSpec(
 
   /** The same cluster with {@code version}. */
   public ClusterSpec with(KubernetesVersion version) {
-    return copy(nodes, version, settings, security, addons, endpoints);
+    return copy(nodes, version, settings, security, addons, endpoints, features);
   }
 
   /** The same with other settings of components. */
   public ClusterSpec with(ComponentSettings others) {
-    return copy(nodes, kubernetes, others, security, addons, endpoints);
+    return copy(nodes, kubernetes, others, security, addons, endpoints, features);
   }
 
   /** The same cluster with other security settings. */
   public ClusterSpec with(SecuritySpec other) {
-    return copy(nodes, kubernetes, settings, other, addons, endpoints);
+    return copy(nodes, kubernetes, settings, other, addons, endpoints, features);
   }
 
   /** The same cluster without the entries of {@code addons}, and without the API addresses. */
   public ClusterSpec withoutAddons() {
-    return copy(nodes, kubernetes, settings, security, List.of(), EndpointSpec.NONE);
+    return copy(nodes, kubernetes, settings, security, List.of(), EndpointSpec.NONE, features);
+  }
+
+  /** The same cluster with another value of a feature's key. */
+  public <T> ClusterSpec with(Setting<T> setting, T value) {
+    Map<String, Object> values = new HashMap<>(features);
+    values.put(setting.name(), value);
+    values.remove(setting.name(), setting.absent());
+    return copy(nodes, kubernetes, settings, security, addons, endpoints, values);
   }
 
   /** The same cluster with other nodes. */
   public ClusterSpec withNodes(List<NodeSpec> others) {
-    return copy(others, kubernetes, settings, security, addons, endpoints);
+    return copy(others, kubernetes, settings, security, addons, endpoints, features);
   }
 
   private ClusterSpec copy(
@@ -200,7 +208,7 @@ public record ClusterSpec(
       ComponentSettings components,
       SecuritySpec secured,
       List<AddonSpec> installed,
-      EndpointSpec addresses) {
+      EndpointSpec addresses, Map<String, Object> values) {
     return new ClusterSpec(
         name,
         domain,
@@ -216,10 +224,7 @@ public record ClusterSpec(
         installed,
         host,
         pools,
-        addresses,
-        nodeNames,
-        adopt,
-        features);
+        addresses, nodeNames, adopt, values);
   }
 
   /**

@@ -16,13 +16,21 @@ public final class ClusterIds {
 
   private static final int VERSION_INDEX = 14;
 
+  /** Includes the version. Earlier IDs have 42 random bits in its place. */
+  private static final String MARKER = "-0000-8000-8001-";
+
+  private static final int MARKER_INDEX = 8;
+
   private ClusterIds() {}
 
   /** A random ID for a new cluster. */
   public static String generate() {
-    StringBuilder id = new StringBuilder(UUID.randomUUID().toString());
-    id.setCharAt(VERSION_INDEX, VERSION);
-    return id.toString();
+    return new StringBuilder(UUID.randomUUID().toString()).replace(MARKER_INDEX, MARKER_INDEX + MARKER.length(), MARKER).toString();
+  }
+
+  /** Whether the cluster was created with fast failover, graceful shutdown and reserved memory. */
+  public static boolean hasFailoverDefaults(String id) {
+    return id.startsWith(MARKER, MARKER_INDEX);
   }
 
   /** The ID of an adopted cluster. It is the same in a resumed run, and implies no profile. */

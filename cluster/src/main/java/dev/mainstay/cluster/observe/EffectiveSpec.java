@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
@@ -26,7 +27,7 @@ public final class EffectiveSpec {
 
   /** The same for a plan, which gives the cluster the ID {@code freshId} if no host has one yet. */
   public static ClusterSpec of(ClusterSpec file, ClusterFacts facts, String freshId) {
-    ClusterSpec selected = withDefaultProfile(file, facts.clusterId().orElse(freshId));
+    ClusterSpec selected = withClusterDefaults(file, facts.clusterId().orElse(freshId));
     ClusterSpec spec = ProfileSettings.addedTo(selected, true);
     if (!canVerifyKubelets(spec, facts)) {
       spec = ProfileSettings.addedTo(selected, false);
@@ -65,7 +66,7 @@ public final class EffectiveSpec {
 
   /** The settings that the stored configuration {@code file} was applied with. */
   static ClusterSpec ofStored(ClusterSpec file, String clusterId) {
-    ClusterSpec spec = ProfileSettings.addedTo(withDefaultProfile(file, clusterId), true);
+    ClusterSpec spec = ProfileSettings.addedTo(withClusterDefaults(file, clusterId), true);
     return file.security().encryptSecrets() ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
   }
 
@@ -83,7 +84,10 @@ public final class EffectiveSpec {
                 .anyMatch(state -> state.isConfigured() || !state.providers().isEmpty()));
   }
 
-  private static ClusterSpec withDefaultProfile(ClusterSpec file, String clusterId) {
-    return file.with(file.security().withDefault(ClusterIds.defaultProfile(clusterId)));
+  private static ClusterSpec withClusterDefaults(ClusterSpec file, String clusterId) {
+    ClusterSpec spec = file.with(file.security().withDefault(ClusterIds.defaultProfile(clusterId)));
+    return ClusterIds.hasFailoverDefaults(clusterId)
+        ? spec.with(FailoverKeys.FAILOVER, spec.get(FailoverKeys.FAILOVER).fastByDefault())
+        : spec;
   }
 }

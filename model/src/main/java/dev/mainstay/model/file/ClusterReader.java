@@ -216,7 +216,7 @@ public final class ClusterReader {
                 .map(node ->
                     poolsReader.complete(node, nodesReader.entriesOf(node), pools, settings))
                 .toList());
-    Map<String, Object> features = entries.features();
+    Map<String, Object> features = entries.features(fields);
     HostSpec host = new HostReader(yaml, fields, network).read(entries);
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);

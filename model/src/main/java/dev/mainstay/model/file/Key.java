@@ -28,7 +28,7 @@ record Key<S>(
     Docs docs,
     List<String> foreignNames,
     Optional<Function<S, ?>> stored,
-    Function<Section, Optional<?>> reader) {
+    BiFunction<Section, Fields, Optional<?>> reader) {
 
   /**
    * The text of the reference page, in Markdown. An empty example or {@code onChange} is inherited
@@ -93,7 +93,7 @@ record Key<S>(
     private String example = "";
     private String onChange = "";
     private List<String> foreignNames = List.of();
-    private Function<Section, Optional<?>> reader = _ -> Optional.empty();
+    private BiFunction<Section, Fields, Optional<?>> reader = (_, _) -> Optional.empty();
 
     private Builder(String name, Type type, String description) {
       this.name = name;
@@ -156,7 +156,12 @@ record Key<S>(
      */
     <T> FeatureKey<T> readAs(
         T absent, BiFunction<Section, String, Optional<T>> read, Function<T, ?> stored) {
-      reader = top -> read.apply(top, name).filter(value -> !value.equals(absent));
+      return readWithFiles(absent, (top, _) -> read.apply(top, name), stored);
+    }
+
+    /** The same for a key that refers to files or secrets. */
+    <T> FeatureKey<T> readWithFiles(T absent, BiFunction<Section, Fields, Optional<T>> read, Function<T, ?> stored) {
+      reader = (top, fields) -> read.apply(top, fields).filter(value -> !value.equals(absent));
       return new FeatureKey<>(this, absent, stored);
     }
 

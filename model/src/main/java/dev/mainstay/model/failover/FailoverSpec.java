@@ -1,0 +1,35 @@
+package dev.mainstay.model.failover;
+
+import java.util.Optional;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.nio.file.Path;
+import java.util.Collections;
+import dev.mainstay.model.SecretSource;
+import java.util.Map;
+
+/**
+ * What the cluster does when a node fails.
+ *
+ * @param fast empty if the cluster file leaves it to the cluster's default
+ * @param evictAfter how long a node must be unreachable before it is fenced and its pods are evicted
+ */
+public record FailoverSpec(Optional<Boolean> fast, Duration evictAfter, Optional<Fence> fence) {
+  public static final FailoverSpec DEFAULT = new FailoverSpec(Optional.empty(), Duration.ofSeconds(30), Optional.empty());
+
+  /** The user's script that powers a machine off, and its environment variables. */
+  public record Fence(Path script, Map<String, SecretSource> env) {
+    public Fence {
+      env = Collections.unmodifiableMap(new TreeMap<>(env));
+    }
+  }
+
+  public boolean isFast() {
+    return fast.orElse(false);
+  }
+
+  /** The same for a cluster whose default is {@code fast: true}. */
+  public FailoverSpec fastByDefault() {
+    return new FailoverSpec(Optional.of(fast.orElse(true)), evictAfter, fence);
+  }
+}
