@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.e2e.Program.Running;
 import dev.mainstay.model.NodeName;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 final class ProxyE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
+
+  // A watch prints a table first, and then only changes. A busy master can be down in that table.
+  private static final Pattern BACKENDS =
+      Pattern.compile("(?m)(?:^w1 .*  | w1: proxy backends: )(.+)$");
+  private static final Pattern STATE = Pattern.compile(SharedCluster.NAME + " is (\\w+)");
 
   // Shell functions for the state of a master's proxy, and for what it reports to other nodes.
   private static final String SAYS =
@@ -55,24 +62,36 @@ final class ProxyE2E {
     NodeName master = new NodeName("m2");
     Running watch = CLUSTER.program.start(CLUSTER.with("status", "--watch"));
     try {
-      prints(watch, " is healthy");
+      shows(watch, BACKENDS, "m1 m2 m3");
       CLUSTER.playground.cut(master);
       try {
-        prints(watch, " w1: proxy backends: m1 m3, DOWN m2\n");
+        shows(watch, BACKENDS, "m1 m3, DOWN m2");
+        shows(watch, STATE, "degraded");
       } finally {
         CLUSTER.playground.heal(master);
       }
-      prints(watch, "DOWN m2\n", " w1: proxy backends: m1 m2 m3\n");
-      prints(watch, " is degraded\n", "DOWN m2\n", " is healthy\n");
+      shows(watch, BACKENDS, "m1 m2 m3");
+      shows(watch, STATE, "healthy");
     } finally {
       watch.kill();
     }
   }
 
-  private static void prints(Running watch, String... texts) {
+  /** Waits until the last value that the watch has printed for {@code fact} is {@code expected}. */
+  private static void shows(Running watch, Pattern fact, String expected) {
     await()
         .atMost(Duration.ofMinutes(2))
-        .untilAsserted(() -> assertThat(watch.out()).content().containsSubsequence(texts));
+        .untilAsserted(() -> {
+          String out = Files.readString(watch.out());
+          // A summary of failed tests keeps only the first line of a message.
+          assertThat(
+                  fact.matcher(out)
+                      .results()
+                      .map(match -> match.group(1))
+                      .reduce((_, last) -> last))
+              .withFailMessage("expected %s in %s", expected, out.replaceAll("\\s+", " "))
+              .hasValue(expected);
+        });
   }
 
   @Test
