@@ -26,7 +26,7 @@ public final class AddonsFeature implements Feature {
   public void observe(Observation observation) throws InterruptedException {
     Optional<AddonSupply> supply = observation.addons();
     PlanCharts changes =
-        supply.isEmpty() || observation.input().cluster().isApiDown()
+        supply.isEmpty() || observation.input().facts().isApiDown(observation.input().spec())
             ? PlanCharts.NOT_INSPECTED
             : changes(observation, supply.get());
     changes.warnings().forEach(observation::warn);

@@ -13,7 +13,6 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -107,7 +106,7 @@ public final class Changes {
     if (limit.isPresent()) {
       return limit.map("this plan contains only "::concat);
     }
-    if (isApiDown()) {
+    if (facts.isApiDown(spec)) {
       return Optional.of("no API server responds, so this plan may be incomplete");
     }
     if (EffectiveSpec.postponesKubeletVerification(spec)) {
@@ -132,10 +131,6 @@ public final class Changes {
     return limit.isPresent();
   }
 
-  private boolean isApiDown() {
-    return new ClusterState(spec, spec, facts).isApiDown();
-  }
-
   /**
    * Whether the plan has steps that need facts from the API, which could not be queried. While the
    * API is known to be down, that applies only to the start of an upgrade or a reboot. An
@@ -148,7 +143,7 @@ public final class Changes {
     if (!Observe.ready(spec, facts.hosts()).isEmpty()) {
       return StepsWithoutApi.of(plan).steps().size() < plan.steps().size();
     }
-    return isApiDown()
+    return facts.isApiDown(spec)
         && plan.steps().stream()
             .anyMatch(step ->
                 step.reason() == StepReason.VERSION_DIFFERS

@@ -50,7 +50,7 @@ public final class EncryptionFeature implements Feature {
   private static void switchOver(Planning plan) {
     plan.input()
         .find(PlanEncryption.class)
-        .filter(_ -> !plan.input().cluster().isApiDown())
+        .filter(_ -> !plan.facts().isApiDown(plan.spec()))
         .map(encryption ->
             encryption.switchOver(NodeLifecycle.of(plan)::restartsApiServer, plan.draft().ids()))
         .ifPresent(steps -> plan.draft().addAll(PlanEncryption.SWITCH, steps));

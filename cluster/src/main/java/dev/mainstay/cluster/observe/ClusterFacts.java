@@ -371,4 +371,10 @@ public record ClusterFacts(
         })
         .toList();
   }
+
+  /** Whether a master is provisioned, but no API server responds. */
+  public boolean isApiDown(ClusterSpec spec) {
+    return api.isEmpty()
+        && spec.masters().stream().anyMatch(master -> stage(master) == Stage.PROVISIONED);
+  }
 }

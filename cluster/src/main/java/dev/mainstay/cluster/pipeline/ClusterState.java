@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.pipeline;
 
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 
@@ -10,10 +9,4 @@ import dev.mainstay.model.ClusterSpec;
  * @param file what the user wrote; in a plan, with the Kubernetes version that this plan reaches
  * @param spec the same with the settings that it implies, such as those of a security profile
  */
-public record ClusterState(ClusterSpec file, ClusterSpec spec, ClusterFacts facts) {
-  /** Whether a master is provisioned, but no API server responds. */
-  public boolean isApiDown() {
-    return facts.api().isEmpty()
-        && spec.masters().stream().anyMatch(master -> facts.stage(master) == Stage.PROVISIONED);
-  }
-}
+public record ClusterState(ClusterSpec file, ClusterSpec spec, ClusterFacts facts) {}
