@@ -65,6 +65,20 @@ groups:
         annotations:
           summary: "The local proxies of {{ $value }} nodes cannot use the master {{ $labels.master }}."
           description: Run mainstay status.
+      - alert: MainstayNodeDead
+        expr: max by (cluster, target) (mainstay_failover_state{state!="returned"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The masters have declared {{ $labels.target }} dead."
+          description: Run mainstay status.
+      - alert: MainstayFencingFailed
+        expr: max by (cluster, target) (mainstay_failover_state{state="fence-failed"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The fence script has failed, so the stateful pods of {{ $labels.target }} cannot move."
+          description: Read /var/lib/mainstay/log/fence.log on the masters, or power the machine off and run mainstay fence.
       - alert: MainstaySelfRepairConflict
         expr: mainstay_repair_conflict == 1
         for: 1m

@@ -91,3 +91,15 @@ tests:
       - expr: count by (node) (ALERTS{alertname="MainstayBackupUploadFailing", alertstate="firing"})
         eval_time: 2h
         exp_samples: [{labels: '{node="m1"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'mainstay_failover_state{target="w1",state="fence-failed"}', values: '1x180'}
+      - {series: 'mainstay_failover_state{target="w2",state="dead"}', values: '1x180'}
+      - {series: 'mainstay_failover_state{target="w3",state="returned"}', values: '1x180'}
+    promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname="MainstayFencingFailed", alertstate="firing"})
+        eval_time: 2h
+        exp_samples: [{labels: '{target="w1"}', value: 1}]
+      - expr: count by (target) (ALERTS{alertname="MainstayNodeDead", alertstate="firing"})
+        eval_time: 2h
+        exp_samples: [{labels: '{target="w1"}', value: 1}, {labels: '{target="w2"}', value: 1}]

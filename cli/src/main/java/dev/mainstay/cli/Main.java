@@ -8,6 +8,7 @@ import dev.mainstay.cli.commands.CheckCommand;
 import dev.mainstay.cli.commands.CompletionCommand;
 import dev.mainstay.cli.commands.ConnectCommand;
 import dev.mainstay.cli.commands.DrillCommand;
+import dev.mainstay.cli.commands.FenceCommand;
 import dev.mainstay.cli.commands.InitCommand;
 import dev.mainstay.cli.commands.KubeconfigCommand;
 import dev.mainstay.cli.commands.PlanCommand;
@@ -226,6 +227,7 @@ public final class Main {
     all.put("kubeconfig", () -> new KubeconfigCommand(session));
     all.put("connect", () -> new ConnectCommand(session));
     all.put("drill", () -> new DrillCommand(session));
+    all.put("fence", () -> new FenceCommand(session));
     all.put("certs", () -> CertsCommand.commands(session));
     all.put("etcd", () -> EtcdCommand.commands(session));
     all.put("secrets", () -> SecretsCommand.commands(session));

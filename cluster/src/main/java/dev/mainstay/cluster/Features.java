@@ -5,6 +5,7 @@ import dev.mainstay.cluster.certificates.CertificatesFeature;
 import dev.mainstay.cluster.certificates.serving.ServingFeature;
 import dev.mainstay.cluster.encryption.EncryptionFeature;
 import dev.mainstay.cluster.etcd.BackupsFeature;
+import dev.mainstay.cluster.failover.FailoverFeature;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFeature;
 import dev.mainstay.cluster.hosts.preparation.PreparationFeature;
 import dev.mainstay.cluster.network.dns.DnsFeature;
@@ -36,6 +37,7 @@ public final class Features {
           new DnsFeature(),
           new PodNetworkFeature(),
           new LabelsFeature(),
+          new FailoverFeature(),
           new KubeProxyFeature(),
           new ContainerdFeature(),
           new PoliciesFeature(),

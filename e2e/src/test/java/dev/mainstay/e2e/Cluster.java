@@ -1,5 +1,6 @@
 package dev.mainstay.e2e;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -227,12 +228,13 @@ final class Cluster {
     return look("status", "-o", "json").json();
   }
 
-  /** The problems in {@code status}, except the one that every version gets when it is old. */
+  /** The problems in {@code status}, except those that old versions and earlier tests cause. */
   static List<JsonNode> problems(JsonNode status) {
     return status
         .path("problems")
         .valueStream()
-        .filter(problem -> !problem.path("code").asString("").equals("kubernetes-end-of-life"))
+        .filter(problem ->
+            !problem.path("code").asString("").matches("kubernetes-end-of-life|node-returned"))
         .toList();
   }
 

@@ -24,6 +24,7 @@ public record SuggestedCommands(String program, String file) {
           "check",
           "connect",
           "drill",
+          "fence",
           "etcd",
           "kubeconfig",
           "plan",

@@ -18,7 +18,12 @@ public record HostService(String name, String purpose, boolean hasTimer) {
       new HostService("defrag", "automatic etcd defragmentation", true);
   public static final HostService METRICS = new HostService("metrics", "Prometheus metrics", true);
   public static final HostService REPAIR = new HostService("repair", "self-repair", false);
-  public static final List<HostService> ALL = List.of(RENEWAL, DEFRAG, METRICS, REPAIR);
+  public static final HostService API_FAILOVER =
+      new HostService("api-failover", "API failover for pods", false);
+  public static final HostService NODE_FAILOVER =
+      new HostService("node-failover", "the detection of dead nodes", false);
+  public static final List<HostService> ALL =
+      List.of(RENEWAL, DEFRAG, METRICS, REPAIR, API_FAILOVER, NODE_FAILOVER);
 
   /** The unit that must be enabled and active, as an observation names it. */
   public String unit() {
@@ -51,9 +56,10 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   /**
    * Its files.
    *
-   * @param schedule the lines of the timer's {@code [Timer]} section; ignored without a timer
+   * @param settings the lines of the {@code [Timer]} section; without a timer, more lines of the
+   *     {@code [Service]} section
    */
-  public List<HostFile> files(String description, String script, String schedule) {
+  public List<HostFile> files(String description, String script, String settings) {
     // With SELinux, systemd does not execute a file in /etc directly.
     String service =
         """
@@ -68,7 +74,7 @@ public record HostService(String name, String purpose, boolean hasTimer) {
     HostFile program = new HostFile(scriptFile(), "755", script);
     if (!hasTimer) {
       String always = "Restart=always\nRestartSec=5s\n\n[Install]\nWantedBy=multi-user.target\n";
-      return List.of(program, new HostFile(serviceFile(), "644", service + always));
+      return List.of(program, new HostFile(serviceFile(), "644", service + settings + always));
     }
     String oneshot =
         """
@@ -88,7 +94,7 @@ public record HostService(String name, String purpose, boolean hasTimer) {
         [Install]
         WantedBy=timers.target
         """
-            .formatted(description, schedule);
+            .formatted(description, settings);
     return List.of(
         program,
         new HostFile(serviceFile(), "644", service + oneshot),

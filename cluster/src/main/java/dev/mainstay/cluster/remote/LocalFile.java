@@ -36,4 +36,12 @@ public final class LocalFile {
           "Nothing was changed. Check the path and the permissions of the file.");
     }
   }
+
+  /**
+   * {@code content} without the byte order mark and the carriage returns that editors on Windows
+   * add.
+   */
+  public static String asScript(String content) {
+    return content.replaceFirst("^\\xEF\\xBB\\xBF", "").replace("\r\n", "\n");
+  }
 }

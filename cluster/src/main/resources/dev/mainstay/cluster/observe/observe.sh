@@ -204,7 +204,7 @@ regular=()
 for file in "${paths[@]}"; do [ ! -f "$file" ] || regular+=("$file"); done
 [ ${#regular[@]} = 0 ] || sha256sum "${regular[@]}" | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
-systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip}.service systemd-networkd.service NetworkManager.service |
+systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip,api-failover,node-failover}.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 [ "${PIPESTATUS[0]}" = 0 ] || [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"
 

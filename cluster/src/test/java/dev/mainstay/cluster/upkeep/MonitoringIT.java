@@ -61,7 +61,10 @@ final class MonitoringIT extends ScriptSandbox {
             "mainstay_proxy_backend_up{,master=\"m2\"} 1",
             "mainstay_proxy_backend_up{,master=\"m3\"} 0",
             "mainstay_repair_conflict{,what=\"hosts\"} 1");
-    assertThat(result.out() + Scripts.onHost("etcd/etcd-backup"))
+    assertThat(
+            result.out()
+                + Scripts.onHost("etcd/etcd-backup")
+                + Scripts.onHost("failover/node-failover"))
         .contains(matches("mainstay_\\w+").toList());
   }
 

@@ -1,21 +1,23 @@
 package dev.mainstay.model.failover;
 
-import java.util.Optional;
-import java.time.Duration;
-import java.util.TreeMap;
-import java.nio.file.Path;
-import java.util.Collections;
 import dev.mainstay.model.SecretSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What the cluster does when a node fails.
  *
  * @param fast empty if the cluster file leaves it to the cluster's default
- * @param evictAfter how long a node must be unreachable before it is fenced and its pods are evicted
+ * @param evictAfter how long a node must be unreachable before it is fenced and its pods are
+ *     evicted
  */
 public record FailoverSpec(Optional<Boolean> fast, Duration evictAfter, Optional<Fence> fence) {
-  public static final FailoverSpec DEFAULT = new FailoverSpec(Optional.empty(), Duration.ofSeconds(30), Optional.empty());
+  public static final FailoverSpec DEFAULT =
+      new FailoverSpec(Optional.empty(), Duration.ofSeconds(30), Optional.empty());
 
   /** The user's script that powers a machine off, and its environment variables. */
   public record Fence(Path script, Map<String, SecretSource> env) {
@@ -26,6 +28,11 @@ public record FailoverSpec(Optional<Boolean> fast, Duration evictAfter, Optional
 
   public boolean isFast() {
     return fast.orElse(false);
+  }
+
+  /** Whether the masters power a dead node off. */
+  public boolean fences() {
+    return isFast() && fence.isPresent();
   }
 
   /** The same for a cluster whose default is {@code fast: true}. */

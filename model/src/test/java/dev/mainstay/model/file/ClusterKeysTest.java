@@ -30,7 +30,7 @@ final class ClusterKeysTest {
   /** The stored configuration renames these files, and drops the credentials in these examples. */
   private static final Pattern STORED_DIFFERENTLY =
       Pattern.compile(
-          "host\\.(files.*|prepare)|containerd\\.registries\\.NAME\\.(ca|client.*)|network\\.manifests|ssh\\.jump\\..*|upstream\\.mirrors\\..*|addons(\\.NAME\\.(chart|manifests|namespace|values|secretValues|images|wait|timeout|ignoreDrift))?");
+          "failover\\.fence.*|host\\.(files.*|prepare)|containerd\\.registries\\.NAME\\.(ca|client.*)|network\\.manifests|ssh\\.jump\\..*|upstream\\.mirrors\\..*|addons(\\.NAME\\.(chart|manifests|namespace|values|secretValues|images|wait|timeout|ignoreDrift))?");
 
   static Stream<DeclaredKey> keys() {
     return DeclaredKey.all().stream().filter(key -> !key.isSection());

@@ -2,7 +2,9 @@ package dev.mainstay.cluster.adoption.release;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.failover.Verdicts;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -74,7 +76,11 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
                 PHASE,
                 node,
                 StepReason.RELEASE_ASKED,
-                "remove automatic certificate renewal, self-repair and metrics"
+                "remove "
+                    + (host.installed().hasFile(HostService.API_FAILOVER.unitFile())
+                        ? "fast failover, "
+                        : "")
+                    + "automatic certificate renewal, self-repair and metrics"
                     + (node.isMaster()
                         ? ", the etcd backup and defragmentation timers, and the stored"
                             + " configuration"
@@ -97,6 +103,9 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
                 && facts.clusterId().equals(Optional.of(identity.clusterId())))
         .isEmpty()) {
       throw refusal(node, "is another node than the cluster file specifies");
+    }
+    if (facts.kubeNode(spec, node).filter(Verdicts::hasVerdict).isPresent()) {
+      throw refusal(node, "has failover taints, which nothing would remove after the release");
     }
     HostFacts.Traces traces = host.traces();
     if (!host.isProvisioned()

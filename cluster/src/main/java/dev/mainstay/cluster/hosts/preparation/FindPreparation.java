@@ -129,13 +129,8 @@ public final class FindPreparation {
         .toList();
   }
 
-  /** Without the byte order mark and the carriage returns that editors on Windows add. */
   private HostFile script(Path file) {
-    return new HostFile(
-        SCRIPT,
-        "600",
-        read(file).replaceFirst("^\\xEF\\xBB\\xBF", "").replace("\r\n", "\n"),
-        HostFile.BYTES);
+    return new HostFile(SCRIPT, "600", LocalFile.asScript(read(file)), HostFile.BYTES);
   }
 
   private String read(Path file) {

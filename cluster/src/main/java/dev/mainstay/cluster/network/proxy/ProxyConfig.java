@@ -4,6 +4,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.EndpointSpec;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,8 @@ public final class ProxyConfig {
   // the last resort asks a master once while the others do so as many times
   private static final int AGENT_INTERVALS = 5;
 
+  private static final String RELAY = Scripts.resource("network/proxy/relay.cfg");
+
   /** Where a node's proxy forwards to. */
   public enum Mode {
     /** The first master while kubeadm makes the cluster: its own apiserver, whatever its state. */
@@ -59,8 +62,13 @@ public final class ProxyConfig {
     String text =
         switch (mode) {
           case BOOTSTRAP -> head(ProxyTimeouts.NEAR) + self();
-          case OTHERS -> head(timeouts) + others(spec, node, timeouts);
-          case SELF -> head(ProxyTimeouts.NEAR) + self() + relay(spec, node);
+          case OTHERS ->
+              head(timeouts) + others(spec, node, timeouts) + FailoverChecks.ofWorker(spec);
+          case SELF ->
+              head(ProxyTimeouts.NEAR)
+                  + self()
+                  + relay(spec, node)
+                  + FailoverChecks.ofMaster(spec, node);
         };
     return new HostFile(PATH, "644", text);
   }
@@ -141,23 +149,27 @@ public final class ProxyConfig {
 
   private static String relay(ClusterSpec spec, NodeSpec node) {
     String check = "ca-file " + AUTHORITY + " verify required verifyhost kubernetes no-ssl-reuse";
-    return Scripts.resource("network/proxy/relay.cfg")
+    return RELAY
         .replace("IPV6", isIpv6(spec) ? "    bind :::PORT v6only\n" : "")
         .replace("PORT", String.valueOf(HEALTH_PORT))
         .replace("NODES", nodes(spec))
-        .replace("OTHERS", servers(spec, otherMasters(spec, node)))
+        .replace("OTHERS", servers(spec, otherMasters(spec, node), EndpointSpec.API_PORT))
         .replace("CHECK", check);
   }
 
-  private static String servers(ClusterSpec spec, List<NodeSpec> masters) {
-    return masters.stream()
-        .map(master -> "    server %s %s\n".formatted(master.name(), apiserver(spec, master)))
+  static String servers(ClusterSpec spec, List<NodeSpec> nodes, int port) {
+    return nodes.stream()
+        .map(node -> "    server " + node.name() + " " + address(spec, node, port) + "\n")
         .collect(Collectors.joining());
   }
 
-  /** By its name, of which the family has to be said. */
   private static String apiserver(ClusterSpec spec, NodeSpec master) {
-    return (master.address().isIpv6() ? "ipv6@" : "ipv4@") + spec.dnsName(master) + ":6443";
+    return address(spec, master, EndpointSpec.API_PORT);
+  }
+
+  /** HAProxy needs the IP family of a name. */
+  private static String address(ClusterSpec spec, NodeSpec node, int port) {
+    return (node.address().isIpv6() ? "ipv6@" : "ipv4@") + spec.dnsName(node) + ":" + port;
   }
 
   private static List<NodeSpec> otherMasters(ClusterSpec spec, NodeSpec node) {
@@ -217,15 +229,8 @@ public final class ProxyConfig {
                 balance leastconn
                 # without a data filter, HAProxy 3.0 never closes a session that is shut down while it connects. This one does nothing
                 filter trace quiet
-                option httpchk
-                http-check connect port PORT
-                http-check send meth GET uri / ver HTTP/1.0
-                http-check disable-on-404
-                http-check expect status 200
-                default-server check inter INTERVAL fastinter 50ms downinter 1s fall 3 rise 3 on-marked-down shutdown-sessions
             """
-                .replace("PORT", String.valueOf(HEALTH_PORT))
-                .replace("INTERVAL", interval(spec, timeouts) + "ms"));
+                + healthChecks(interval(spec, timeouts)));
     for (NodeSpec master : masters) {
       // tcp-ut is ignored in default-server, and of a name whose family is not said (HAProxy 2.6)
       backend.append(
@@ -248,5 +253,18 @@ public final class ProxyConfig {
                   master.name(), apiserver(spec, master), millis(timeouts.unacknowledged())));
     }
     return backend.toString();
+  }
+
+  /** The lines with which a backend follows the masters' health ports every {@code millis}. */
+  static String healthChecks(long millis) {
+    return """
+        option httpchk
+        http-check connect port %s
+        http-check send meth GET uri / ver HTTP/1.0
+        http-check disable-on-404
+        http-check expect status 200
+        default-server check inter %sms fastinter 50ms downinter 1s fall 3 rise 3 on-marked-down shutdown-sessions
+    """
+        .formatted(HEALTH_PORT, millis);
   }
 }

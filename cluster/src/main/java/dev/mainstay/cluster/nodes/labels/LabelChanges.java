@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.labels;
 
+import dev.mainstay.cluster.failover.Verdicts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
@@ -186,6 +187,7 @@ public final class LabelChanges {
     List<String> taints =
         replaced.taints().orElse(List.of()).stream()
             .filter(taint -> !taint.matches("node[.](cloudprovider[.])?kubernetes[.]io/.*"))
+            .filter(taint -> !taint.equals(Verdicts.TAINT))
             .toList();
     return new NodeMarks(
         labels,

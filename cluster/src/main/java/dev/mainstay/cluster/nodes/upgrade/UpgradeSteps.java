@@ -15,6 +15,7 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Secret;
 import java.time.Duration;
@@ -35,6 +36,10 @@ final class UpgradeSteps {
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
+  /** Outlasts a slow reboot, even if this run is interrupted. */
+  private static final Duration NO_FENCING = Duration.ofHours(1);
+
+  private final StepContext context;
   private final ClusterSpec spec;
   private final KubeadmConfig.HostTraits traits;
   private final boolean keepsKubeProxy;
@@ -45,6 +50,7 @@ final class UpgradeSteps {
   private final AtomicReference<Optional<String>> failed = new AtomicReference<>(Optional.empty());
 
   UpgradeSteps(StepContext context) {
+    this.context = context;
     this.spec = context.spec();
     this.traits = context.traits();
     this.keepsKubeProxy = PlanSettings.changesKubeProxy(context.spec(), context.facts());
@@ -233,8 +239,19 @@ final class UpgradeSteps {
             progress.at("waiting for the other masters to be healthy");
             others.await(node, true);
           }
+          forbidFencing(node, NO_FENCING);
           restart(node, progress);
+          forbidFencing(node, Duration.ZERO);
         });
+  }
+
+  private void forbidFencing(NodeSpec node, Duration time) throws InterruptedException {
+    if (spec.get(FailoverKeys.FAILOVER).fences()) {
+      context.onMaster(
+          "pausing or resuming fencing",
+          "failover/hold",
+          List.of(spec.kubernetesName(node).value(), String.valueOf(time.toSeconds())));
+    }
   }
 
   private void restart(NodeSpec node, Progress progress) throws InterruptedException {

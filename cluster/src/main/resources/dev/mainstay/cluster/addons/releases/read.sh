@@ -1,4 +1,4 @@
 # Sends queries and dry runs to the API server.
-# Needs: addons/releases/requests
+# Needs: api-requests
 take_input "$1"
 send_requests

@@ -76,6 +76,7 @@ while read -r mode path data; do
     esac
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
+    case $path in */mainstay-*-failover.service) systemctl disable -q --now "${path##*/}" && forget_metrics mainstay-failover ;; esac
     # what it said of its last run would raise alarms for ever; one that runs would say it once more
     case $path in */mainstay-etcd-backup.timer) forget_metrics mainstay-etcd-backup ;; esac
     echo "$path" >> $unsettled
@@ -135,7 +136,7 @@ if [ -f $parameters ]; then
   done < $parameters
 fi
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
-for unit in mainstay-{{etcd-backup,renewal,defrag,metrics}.timer,{mtu,apiserver-watch,etcd-watch,repair}.service}; do
+for unit in mainstay-{{etcd-backup,renewal,defrag,metrics}.timer,{mtu,apiserver-watch,etcd-watch,repair,api-failover,node-failover}.service}; do
   [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
 done
 # enabling reads all units anew, which takes a second
@@ -160,6 +161,8 @@ keep_running mainstay-renewal.timer
 keep_running mainstay-defrag.timer
 keep_running mainstay-metrics.timer
 keep_running mainstay-repair.service /etc/mainstay/repair.sh
+keep_running mainstay-api-failover.service /etc/mainstay/api-failover.sh
+keep_running mainstay-node-failover.service /etc/mainstay/node-failover.sh
 keep_running mainstay-mtu.service /etc/mainstay/mtu.sh
 keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh

@@ -2,6 +2,7 @@
 # Needs: input
 # The input has one line for each request: its method, path, header and body, separated by tabs. Other lines are ignored.
 # Prints the body of each response, and then a line "--STATUS". Fails if a request gets no complete response.
+# $1: the timeout of each request in seconds; 60 by default.
 send_requests() {
   local curl=/usr/local/lib/mainstay/tools/libexec/curl data
   [ -x $curl ] || curl=$(command -v curl) || die "curl is missing; apply the cluster file without add-ons first, or install curl"
@@ -9,10 +10,10 @@ send_requests() {
   trap 'rm -rf "$input" "$work"' EXIT
   cd "$work" || exit
   sed -n 's/^ *client-\(certificate\|key\)-data: //p' /etc/kubernetes/admin.conf | while read -r data; do base64 -d <<< "$data"; done > client
-  awk -F '\t' 'NF == 4 {
+  awk -F '\t' -v timeout="${1:-60}" 'NF == 4 {
     if (count++) print "next"
     printf "request = %s\nurl = \"https://127.0.0.1:6443%s\"\nheader = \"%s\"\n", $1, $2, $3
-    print "cacert = /etc/kubernetes/pki/ca.crt\ncert = ./client\nhttp1.1\npath-as-is\nmax-time = 60\nuser-agent = mainstay"
+    print "cacert = /etc/kubernetes/pki/ca.crt\ncert = ./client\nhttp1.1\npath-as-is\nmax-time = " timeout "\nuser-agent = mainstay"
     print "write-out = \"\\n--%{http_code}\\n\""
     if ($4 != "") { file = "body-" NR; printf "%s", $4 > file; close(file); print "data-binary = @" file }
   }' "$input" > config

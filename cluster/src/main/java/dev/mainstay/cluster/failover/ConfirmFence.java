@@ -1,0 +1,91 @@
+package dev.mainstay.cluster.failover;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.NodeScript;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.RunListener;
+import dev.mainstay.engine.Step;
+import dev.mainstay.engine.StepResult;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Frees the stateful pods of a node after a person has confirmed that its machine is off. */
+public record ConfirmFence(Hosts hosts, Clock clock) {
+  private static final String PHASE = "nodes/fence";
+
+  /** Observes the cluster and plans. The plan is empty if the node is already fenced. */
+  public Plan<Action> plan(ClusterSpec spec, NodeSpec node) throws InterruptedException {
+    ClusterFacts facts = new Observe(hosts, clock).all(spec);
+    facts.requireManaged(spec);
+    return plan(spec, node, facts);
+  }
+
+  static Plan<Action> plan(ClusterSpec spec, NodeSpec node, ClusterFacts facts) {
+    if (facts.host(node.name()).isPresent()) {
+      throw new Failure.Refused(
+          FailoverError.FENCE_TARGET_RUNNING,
+          node.label() + " responds to SSH, so its machine is running",
+          "Nothing was changed. Power the machine off first.");
+    }
+    if (facts.api().isEmpty()) {
+      throw new Failure.Refused(
+          FailoverError.FENCE_NEEDS_API,
+          "cannot fence " + node.name() + ", because no API server responds",
+          Message.of("Nothing was changed. Run %s to find the cause.", mainstay("status")));
+    }
+    ClusterApi.KubeNode kube =
+        facts
+            .kubeNode(spec, node)
+            .orElseThrow(() ->
+                new Failure.Refused(
+                    FailoverError.FENCE_TARGET_UNKNOWN,
+                    node.name() + " is not a node of the cluster",
+                    "It has no pods, so it needs no fencing."));
+    if (Verdicts.isFenced(kube)) {
+      return new Plan<>(List.of());
+    }
+    NodeSpec master = Observe.ready(spec, facts.hosts()).getFirst();
+    Step<Action> step =
+        Steps.onNode(
+            PHASE,
+            node,
+            FailoverReason.FENCE_ASKED,
+            "check that the node no longer renews its lease, then add the out-of-service taint;"
+                + " Kubernetes deletes its pods and detaches their volumes",
+            Disruption.NODE,
+            Set.of(),
+            new NodeScript(
+                master,
+                "fencing " + node.name(),
+                "failover/confirm-off",
+                List.of(kube.name()),
+                StepContext.API_DEADLINE));
+    return new Plan<>(List.of(new Phase<>(PHASE, "fence the node", List.of(step))));
+  }
+
+  public Map<Step<Action>, StepResult> run(
+      Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
+      throws InterruptedException {
+    return new Apply<>(NodeScript.runner(new RemoteScripts(hosts, stop)), listeners, stop)
+        .run(plan);
+  }
+}

@@ -1,0 +1,15 @@
+package dev.mainstay.cluster.failover;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for dead nodes and fencing. */
+public enum FailoverError implements ErrorCode {
+  FAILOVER_KEYS_IGNORED,
+  FENCE_NEEDS_API,
+  FENCE_TARGET_RUNNING,
+  FENCE_TARGET_UNKNOWN,
+  FENCING_FAILED,
+  NODE_DECLARED_DEAD,
+  NODE_FENCED,
+  NODE_RETURNED
+}

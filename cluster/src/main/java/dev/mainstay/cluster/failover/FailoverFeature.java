@@ -1,0 +1,90 @@
+package dev.mainstay.cluster.failover;
+
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.Milestone;
+import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.steps.ApiScript;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.ssh.Hosts;
+import java.util.List;
+import java.util.Set;
+
+/** The {@code failover} key. */
+public final class FailoverFeature implements Feature {
+  @Override
+  public List<String> paths() {
+    return FailoverFiles.FENCE_PATHS;
+  }
+
+  @Override
+  public NodeFiles files(ClusterSpec spec) {
+    return FailoverFiles.of(spec, System.getenv());
+  }
+
+  /** A plan needs the secrets of the fence script. */
+  @Override
+  public List<Problem> preflight(Hosts hosts, ClusterState cluster, Purpose purpose) {
+    if (purpose == Purpose.PLAN) {
+      FailoverFiles.fence(cluster.spec().get(FailoverKeys.FAILOVER), System.getenv());
+    }
+    return List.of();
+  }
+
+  @Override
+  public List<Problem> warnings(PlanInput input) {
+    FailoverSpec failover = input.spec().get(FailoverKeys.FAILOVER);
+    if (failover.isFast()
+        || (failover.fence().isEmpty()
+            && failover.evictAfter().equals(FailoverSpec.DEFAULT.evictAfter()))) {
+      return List.of();
+    }
+    return List.of(
+        Problem.warning(
+            FailoverError.FAILOVER_KEYS_IGNORED,
+            "failover",
+            "`evictAfter` and `fence` have no effect, because fast failover is off",
+            "Set `failover.fast` to true."));
+  }
+
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(PlanTask.throughApi(Section.CLUSTER_SETTINGS, FailoverFeature::clearVerdicts));
+  }
+
+  /** Without the service, only an apply removes the taints. A fenced node must have returned. */
+  private static void clearVerdicts(Planning plan) {
+    if (plan.spec().get(FailoverKeys.FAILOVER).isFast()) {
+      return;
+    }
+    List<String> nodes =
+        Verdicts.tainted(plan.facts())
+            .filter(node -> node.ready() || !Verdicts.isFenced(node))
+            .map(ClusterApi.KubeNode::name)
+            .toList();
+    if (!nodes.isEmpty()) {
+      String id =
+          plan.addApiStep(
+              "failover",
+              FailoverReason.VERDICT_OBSOLETE,
+              "remove the failover taints from " + String.join(", ", nodes),
+              plan.after(Milestone.API_AVAILABLE, Milestone.HOSTS_PREPARED),
+              new ApiScript("removing the failover taints", "failover/clear", nodes));
+      plan.reach(Milestone.API_CONFIGURED, Set.of(id));
+    }
+  }
+
+  @Override
+  public List<Problem> probe(Hosts hosts, ClusterState cluster) {
+    return Verdicts.query(new Queries(hosts), cluster.spec(), cluster.facts());
+  }
+}

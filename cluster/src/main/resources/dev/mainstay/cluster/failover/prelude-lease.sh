@@ -1,0 +1,82 @@
+# Reads and changes the record of the Node $node. It is kept on the node's Lease, so a verdict cannot overtake a renewal.
+# Needs: api-requests
+prefix=failover.mainstay.dev
+leases=/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases
+request_timeout=10
+node=''
+# Prints a request for send_all. Arguments: the method, the path, and optionally the media subtype and the body.
+format_request() { printf '%s\t%s\tContent-Type: application/%s\t%s\n' "$1" "$2" "${3:-json}" "${4:-}"; }
+# Sends the requests in $1, and prints the responses as send_requests does.
+send_all() (
+  [ -n "$1" ] || exit 0
+  [ -d /run/mainstay ] || mkdir -p /run/mainstay
+  input=/run/mainstay/failover.$BASHPID
+  echo "$1" > "$input"
+  send_requests $request_timeout 2> /dev/null
+)
+# Sends the changes in $1. An object that is gone or was replaced is no failure.
+change_all() {
+  local responses
+  responses=$(send_all "$1") && ! grep '^--' <<< "$responses" | grep -qvE '^--(20.|404|409|422)$'
+}
+# Sends one request, and sets $response and $http_status. It has the arguments of format_request.
+call_api() {
+  response=$(send_all "$(format_request "$@")") || response=--000
+  http_status=${response: -3}
+  [[ $http_status = 2* ]]
+}
+# Sets the variable $1 to the first string called $2 in $response. A node can write to its Lease, so the value must match $3.
+json_string() {
+  local pattern="\"$2\":\"(${3:-[0-9A-Za-z:.-]*})\""
+  if [[ $response =~ $pattern ]]; then printf -v "$1" %s "${BASH_REMATCH[1]}"; else printf -v "$1" %s ''; fi
+}
+version='' renewed='' state='' verdict='' returns='' no_fence_until='' voters=()
+# A vote and a verdict name the renewal that they follow, so the next renewal invalidates them.
+parse_lease() {
+  local rest=$response vote
+  json_string version resourceVersion
+  json_string renewed renewTime
+  json_string state $prefix/state
+  json_string verdict $prefix/verdict
+  json_string returns $prefix/returns '([1-9][0-9]{9} ?)*'
+  json_string no_fence_until $prefix/no-fence-until '[1-9][0-9]{9}'
+  voters=() vote="\"vote.$prefix/([a-z0-9-]+)\":\"$renewed\"(.*)"
+  while [[ $rest =~ $vote ]]; do
+    voters+=("${BASH_REMATCH[1]}")
+    rest=${BASH_REMATCH[2]}
+  done
+}
+read_lease() { call_api GET "$leases/$node" && parse_lease; }
+# Sets the state $1, which may be empty, and the annotations "KEY=VALUE" that follow. An empty value removes its key. Fails if the Lease
+# has changed since it was read.
+update_lease() {
+  local pair annotations='' patch
+  for pair in "${@:2}"; do annotations+=",\"${pair%%=*}\":\"${pair#*=}\""; done
+  patch="{\"metadata\":{\"resourceVersion\":\"$version\",\"labels\":{\"$prefix/state\":\"$1\"},\"annotations\":{${annotations#,}}}}"
+  call_api PATCH "$leases/$node" merge-patch+json "${patch//\"\"/null}" && parse_lease
+}
+# Prints the names of the Nodes that have a state.
+nodes_with_state() {
+  call_api GET "$leases?labelSelector=$prefix/state" || return
+  grep -o '"metadata":{"name":"[a-z0-9.-]*' <<< "$response" | cut -d'"' -f6
+}
+api_time() { TZ=UTC printf '%(%FT%TZ)T' -1; }
+# Logs the message $3, and records it as an Event with the type $1 and the reason $2.
+record_event() {
+  local time event
+  time=$(api_time)
+  echo "$node: $3"
+  event="\"metadata\":{\"generateName\":\"$node-\"},\"involvedObject\":{\"kind\":\"Node\",\"name\":\"$node\",\"uid\":\"$node\"}"
+  event+=",\"type\":\"$1\",\"reason\":\"$2\",\"message\":\"$3\",\"source\":{\"component\":\"mainstay-failover\"}"
+  event+=",\"count\":1,\"firstTimestamp\":\"$time\",\"lastTimestamp\":\"$time\""
+  call_api POST /api/v1/namespaces/default/events json "{$event}" || echo "$node: cannot create the Event (HTTP status $http_status)"
+}
+# Runs a command that reads and changes an object, and repeats it after a conflict.
+retry_conflicts() {
+  for _ in 1 2 3 4 5; do
+    http_status=''
+    ! "$@" || return 0
+    [ "$http_status" = 409 ] || return 1
+  done
+  return 1
+}

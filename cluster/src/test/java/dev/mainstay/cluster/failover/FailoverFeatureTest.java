@@ -1,0 +1,153 @@
+package dev.mainstay.cluster.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.fixture.FakeHost;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.ClusterIds;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeMarks;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class FailoverFeatureTest {
+  private static final ClusterSpec OFF = Fixture.spec(3, 1);
+  private static final ClusterSpec ON =
+      OFF.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT.fastByDefault());
+  private static final NodeSpec WORKER = Fixture.node(OFF, "w1");
+  private static final String FENCED = "node.kubernetes.io/out-of-service=mainstay:NoExecute";
+
+  @TempDir Path directory = Path.of("");
+
+  /** A cluster whose worker has these taints. If it is not ready, it is also unreachable. */
+  private ClusterFacts facts(ClusterSpec spec, boolean isReady, String... taints) {
+    Bundle bundle = Fixture.bundle(directory);
+    ClusterApi api = Fixture.api(spec, bundle);
+    List<ClusterApi.KubeNode> nodes = new ArrayList<>(api.nodes());
+    ClusterApi.KubeNode old = nodes.removeLast();
+    NodeMarks marks = new NodeMarks(old.marks().labels(), Map.of(), Optional.of(List.of(taints)));
+    nodes.add(
+        new ClusterApi.KubeNode(
+            old.name(),
+            isReady,
+            old.kubelet(),
+            old.internalIp(),
+            old.machineId(),
+            old.flannelIp(),
+            false,
+            marks));
+    return Fixture.facts(
+        (isReady ? spec.nodes() : spec.masters())
+            .stream()
+                .map(node -> new FakeHost(node).at(Stage.PROVISIONED, spec, bundle).facts())
+                .toList(),
+        Optional.of(Fixture.withNodes(api, nodes)));
+  }
+
+  private Plan<Action> plan(ClusterSpec spec, ClusterFacts facts) {
+    return Plans.of(spec, facts, Fixture.bundle(directory));
+  }
+
+  @Test
+  void onlyANewClusterIsFastByDefault() {
+    ClusterFacts empty = Fixture.facts(List.of(), Optional.empty());
+    ClusterSpec refused =
+        OFF.with(
+            FailoverKeys.FAILOVER,
+            new FailoverSpec(Optional.of(false), Duration.ofSeconds(30), Optional.empty()));
+    assertThat(
+            List.of(
+                EffectiveSpec.of(OFF, empty, ClusterIds.generate()),
+                EffectiveSpec.of(refused, empty, ClusterIds.generate()),
+                EffectiveSpec.of(OFF, empty, "3f2b6c1e-9d4a-8c7b-a1e0-5b8d2f6a9c34"),
+                EffectiveSpec.of(OFF, facts(OFF, true), ClusterIds.generate())))
+        .map(spec -> spec.get(FailoverKeys.FAILOVER).isFast())
+        .containsExactly(true, false, false, false);
+  }
+
+  @Test
+  void switchingItOnOrOffDisruptsNothing() {
+    Plan<Action> on = plan(ON, facts(OFF, true));
+    Plan<Action> off = plan(OFF, facts(ON, true));
+    assertThat(Plans.step(on, "hosts/configure/m1").what())
+        .startsWith("install API failover for pods, the detection of dead nodes;");
+    assertThat(Plans.step(off, "hosts/configure/w1").what())
+        .startsWith("remove API failover for pods;");
+    assertThat(Stream.concat(on.steps().stream(), off.steps().stream()))
+        .allMatch(step -> step.disrupts() == Disruption.NONE);
+  }
+
+  @Test
+  void anApplyRemovesTheTaintsThatNoServiceWould() {
+    String step = "cluster/addons/failover";
+    assertThat(
+            Plans.waits(
+                plan(OFF, facts(ON, true, Verdicts.TAINT, FENCED)), step, "hosts/configure/m3"))
+        .isTrue();
+    assertThat(Plans.ids(plan(OFF, facts(OFF, false, Verdicts.TAINT, FENCED))))
+        .doesNotContain(step);
+    assertThat(Plans.ids(plan(ON, facts(ON, true, Verdicts.TAINT)))).doesNotContain(step);
+  }
+
+  @Test
+  void aPersonCanFenceOnlyAnUnreachableNode() {
+    assertThatThrownBy(() -> ConfirmFence.plan(ON, WORKER, facts(ON, true)))
+        .hasMessageContaining("its machine is running");
+    assertThat(Plans.ids(ConfirmFence.plan(ON, WORKER, facts(ON, false))))
+        .containsExactly("nodes/fence/w1");
+    assertThat(ConfirmFence.plan(ON, WORKER, facts(ON, false, Verdicts.TAINT, FENCED)).steps())
+        .isEmpty();
+  }
+
+  @Test
+  void aFenceScriptWithoutACommandIsRefused() throws IOException {
+    FailoverSpec.Fence fence =
+        new FailoverSpec.Fence(
+            Files.writeString(directory.resolve("fence.sh"), "\uFEFF#!/bin/sh\r\n"), Map.of());
+    FailoverSpec failover =
+        new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence));
+    assertThatThrownBy(() -> FailoverFiles.fence(failover, Map.of()))
+        .hasMessageContaining("contains no command");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "dead, NODE_DECLARED_DEAD",
+    "shutdown, NODE_DECLARED_DEAD",
+    "fenced, NODE_FENCED",
+    "fence-failed, FENCING_FAILED",
+    "returned, NODE_RETURNED"
+  })
+  void theStatusShowsEachVerdict(String state, FailoverError code) {
+    Problem problem =
+        Verdicts.problems(ON, ON.kubernetesName(WORKER).value() + " " + state).getFirst();
+    assertThat(problem.code()).isEqualTo(code);
+    assertThat(problem.where()).isEqualTo("w1");
+    assertThat(problem.isError()).isEqualTo(code != FailoverError.NODE_RETURNED);
+  }
+}
