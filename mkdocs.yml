@@ -64,6 +64,8 @@ nav:
           - docs/tasks/back-up-and-restore.md
           - docs/tasks/upload-backups.md
           - docs/tasks/recover-etcd.md
+          - docs/tasks/failover.md
+          - docs/tasks/fencing.md
           - docs/tasks/drills.md
       - Use the server:
           - docs/tasks/server.md
@@ -112,6 +114,7 @@ nav:
       - docs/design/names.md
       - docs/design/runs.md
       - docs/design/health-checks.md
+      - docs/design/node-failover.md
       - docs/design/connect.md
       - docs/design/joins.md
       - docs/design/comparison.md
