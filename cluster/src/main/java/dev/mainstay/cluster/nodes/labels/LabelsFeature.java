@@ -5,6 +5,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.API_CONFIGURED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
@@ -16,6 +17,7 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +27,11 @@ public final class LabelsFeature implements Feature {
   @Override
   public List<PlanTask> tasks() {
     return List.of(PlanTask.throughApi(Section.CLUSTER_SETTINGS, LabelsFeature::plan));
+  }
+
+  @Override
+  public List<Problem> assess(ClusterState cluster) {
+    return MasterZones.problems(cluster.spec(), cluster.facts());
   }
 
   /**
