@@ -75,6 +75,24 @@ final class AddonsLifeE2E {
 
   @Test
   @Order(2)
+  void theIngressReturnsBeforeKubernetesNoticesTheLossOfItsNode() throws Exception {
+    String node = CLUSTER.kubectl("get servicel2statuses -A -o jsonpath='{.items[0].status.node}'");
+    NodeName host = new NodeName(node.substring(0, node.indexOf('.')));
+    Visitor visitor = new Visitor(WEB.address(), TEXT);
+    CLUSTER.playground.cut(host);
+    try {
+      WEB.serves(TEXT);
+      assertThat(CLUSTER.kubectl("get node " + node)).doesNotContain("NotReady");
+    } finally {
+      visitor.stop("the node with the ingress address is lost");
+      CLUSTER.playground.heal(host);
+    }
+    CLUSTER.kubectl("wait --for condition=Ready pods -l app=web --timeout 3m");
+    CLUSTER.isHealthy(Duration.ofMinutes(3));
+  }
+
+  @Test
+  @Order(3)
   void keepsServingThroughAnUpgrade() throws Exception {
     Visitor visitor = new Visitor(WEB.address(), TEXT);
     CLUSTER.set("kubernetes", UpgradeE2E.NEXT);
@@ -87,7 +105,7 @@ final class AddonsLifeE2E {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   void returnsAfterAllNodesHaveMovedToAnotherSubnet() {
     String before = WEB.address();
     CLUSTER.moveAllHosts(address -> address.replaceFirst("^10\\.\\d+\\.\\d+", "10.66.39"));
@@ -99,7 +117,7 @@ final class AddonsLifeE2E {
   }
 
   @Test
-  @Order(4)
+  @Order(5)
   void warnsOfTheVolumesOnANodeThatIsRemovedOrReplaced() throws IOException {
     String warning = "the data of these volumes exists only on this machine: default/data-web-";
     String file = Files.readString(FILE);

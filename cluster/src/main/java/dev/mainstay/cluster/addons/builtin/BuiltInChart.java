@@ -8,6 +8,7 @@ import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -87,12 +88,26 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
             "values.schema.json",
             resource(addon.word() + "/values.schema.json"),
             "templates/objects.yaml",
-            resource(addon.word() + "/objects.yaml"),
+            objects(addon, spec),
             "templates/_common.tpl",
             resource("common.tpl")),
         JsonMapper.shared().writeValueAsString(values),
         (isPrivileged ? privilegedNamespace(addon.namespace()) : "")
             + (pack.crds().isPresent() ? Files.readString(pack.crds().get()) : ""));
+  }
+
+  /** A condition in the template would also change the chart of clusters without fast failover. */
+  static String objects(BuiltInAddon addon, ClusterSpec spec) {
+    String objects = resource(addon.word() + "/objects.yaml");
+    if (addon != BuiltInAddon.LOAD_BALANCER || !spec.get(FailoverKeys.FAILOVER).isFast()) {
+      return objects;
+    }
+    return objects.replace(
+            "configMap: {name: metallb-excludel2}",
+            "projected: {sources: [{configMap: {name: metallb-excludel2}}, {configMap: {name:"
+                + " metallb-memberlist, items: [{key: config.json, path:"
+                + " memberlist/config.json}]}}]}")
+        + resource("load-balancer/memberlist.yaml");
   }
 
   private static String privilegedNamespace(String name) {
