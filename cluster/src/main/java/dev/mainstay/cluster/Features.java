@@ -16,6 +16,7 @@ import dev.mainstay.cluster.nodes.cloud.CloudFeature;
 import dev.mainstay.cluster.nodes.labels.LabelsFeature;
 import dev.mainstay.cluster.nodes.lifecycle.NodesFeature;
 import dev.mainstay.cluster.nodes.settings.KubeProxyFeature;
+import dev.mainstay.cluster.nodes.shutdown.ShutdownFeature;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.PlanTask;
@@ -38,6 +39,7 @@ public final class Features {
           new PodNetworkFeature(),
           new LabelsFeature(),
           new FailoverFeature(),
+          new ShutdownFeature(),
           new KubeProxyFeature(),
           new ContainerdFeature(),
           new PoliciesFeature(),

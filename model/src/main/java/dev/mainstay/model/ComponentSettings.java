@@ -122,6 +122,20 @@ public record ComponentSettings(
         staticPods);
   }
 
+  /** These settings with other fields of the KubeletConfiguration. */
+  public ComponentSettings withKubelet(Map<String, Object> fields) {
+    return new ComponentSettings(
+        fields,
+        apiServer,
+        apiServerFiles,
+        kubeProxy,
+        containerd,
+        etcd,
+        controllers,
+        apiServerVolumes,
+        staticPods);
+  }
+
   /** The flags of {@code controller}; empty where it has none. */
   public Map<String, String> of(Controller controller) {
     return controllers.getOrDefault(controller, Map.of());

@@ -64,7 +64,7 @@ final class FailoverFiles {
         Scripts.onHost("failover/api-failover")
             .replace("@SERVICE@", spec.network().services().first().address(1).value())
             .replace("@BACKEND@", backend),
-        PRIORITY);
+        PRIORITY + HostService.QUICK_STOP);
   }
 
   private static List<HostFile> nodeService(ClusterSpec spec, FailoverSpec failover) {
@@ -75,7 +75,7 @@ final class FailoverFiles {
             .replace(
                 "@TIMEOUT@",
                 String.valueOf(FailoverChecks.probeIntervalMillis(spec) + GRACE_MILLIS)),
-        PRIORITY);
+        PRIORITY + HostService.QUICK_STOP);
   }
 
   private static List<HostFile> fenceIfAvailable(

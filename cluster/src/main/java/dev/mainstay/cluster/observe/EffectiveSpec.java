@@ -1,13 +1,14 @@
 package dev.mainstay.cluster.observe;
 
-import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.KubeletDefaults;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.components.ProfileSettings;
+import dev.mainstay.model.file.FailoverKeys;
 import java.util.List;
 
 /**
@@ -87,7 +88,8 @@ public final class EffectiveSpec {
   private static ClusterSpec withClusterDefaults(ClusterSpec file, String clusterId) {
     ClusterSpec spec = file.with(file.security().withDefault(ClusterIds.defaultProfile(clusterId)));
     return ClusterIds.hasFailoverDefaults(clusterId)
-        ? spec.with(FailoverKeys.FAILOVER, spec.get(FailoverKeys.FAILOVER).fastByDefault())
+        ? KubeletDefaults.addedTo(spec)
+            .with(FailoverKeys.FAILOVER, spec.get(FailoverKeys.FAILOVER).fastByDefault())
         : spec;
   }
 }

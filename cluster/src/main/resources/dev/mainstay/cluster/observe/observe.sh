@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state private-files hosts/containerd/drop-ins encryption/keys
+# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state private-files hosts/containerd/drop-ins encryption/keys
 set +e
 stop_on_failed_reads
 patience=$1
@@ -204,11 +204,12 @@ regular=()
 for file in "${paths[@]}"; do [ ! -f "$file" ] || regular+=("$file"); done
 [ ${#regular[@]} = 0 ] || sha256sum "${regular[@]}" | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
-systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip,api-failover,node-failover}.service systemd-networkd.service NetworkManager.service |
+systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown}.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 [ "${PIPESTATUS[0]}" = 0 ] || [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"
 
 report_preparation
+report_shutdown
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
 # Debian and Ubuntu say so by the first file, SUSE by the second. Red Hat and its kin do not: dnf needs-restarting, which takes seconds,
 # looks whether one of these was installed since the boot

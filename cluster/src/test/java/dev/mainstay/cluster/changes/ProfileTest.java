@@ -7,6 +7,7 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.KubeletDefaults;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.NodeRuntime;
@@ -135,11 +136,12 @@ final class ProfileTest extends PlannerCase {
             ComponentSettings.ContainerdSettings.NONE);
     ClusterSpec spec = EffectiveSpec.of(SPEC.with(own), empty, ClusterIds.generate());
     assertThat(spec.settings().apiServer()).isEqualTo(own.apiServer());
-    assertThat(spec.settings().kubelet()).isEqualTo(own.kubelet());
+    assertThat(spec.settings().kubelet()).containsAllEntriesOf(own.kubelet());
     assertThat(EffectiveSpec.postponesKubeletVerification(spec)).isFalse();
 
     ClusterSpec none = SPEC.with(new SecuritySpec(false, Optional.of(Profile.NONE)));
-    assertThat(EffectiveSpec.of(none, empty, ClusterIds.generate())).isEqualTo(none);
+    assertThat(EffectiveSpec.of(none, empty, ClusterIds.generate()).settings())
+        .isEqualTo(KubeletDefaults.addedTo(none).settings());
   }
 
   @Test

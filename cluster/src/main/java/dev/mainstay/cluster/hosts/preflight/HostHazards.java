@@ -31,7 +31,10 @@ record HostHazards(ClusterSpec spec, HostFacts seen, HostProblems problems) {
               || kernel(hazard, at)
               || network(hazard, at)
               || names(hazard, at)
-              || system(hazard, at))) {
+              || system(hazard, at)
+              // ShutdownFeature reports these two.
+              || hazard.equals("no-logind")
+              || hazard.equals("no-inhibitor"))) {
             throw new IllegalStateException(hazard);
           }
         });

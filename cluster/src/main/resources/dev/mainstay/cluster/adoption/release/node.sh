@@ -2,7 +2,7 @@
 # Needs: adoption/plain certificates/recovery-token clients failover/remove leftovers ownership proxy step-lock units
 one_at_a_time
 [ "$1" != master ] || kubectl_here --request-timeout 20s -n kube-system delete configmap mainstay --ignore-not-found > /dev/null
-for name in etcd-backup renewal defrag metrics repair; do
+for name in etcd-backup renewal defrag metrics repair shutdown; do
   stop_units "mainstay-$name".{timer,service}
   rm -f /etc/systemd/system/{,*.wants/}"mainstay-$name".{timer,service} "/etc/mainstay/$name.sh"
 done

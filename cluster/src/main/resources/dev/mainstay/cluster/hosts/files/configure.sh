@@ -1,7 +1,7 @@
 # Writes files and brings the units up. Standard input: MODE PATH BASE64 a line. /etc/hosts is rewritten in
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy or -.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
-# Needs: address-change digest files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins proxy step-lock
+# Needs: address-change digest files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins nodes/shutdown/logind proxy step-lock
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay
@@ -74,6 +74,7 @@ while read -r mode path data; do
       systemctl reset-failed "${path##*/}" "$(basename "$path" .timer).service" 2> /dev/null || true
       ;;
     esac
+    case $path in */mainstay-shutdown.service) systemctl disable -q --now mainstay-shutdown.service ;; esac
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     case $path in */mainstay-*-failover.service) systemctl disable -q --now "${path##*/}" && forget_metrics mainstay-failover ;; esac
@@ -119,6 +120,7 @@ if has_changed /etc/NetworkManager/conf.d/99-mainstay.conf; then
   # its connections stay as they are
   systemctl reload NetworkManager.service || echo "the setting that makes NetworkManager ignore pod interfaces takes effect at its next restart"
 fi
+if has_changed $logind_drop_in; then reload_logind; fi
 if has_changed /etc/modules-load.d/mainstay.conf; then
   for module in overlay br_netfilter nf_conntrack; do
     modprobe -q $module 2>/dev/null || true # built in, or a container: the check below tells
@@ -136,7 +138,7 @@ if [ -f $parameters ]; then
   done < $parameters
 fi
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
-for unit in mainstay-{{etcd-backup,renewal,defrag,metrics}.timer,{mtu,apiserver-watch,etcd-watch,repair,api-failover,node-failover}.service}; do
+for unit in mainstay-{{etcd-backup,renewal,defrag,metrics}.timer,{mtu,apiserver-watch,etcd-watch,repair,api-failover,node-failover,shutdown}.service}; do
   [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
 done
 # enabling reads all units anew, which takes a second
@@ -163,6 +165,7 @@ keep_running mainstay-metrics.timer
 keep_running mainstay-repair.service /etc/mainstay/repair.sh
 keep_running mainstay-api-failover.service /etc/mainstay/api-failover.sh
 keep_running mainstay-node-failover.service /etc/mainstay/node-failover.sh
+keep_running mainstay-shutdown.service /etc/mainstay/shutdown.sh
 keep_running mainstay-mtu.service /etc/mainstay/mtu.sh
 keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh

@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks wipe
+# Needs: digest files hosts-file input leftovers node ownership network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -111,6 +111,7 @@ find $kept -type f ! -name '*.mainstay-new' 2> /dev/null | while read -r file; d
   cp -p "$file" "$path.mainstay-new"
   replace_file "$path"
 done
+remove_graceful_shutdown
 forget_package_policy
 forget_preparation
 for folder in /etc/kubernetes /var/lib/mainstay /var/lib/cni /run/flannel; do delete_folder $folder; done

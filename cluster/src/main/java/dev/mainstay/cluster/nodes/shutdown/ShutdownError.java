@@ -1,0 +1,9 @@
+package dev.mainstay.cluster.nodes.shutdown;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for graceful node shutdown. */
+public enum ShutdownError implements ErrorCode {
+  LOGIND_UNAVAILABLE,
+  SHUTDOWN_INHIBITOR_MISSING
+}
