@@ -43,7 +43,7 @@ public final class FailoverFeature implements Feature {
   @Override
   public List<Problem> warnings(PlanInput input) {
     FailoverSpec failover = input.spec().get(FailoverKeys.FAILOVER);
-    if (failover.isFast()
+    if ((failover.isFast() && input.spec().masters().size() > 1)
         || (failover.fence().isEmpty()
             && failover.evictAfter().equals(FailoverSpec.DEFAULT.evictAfter()))) {
       return List.of();
@@ -52,8 +52,8 @@ public final class FailoverFeature implements Feature {
         Problem.warning(
             FailoverError.FAILOVER_KEYS_IGNORED,
             "failover",
-            "`evictAfter` and `fence` have no effect, because fast failover is off",
-            "Set `failover.fast` to true."));
+            "`evictAfter` and `fence` have no effect, because no node can be declared dead",
+            "Set `failover.fast` to true, and use three masters."));
   }
 
   @Override

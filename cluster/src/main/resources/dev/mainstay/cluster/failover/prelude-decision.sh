@@ -1,23 +1,27 @@
 # Decides whether a node is dead. These functions observe and change nothing. docs/design/node-failover.md explains the rules.
-# Prints the lines of the nodes that this master suspects. $1: the timeout in milliseconds. Standard input has a line for each other node:
-# "NAME ADDRESS PROBE SILENCE". PROBE is down if the node does not accept connections, and SILENCE is the age of its last packet.
+# Finds the nodes that this master suspects. Standard input has a line for each other node: "NAME ADDRESS PROBE SILENCE". PROBE is down if
+# the node does not accept connections, and SILENCE is the age of its last packet. $1: the timeout in milliseconds.
+# Prints the line of a suspect followed by "few", and that of a node in a mass failure followed by "many". $2: the names of the nodes that
+# were in one before. They stay in it until they are heard, because they may be the last to boot.
 suspects() {
-  awk -v timeout="$1" '
+  awk -v timeout="$1" -v earlier=" ${2:-} " '
     # Nodes that fail together reach the timeout a moment apart.
-    $4 >= timeout - 300 {count++; silence[count] = $4; if ($3 == "down" && $4 >= timeout) line[count] = $0}
+    $4 >= timeout - 300 {count++; silence[count] = $4; line[count] = $0}
     END {
       nodes = NR + 1
-      if (2 * count > nodes) exit
       limit = nodes < 6 ? 1 : nodes > 30 ? 10 : int(nodes / 3)
-      for (one in line) {
+      for (one = 1; one <= count; one++) {
+        $0 = line[one]
         together = 0
-        for (other = 1; other <= count && together <= limit; other++) together += (silence[one] - silence[other]) ^ 2 <= 30000 ^ 2
-        if (together <= limit) print line[one]
+        for (other = 1; other <= count && together <= limit; other++) together += ($4 - silence[other]) ^ 2 <= 30000 ^ 2
+        if (together > limit || 2 * count > nodes || index(earlier, " " $1 " ")) print $0, "many"
+        else if ($3 == "down" && $4 >= timeout) print $0, "few"
       }
     }'
 }
 is_verdict() { [[ $1 = @(dead|shutdown|fenced|fence-failed) ]]; }
-is_majority() { [ $((2 * $1)) -gt "$2" ]; }
+# A single master cannot tell a dead node from a broken link.
+is_majority() { [ "$1" -gt 1 ] && [ $((2 * $1)) -gt "$2" ]; }
 # Sets $action to what this master does next about one node. Its arguments are NAME=VALUE:
 #   state     the state on the node's Lease
 #   outdated  1 if the node has renewed its Lease since that state was set

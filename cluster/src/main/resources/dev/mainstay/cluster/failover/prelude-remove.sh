@@ -1,8 +1,12 @@
 # Removes fast failover from this host.
 # Needs: leftovers units
-# Each service deletes its nftables rules when it stops.
+# Deletes what a master's stopped service leaves behind.
+forget_failover() {
+  nft delete table inet mainstay-node-failover 2> /dev/null || true
+  forget_metrics mainstay-failover
+}
 remove_failover() {
   stop_units mainstay-{api,node}-failover.service
   rm -rf /etc/systemd/system/{,*.wants/}mainstay-{api,node}-failover.service /etc/mainstay/{{api,node}-failover.sh,fence}
-  forget_metrics mainstay-failover
+  forget_failover
 }

@@ -1,37 +1,31 @@
 # Measures for how long no packet has arrived from each node. The kernel keeps the record, so it needs no process on either side.
 # Needs: failover/proxy-view
-recorded='' recording_since=0
-stop_recording() { nft delete table inet mainstay-node-failover 2> /dev/null || true; }
-# Sets $now to the milliseconds since the boot, which a change of the clock does not affect.
-read_uptime() {
-  read -r now _ < /proc/uptime
-  now=$((10#${now/./}0))
-}
-# Starts to record the packets from the comma-separated addresses $1, unless it already does.
+recorded=''
+# Records the packets from the comma-separated addresses $1. The record outlasts this service, but not a reload of the firewall.
 record_packets() {
-  [ "$1" != "$recorded" ] || return 0
-  local family type=ipv4_addr
+  local table='inet mainstay-node-failover' family type=ipv4_addr
+  [ "$1" != "$recorded" ] || ! nft -t list chain $table prerouting > /dev/null 2>&1 || return 0
   family=$(family_of "$1")
   [ "$family" = ip ] || type=ipv6_addr
-  stop_recording
-  nft -f - <<< "table inet mainstay-node-failover {
-    set nodes { type $type; elements = { $1 }; }
+  nft -f - <<< "table $table {
+    set nodes { type $type; }
     set heard { type $type; flags dynamic, timeout; timeout 1d; size 65535; }
-    chain prerouting { type filter hook prerouting priority -310; $family saddr @nodes update @heard { $family saddr }; }
-  }" || die "cannot create the nftables rules"
-  read_uptime
-  recorded=$1 recording_since=$now
+    chain prerouting { type filter hook prerouting priority -310; }
+  }
+  flush set $table nodes; add element $table nodes { $1 }
+  flush chain $table prerouting; add rule $table prerouting $family saddr @nodes update @heard { $family saddr }" || die "cannot create the nftables rules"
+  recorded=$1
 }
 # Appends the silence in milliseconds to each of the lines "NAME ADDRESS PROBE" in $1. Fails if the record is lost.
-# A node that was never heard may still be booting after a power failure, so its PROBE becomes "unknown".
+# A node that was not heard for a day may still be booting after a power failure, so its PROBE becomes "unknown".
 with_silence() {
   local heard
   heard=$(nft list set inet mainstay-node-failover heard 2> /dev/null) || return
-  awk -v never=$((now - recording_since)) '
+  awk '
     BEGIN {unit["ms"] = 1; unit["s"] = 1000; unit["m"] = 60000; unit["h"] = 3600000; unit["d"] = 86400000}
     $0 == "--" {listed = 1; next}
     listed && !($2 in left) {$3 = "unknown"}
-    listed {printf "%s %.0f\n", $0, ($2 in left) ? unit["d"] - left[$2] : never; next}
+    listed {printf "%s %.0f\n", $0, unit["d"] - left[$2]; next}
     {
       for (i = 1; i < NF; i++) {
         if ($i ~ /[.:]/) address = $i

@@ -63,6 +63,7 @@ evictable_pods() {
 evict_pods() {
   local pods status space pod uid line='{.metadata.namespace} {.metadata.name} {.metadata.uid}|{.metadata.deletionTimestamp}'
   line+='|{.metadata.ownerReferences[?(@.controller==true)].kind}|{.spec.volumes[*].persistentVolumeClaim.claimName}'
+  line+='{.spec.volumes[*].iscsi.lun}{.spec.volumes[*].fc.lun}{.spec.volumes[*].fc.wwids}{.spec.volumes[*].nfs.server}'
   line+='| {range .spec.tolerations[*]}{.key}={.tolerationSeconds} {end}'
   pods=$(kubectl_here --request-timeout 5s get pods -A --field-selector "spec.nodeName=$node,status.phase!=Succeeded,status.phase!=Failed" \
     -o "jsonpath={range .items[*]}$line{'\n'}{end}") || return

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.failover;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
@@ -22,7 +23,7 @@ final class DecisionIT extends ScriptSandbox {
         [ $((2 * reached)) -gt $1 ] || continue
         for node in $(for peer in "${nodes[@]}"; do
           if [ $peer = $master ]; then :; elif is_cut $master $peer; then echo $peer - down 900; else echo $peer - up 50; fi
-        done | suspects 800 | cut -d' ' -f1); do
+        done | suspects 800 | grep few | cut -d' ' -f1); do
           decide suspect=1 state=${states[$node]:-} others=${votes[$node]:-0} masters=$1
           votes[$node]=$((${votes[$node]:-0} + 1))
           [ $action != pronounce ] || { states[$node]=dead; echo $node; }
@@ -57,7 +58,7 @@ final class DecisionIT extends ScriptSandbox {
           half of the masters            | 4 2 m1-w1 m2-w1           | ''
           no quorum                      | 3 9 m1-* m2-* w1-*        | ''
           one of two masters             | 2 2 m1-*                  | ''
-          a single master                | 1 1 w1-*                  | w1
+          a single master                | 1 1 w1-*                  | ''
           two of five nodes              | 3 2 m1-* w1-*             | ''
           one of three zones             | 3 3 ?1-?[23]              | m1 w1
           a dead master and a bad link   | 3 6 m1-* m2-w1            | m1
@@ -85,7 +86,7 @@ final class DecisionIT extends ScriptSandbox {
       throws Exception {
     assertThat(
             run(
-                "printf 'n - %s %s\\n' \"$@\" | suspects 800 | cut -d' ' -f4 | sort -n | xargs",
+                "printf 'n - %s %s\\n' \"$@\" | suspects 800 | grep few | cut -d' ' -f4 | sort -n | xargs",
                 nodes))
         .as(situation)
         .isEqualTo(suspects);
@@ -113,5 +114,10 @@ final class DecisionIT extends ScriptSandbox {
           """)
   void theLeaseOutweighsTheVotes(String facts, String action) throws Exception {
     assertThat(run("decide masters=3 \"$@\"; echo $action", facts)).isEqualTo(action);
+  }
+
+  @Test
+  void theLastNodeToReturnFromAMassFailureIsNoSuspect() throws Exception {
+    assertThat(run("printf '%s - %s %s\\n' \"$@\" | suspects 800 'w1 w2'", "w1 down 99000 w2 up 10 m2 up 10 m3 up 10")).isEqualTo("w1 - down 99000 many");
   }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.failover;
 
+import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.SshError;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -117,7 +119,9 @@ final class FailoverFeatureTest {
   @Test
   void aPersonCanFenceOnlyAnUnreachableNode() {
     assertThatThrownBy(() -> ConfirmFence.plan(ON, WORKER, facts(ON, true)))
-        .hasMessageContaining("its machine is running");
+        .hasMessageContaining("may be running");
+    Failure rejected = new Failure.Unreachable(SshError.SSH_KEY_REJECTED, "rejected", "", false);
+    assertThatThrownBy(() -> ConfirmFence.plan(ON, WORKER, facts(ON, true).without(Map.of(WORKER.name(), rejected)))).hasMessageContaining("may be running");
     assertThat(Plans.ids(ConfirmFence.plan(ON, WORKER, facts(ON, false))))
         .containsExactly("nodes/fence/w1");
     assertThat(ConfirmFence.plan(ON, WORKER, facts(ON, false, Verdicts.TAINT, FENCED)).steps())

@@ -38,14 +38,16 @@ final class FailoverScriptsIT extends ScriptSandbox {
                     ip address add ${net}1 dev lo nodad 2> /dev/null
                     record_packets "${net}1, ${net}2, "
                     { : > /dev/tcp/${net}1/9; } 2> /dev/null || true
-                    now=$((now + 99000))
+                    record_packets "${net}2, ${net}1, "
                     with_silence "a ${net}1 down"$'\\n'"b ${net}2 down" | awk '{print $1, $3, $4 < 50000}' | xargs
-                    stop_recording
+                    nft flush ruleset
                     with_silence "a ${net}1 down" || echo lost
+                    record_packets "${net}2, ${net}1, "
+                    with_silence "a ${net}1 down" | cut -d" " -f3
                     """,
                     network + "\n")
                 .lines())
-        .containsExactly("a down 1 b unknown 0", "lost");
+        .containsExactly("a down 1 b unknown 0", "lost", "unknown");
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.shutdown;
 
+import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
@@ -38,7 +39,8 @@ public final class ShutdownFeature implements Feature {
             .replace("@SUFFIX@", spec.nodeNames().suffix(spec.domain()));
     return (node, host) -> {
       GracePeriods periods = GracePeriods.of(spec.settingsOf(node).kubelet());
-      if (!periods.isEnabled()) {
+      // An older cluster opts in with this key. A new one always has a value.
+if (!periods.isEnabled() || spec.get(FailoverKeys.FAILOVER).fast().isEmpty()) {
         return Stream.concat(Stream.of(LOGIND), HostService.SHUTDOWN.paths().stream()).filter(host.installed()::hasFile).map(HostFile::absent).toList();
       }
       List<HostFile> files =

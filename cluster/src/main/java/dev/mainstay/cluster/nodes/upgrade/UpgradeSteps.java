@@ -245,8 +245,9 @@ final class UpgradeSteps {
         });
   }
 
+  /** Also keeps the reboot from counting as a flap. */
   private void forbidFencing(NodeSpec node, Duration time) throws InterruptedException {
-    if (spec.get(FailoverKeys.FAILOVER).fences()) {
+    if (spec.get(FailoverKeys.FAILOVER).isFast()) {
       context.onMaster(
           "pausing or resuming fencing",
           "failover/hold",

@@ -8,11 +8,13 @@ listen_to_proxy api-failover
 steered=''
 while :; do
   masters=$(checked_servers @BACKEND@)
-  healthy='' down='' avoided=''
+  healthy='' draining='' down='' avoided=''
   while read -r name address state; do
-    if [ "$state" = up ]; then healthy+=" $address"; else avoided+=" $name"; fi
-    [ "$state" != down ] || down+=" $address"
+    case $state in up) healthy+=" $address" ;; draining) draining+=" $address" ;; down) down+=" $address" ;; esac
+    [ "$state" = up ] || avoided+=" $name ($state)"
   done <<< "$masters"
+  # The clients of a dead master can make the others slow, but those still serve.
+  [ -z "$down" ] || healthy=${healthy:-$draining}
   if [ -n "$healthy" ] && [ -n "$avoided" ]; then
     # This is repeated, because a reload of the firewall deletes the rules.
     steer_to $healthy || die "cannot change the nftables rules"

@@ -9,28 +9,38 @@ suffix=${suffix#"$own"}
 labels="cluster=\"$(identity cluster)\",node=\"$own\""
 # All of these are indexed by the name of a Node.
 declare -A silence=() address=() round_trip=() due=() last_renewal=() quiet_since=() renewing=() states=() finished=() fenced_at=()
-masters=() verdicts=0 fence_job='' published='' next_listing=0
+masters=() verdicts=0 failed_together='' fence_job='' published='' next_listing=0
 
+# Sets $now to the milliseconds since the boot, which a change of the clock does not affect.
+read_uptime() {
+  read -r now _ < /proc/uptime
+  now=$((10#${now/./}0))
+}
 # Finds the suspects. If an observation fails, there are none.
 find_suspects() {
-  local servers name ip age
+  local servers name ip age extent earlier=$failed_together
   silence=() servers=$(checked_servers nodes)
   [ -n "$servers" ] || return 0
   record_packets "$(awk '!seen[$2]++ {printf "%s, ", $2}' <<< "$servers")"
-  [[ $servers$'\n' = *$' down\n'* ]] || return 0
-  servers=$(with_silence "$servers") || { recorded='' pause=1; return 0; }
+  [[ $servers$'\n' = *$' down\n'* || -n $earlier ]] || return 0
+  servers=$(with_silence "$servers") || return 0
   mapfile -t masters < <(checked_servers apiservers | cut -d' ' -f1)
   [ ${#masters[@]} -gt 0 ] || return 0
   # Wake up when a node that fails its probes can reach the timeout.
   pause=$(awk -v timeout=$silence_timeout -v most=5000 '$3 == "down" && $4 < timeout && timeout - $4 < most {most = timeout - $4}
     END {print (most + 10) / 1000}' <<< "$servers")
-  while read -r name ip _ age; do
+  failed_together=''
+  while read -r name ip _ age extent; do
+    if [ "$extent" = many ]; then
+      [ "$age" -lt 5000 ] || failed_together+=" $name"
+      continue
+    fi
     node=$name$suffix
     [ -n "${round_trip[$node]:-}" ] || round_trip[$node]=$(round_trip_to "$ip")
     if [ "$age" -lt $((silence_timeout + 8 * ${round_trip[$node]})) ]; then pause=0.1 && continue; fi
     [ -n "${last_renewal[$node]:-}" ] || due[$node]=0
     silence[$node]=$age address[$node]=$ip
-  done < <(suspects $silence_timeout <<< "$servers")
+  done < <(suspects $silence_timeout "$earlier" <<< "$servers")
 }
 # Sets $action from the Lease that was just read.
 choose_action() {
@@ -64,10 +74,16 @@ leave_services() {
   fi
 }
 # A node that has announced its shutdown stops its pods itself. It may be rebooting, so it is not fenced.
-note_shutdown() { call_api GET "/api/v1/nodes/$node" && { [[ $state != dead || $response != *'node is shutting down'* ]] || update_lease shutdown; }; }
+note_shutdown() {
+  local boot=''
+  call_api GET "/api/v1/nodes/$node" || return
+  json_string boot bootID
+  [[ $response != *'node is shutting down'* && $response != *"\"$prefix/shutdown\":\"$boot\""* ]] || update_lease shutdown
+}
 start_fencing() {
   may_fence && ! kill -0 "$fence_job" 2> /dev/null || return 0
-  [[ $state = dead || $now -ge $((${fenced_at[$node]:--60000} + 60000)) ]] || return 0
+  # The retries end, so that they cannot hit a repaired machine while it boots.
+  [[ $state = dead || ($now -ge $((${fenced_at[$node]:--60000} + 60000)) && ${silence[$node]} -lt $(((evict_after + 300) * 1000))) ]] || return 0
   fenced_at[$node]=$now
   # The lock outlasts the script's timeout, in case this master loses its quorum.
   etcdctl_here lock --ttl 120 /mainstay/fence -- bash $fence_directory/fence-node.sh "$node" "${address[$node]}" ${#masters[@]} &
@@ -93,7 +109,8 @@ review_node() {
     isolate | replace) once_per_verdict leave_services ;;
   esac
   states[$node]=$state
-  [ -z "$state${finished[$node set_taints]:-}" ] || once_per_verdict set_taints "$state" || return
+  # A failure must not stop the eviction: an admission webhook for Nodes may have run on the dead node.
+  [ -z "$state${finished[$node set_taints]:-}" ] || retry_conflicts once_per_verdict set_taints "$state"
   [ "$state" != dead ] || once_per_verdict note_shutdown || return
   if [ "$action" = replace ]; then
     start_fencing
@@ -115,7 +132,7 @@ review_due_nodes() {
       [ "${silence[$node]}" -lt $(((evict_after + 30) * 1000)) ] || due[$node]=$((now + 10000))
     elif [ -z "$state" ]; then
       unset "due[$node]" "states[$node]"
-    elif [ "$state" = returned ]; then
+    elif [ "$state" = returned ] && [[ ${finished[$node set_taints]:-} = *returned ]]; then
       due[$node]=$((now + 30000))
     else
       due[$node]=$((now + 2000))
@@ -136,7 +153,6 @@ mainstay_failover_verdicts_total{$labels} $verdicts
   published=$text
 }
 
-trap stop_recording EXIT
 listen_to_proxy node-failover
 while :; do
   pause=5

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.nodes.shutdown;
 
+import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.cluster.hosts.HostService;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.FakeHost;
@@ -89,7 +92,8 @@ final class ShutdownFeatureTest {
   @Test
   void theFilesExistOnlyWithAGracePeriod() {
     List<HostFile> files = files(created("", "", ""));
-    assertThat(files).extracting(HostFile::path).hasSameElementsAs(FEATURE.paths());
+    assertThat(files).extracting(HostFile::path).containsAll(FEATURE.paths()).containsAll(HostService.SHUTDOWN.paths());
+assertThat(files(created("", "", "").with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT))).as("an older cluster with a grace period").isEmpty();
     assertThat(files.getLast().content()).contains("InhibitDelayMaxSec=60");
 
     ClusterSpec off = Fixture.spec(1, 1);

@@ -23,6 +23,8 @@ delete_pods_below() {
 }
 follow_kubelet() {
   local group pods deadline
+  # The masters do not fence a node that has shut down. Its Ready condition shows that for less than a minute.
+  as_node annotate node "$(identity node)@SUFFIX@" --overwrite "failover.mainstay.dev/shutdown=$(< /proc/sys/kernel/random/boot_id)" &
   for group in $groups; do
     deadline=$((SECONDS + ${group#*:}))
     while :; do
