@@ -3,7 +3,11 @@ package dev.mainstay.operations;
 import dev.mainstay.cluster.drill.Drill;
 import dev.mainstay.cluster.drill.DrillReport;
 import dev.mainstay.cluster.drill.Fault;
+import dev.mainstay.cluster.drill.PlanDrill;
 import dev.mainstay.cluster.drill.RunDrill;
+import dev.mainstay.cluster.drill.nodedown.NodeDownDrill;
+import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
+import dev.mainstay.cluster.drill.nodedown.NodeDownReport;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
@@ -48,10 +52,33 @@ public final class DrillOperation {
       throws InterruptedException {
     try (Hosts hosts = cluster.connect();
         ClusterLock lock = cluster.lock(hosts)) {
-      lock.requireMajority();
-      StopSignal guarded = new StopSignal(lock::lost);
-      stop.forwardTo(guarded);
-      return new RunDrill(hosts, cluster.clock()).run(drill, listener, guarded);
+      return new RunDrill(hosts, cluster.clock()).run(drill, listener, guardedBy(lock, stop));
     }
+  }
+
+  /** Like {@link #plan}, for the drill that disconnects any one node. */
+  public NodeDownPlan planNodeDown(NodeDownPlan.Choices choices) throws InterruptedException {
+    PlanDrill.anyNode(cluster.spec(), choices.target());
+    try (Hosts hosts = cluster.connect();
+        ClusterLock _ = cluster.lock(hosts)) {
+      return new NodeDownDrill(hosts, cluster.clock()).plan(cluster.spec(), choices);
+    }
+  }
+
+  /** Like {@link #run}, for the drill that disconnects any one node. */
+  public NodeDownReport runNodeDown(NodeDownPlan plan, RunDrill.Listener listener, StopSignal stop)
+      throws InterruptedException {
+    try (Hosts hosts = cluster.connect();
+        ClusterLock lock = cluster.lock(hosts)) {
+      return new NodeDownDrill(hosts, cluster.clock()).run(plan, listener, guardedBy(lock, stop));
+    }
+  }
+
+  private static StopSignal guardedBy(ClusterLock lock, StopSignal stop)
+      throws InterruptedException {
+    lock.requireMajority();
+    StopSignal guarded = new StopSignal(lock::lost);
+    stop.forwardTo(guarded);
+    return guarded;
   }
 }

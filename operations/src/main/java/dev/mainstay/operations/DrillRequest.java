@@ -4,12 +4,17 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.drill.Drill;
 import dev.mainstay.cluster.drill.Fault;
+import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Spelling;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +33,7 @@ public record DrillRequest(Fault fault, Optional<NodeName> target, Duration dura
               Stream.of(Fault.values()).map(Fault::word), Stream.of(Drill.ALL_MASTERS_IN_TURN))
           .toList();
 
+  private static final Duration DEFAULT_TOLERATION = Duration.ofMinutes(5);
   private static final Duration SHORTEST = Duration.ofSeconds(3);
   private static final Duration LONGEST = Duration.ofMinutes(10);
   // until kubelet's probes would replace a frozen apiserver
@@ -40,12 +46,15 @@ public record DrillRequest(Fault fault, Optional<NodeName> target, Duration dura
    */
   public static DrillRequest parse(String fault, Optional<String> node, String duration) {
     Fault wanted = fault(fault);
-    return new DrillRequest(wanted, target(fault, wanted, node), duration(wanted, duration));
+    return new DrillRequest(
+        wanted,
+        target(fault, wanted, node),
+        duration(wanted == Fault.MASTER_FROZEN ? LONGEST_FROZEN : LONGEST, duration));
   }
 
   /** The sentence that a person must confirm. */
   public static String danger(Drill drill) {
-    return "This injects a fault on %s%s in cluster %s: %s. The fault is reverted automatically."
+    return "This injects a fault on %s%s in cluster %s: %s. The fault is reverted automatically.%s"
         .formatted(
             drill.targets().stream()
                 .map(node -> node.name().value())
@@ -54,7 +63,52 @@ public record DrillRequest(Fault fault, Optional<NodeName> target, Duration dura
                 ? " (or whichever master is the etcd leader by then)"
                 : "",
             drill.spec().name(),
-            drill.fault().meaning());
+            drill.fault().meaning(),
+            eviction(drill));
+  }
+
+  private static String eviction(Drill drill) {
+    FailoverSpec failover = drill.spec().get(FailoverKeys.FAILOVER);
+    // If the file does not set `fast`, the cluster's default may be true.
+    Duration after = failover.fast().orElse(true) ? failover.evictAfter() : DEFAULT_TOLERATION;
+    return drill.fault() != Fault.MASTER_FROZEN && drill.lasts().compareTo(after) > 0
+        ? " Pods on a master that is unavailable for more than %d s may be evicted. It is not fenced."
+            .formatted(after.toSeconds())
+        : "";
+  }
+
+  /**
+   * Validates the options of a node-down drill.
+   *
+   * @throws Failure.Usage if one is invalid, or the node is missing
+   */
+  public static NodeDownPlan.Choices parseNodeDown(
+      Optional<String> node, Optional<String> limit, Optional<String> url, boolean fence) {
+    NodeName target =
+        NodeOptions.parse(NodeDownPlan.FAULT, node.stream().toList()).stream()
+            .findFirst()
+            .orElseThrow(() ->
+                usage(
+                    "node-down requires the name of a node",
+                    Message.of("For example, run %s.", mainstay("drill node-down w1"))));
+    return new NodeDownPlan.Choices(
+        target, limit.map(text -> duration(LONGEST, text)), url.map(DrillRequest::url), fence);
+  }
+
+  private static URI url(String text) {
+    String advice = "Use a value such as https://shop.example.com/healthz.";
+    try {
+      URI url = new URI(text);
+      if (!text.matches("https?://.*")
+          || url.getHost() == null
+          || url.getUserInfo() != null
+          || url.getPort() > 65_535) {
+        throw usage("--url must be an HTTP or HTTPS URL without credentials", advice);
+      }
+      return url;
+    } catch (URISyntaxException invalid) {
+      throw usage("--url is not a valid URL: " + invalid.getReason(), advice);
+    }
   }
 
   private static Fault fault(String word) {
@@ -88,8 +142,7 @@ public record DrillRequest(Fault fault, Optional<NodeName> target, Duration dura
     return NodeOptions.parse(word, List.of(node.get())).stream().findFirst();
   }
 
-  private static Duration duration(Fault fault, String text) {
-    Duration longest = fault == Fault.MASTER_FROZEN ? LONGEST_FROZEN : LONGEST;
+  private static Duration duration(Duration longest, String text) {
     return GoDuration.parse(text)
         .filter(time -> time.compareTo(SHORTEST) >= 0 && time.compareTo(longest) <= 0)
         .orElseThrow(() ->

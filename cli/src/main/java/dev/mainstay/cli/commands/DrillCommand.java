@@ -8,19 +8,28 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.DrillPage;
 import dev.mainstay.cli.text.DrillText;
+import dev.mainstay.cli.text.NodeDownChart;
+import dev.mainstay.cli.text.NodeDownText;
 import dev.mainstay.cluster.drill.Drill;
 import dev.mainstay.cluster.drill.DrillReport;
+import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
+import dev.mainstay.cluster.drill.nodedown.NodeDownReport;
 import dev.mainstay.cluster.steps.CommonSteps;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.operations.DrillOperation;
 import dev.mainstay.operations.DrillRequest;
 import dev.mainstay.operations.json.DrillJson;
 import dev.mainstay.operations.json.Json;
+import dev.mainstay.operations.json.NodeDownJson;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,6 +42,7 @@ import picocli.CommandLine.Parameters;
       "Test failover: inject a fault, revert it, and measure how the fault affected each node.",
       "",
       "FAULT is one of:",
+      "  node-down NAME          disconnect any node, and measure from a pod",
       "  master-down NAME        kill the kubelet, static pods and local proxy",
       "  master-black-hole NAME  drop all network traffic except SSH",
       "  master-frozen NAME      suspend the API server process",
@@ -61,24 +71,98 @@ public final class DrillCommand extends ClusterCommand {
   @Option(
       names = "--for",
       paramLabel = "DURATION",
-      defaultValue = "20s",
       description =
           "How long the fault lasts (default: 20s). It does not apply to etcd-leader and"
-              + " proxy-restart.")
-  String lasts = "20s";
+              + " proxy-restart. For node-down, it is an upper limit (default: long enough to"
+              + " replace a pod).")
+  @Nullable String lasts;
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "For node-down: also request this URL from this machine.")
+  @Nullable String url;
+
+  @Option(
+      names = "--fence",
+      description =
+          "For node-down: let the fence script power the node off, and measure a StatefulSet's pod."
+              + " You must power the node on again.")
+  boolean fence;
 
   public DrillCommand(Session session) {
     super(session);
   }
 
+  /** The report of any drill in its formats. {@code chartType} is a file extension. */
+  private record Rendered(
+      Instant began,
+      List<Failure> broken,
+      String markdown,
+      String json,
+      String chartType,
+      String chart) {}
+
+  private interface ConfirmedDrill {
+    Rendered run(DrillProgress progress, StopSignal stop) throws InterruptedException;
+  }
+
   @Override
   public Integer call() throws InterruptedException, IOException {
-    DrillRequest request = DrillRequest.parse(fault, Optional.ofNullable(name), lasts);
+    if (fault.equals(NodeDownPlan.FAULT)) {
+      return nodeDown();
+    }
+    DrillRequest request =
+        DrillRequest.parse(fault, Optional.ofNullable(name), lasts == null ? "20s" : lasts);
+    if (fence || url != null) {
+      throw new Failure.Usage(
+          GeneralError.USAGE, "--fence and --url apply only to node-down", "Remove the option.");
+    }
     ManagedCluster cluster = options.cluster(session);
     DrillOperation operation = new DrillOperation(cluster);
     session.terminal().tell("Checking that the cluster can tolerate this fault.");
     Drill drill = operation.plan(request.fault(), request.target(), request.duration());
     options.confirmByName(session, cluster.spec(), DrillRequest.danger(drill));
+    return run(
+        cluster,
+        (progress, stop) -> {
+          DrillReport report = operation.run(drill, progress, stop);
+          return new Rendered(
+              report.began(),
+              report.broken(),
+              DrillText.markdown(report),
+              Json.text(DrillJson.of(report)),
+              "html",
+              DrillPage.of(report));
+        });
+  }
+
+  private int nodeDown() throws InterruptedException, IOException {
+    NodeDownPlan.Choices choices =
+        DrillRequest.parseNodeDown(
+            Optional.ofNullable(name), Optional.ofNullable(lasts), Optional.ofNullable(url), fence);
+    ManagedCluster cluster = options.cluster(session);
+    DrillOperation operation = new DrillOperation(cluster);
+    session.terminal().tell("Checking that the cluster can tolerate this fault.");
+    NodeDownPlan plan = operation.planNodeDown(choices);
+    session.terminal().err().println(NodeDownText.plan(plan));
+    options.confirmByName(session, cluster.spec(), NodeDownText.danger(plan));
+    return run(
+        cluster,
+        (progress, stop) -> {
+          NodeDownReport report = operation.runNodeDown(plan, progress, stop);
+          return new Rendered(
+              report.began(),
+              report.broken(),
+              NodeDownText.markdown(report),
+              Json.text(NodeDownJson.of(report)),
+              "svg",
+              NodeDownChart.of(report));
+        });
+  }
+
+  private int run(ManagedCluster cluster, ConfirmedDrill drill)
+      throws InterruptedException, IOException {
     // fail before the fault if the report cannot be saved
     Path folder = Files.createDirectories(cluster.home().drills());
     StopSignal stop = new StopSignal();
@@ -86,7 +170,7 @@ public final class DrillCommand extends ClusterCommand {
     try (OnInterrupt _ =
         new OnInterrupt(
             stop, () -> progress.say("Stopping after the fault is reverted."), HEALING)) {
-      DrillReport report = operation.run(drill, progress, stop);
+      Rendered report = drill.run(progress, stop);
       tell(report, folder);
       return report.broken().isEmpty()
           ? ExitCode.DONE
@@ -95,18 +179,23 @@ public final class DrillCommand extends ClusterCommand {
   }
 
   /** Prints it before it is kept: a full disk takes no measurement away. */
-  private void tell(DrillReport report, Path folder) throws IOException {
-    String markdown = DrillText.markdown(report);
-    String json = Json.text(DrillJson.of(report)) + "\n";
+  private void tell(Rendered report, Path folder) throws IOException {
+    String markdown = report.markdown();
+    String json = report.json() + "\n";
     Terminal terminal = session.terminal();
     terminal.out().print(options.json() ? json : markdown);
     terminal.out().flush();
     String stem = CommonSteps.TIME.format(report.began()) + "-" + fault;
     Files.writeString(folder.resolve(stem + ".md"), markdown);
     Files.writeString(folder.resolve(stem + ".json"), json);
-    Files.writeString(folder.resolve(stem + ".html"), DrillPage.of(report));
+    Files.writeString(folder.resolve(stem + "." + report.chartType()), report.chart());
     terminal
         .err()
-        .println("The report is saved as " + folder.resolve(stem) + ".md, .json and .html.");
+        .println(
+            "The report is saved as "
+                + folder.resolve(stem)
+                + ".md, .json and ."
+                + report.chartType()
+                + ".");
   }
 }

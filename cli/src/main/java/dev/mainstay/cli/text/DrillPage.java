@@ -177,7 +177,7 @@ public final class DrillPage {
     return HEIGHT - 4 - share * (HEIGHT - 8);
   }
 
-  private static String escaped(String text) {
+  static String escaped(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")

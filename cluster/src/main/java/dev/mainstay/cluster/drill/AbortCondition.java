@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * <p>One failed check is not enough, because no member is healthy and the API may not respond
  * during an etcd leader election. Two in a row abort the drill.
  */
-final class AbortCondition implements AutoCloseable {
+public final class AbortCondition implements AutoCloseable {
   private static final Duration ENDING = Duration.ofSeconds(1);
   private static final Duration PERIOD = Duration.ofSeconds(3);
   // what is asked on the host gives up after 5 s itself; a host that is gone says nothing at all
@@ -36,7 +36,7 @@ final class AbortCondition implements AutoCloseable {
   private Optional<Failure> danger = Optional.empty();
 
   /** Asks {@code master} every three seconds until it is closed. */
-  static AbortCondition start(Observe observe, NodeSpec master) {
+  public static AbortCondition start(Observe observe, NodeSpec master) {
     AbortCondition abort = new AbortCondition();
     abort.thread =
         Optional.of(Thread.ofVirtual().name("abort").start(() -> abort.run(observe, master)));
@@ -78,7 +78,7 @@ final class AbortCondition implements AutoCloseable {
   }
 
   /** Why the fault must not last any longer; empty while it may. */
-  synchronized Optional<Failure> danger() {
+  public synchronized Optional<Failure> danger() {
     return danger;
   }
 

@@ -67,6 +67,7 @@ final class DrillTurn {
   private final Observe observe;
   private final NodeObservers observers;
   private final FaultInjection strike;
+  private final FencingGuard fencing;
   private final VerifyCluster verify;
   private final List<Failure> broken = new ArrayList<>();
 
@@ -77,6 +78,9 @@ final class DrillTurn {
     this.observers = observers;
     this.strike = new FaultInjection(hosts, setting.drill(), target, setting.stopwatch());
     RemoteScripts remote = new RemoteScripts(hosts);
+    this.fencing =
+        new FencingGuard(
+            remote, setting.turn().through(), setting.drill().spec().kubernetesName(target));
     this.verify =
         new VerifyCluster(
             setting.drill().spec(),
@@ -100,6 +104,9 @@ final class DrillTurn {
       boolean _ = await(CALM, its.stop()::isRequested);
       if (!mayStrike()) {
         return Optional.empty();
+      }
+      if (its.drill().fault().lasts()) {
+        fencing.forbid(its.drill().lasts());
       }
       Set<String> notReady = breakAndHeal(commentary);
       if (strike.struck().isEmpty()) {
@@ -197,6 +204,13 @@ final class DrillTurn {
         well = Optional.of(its.stopwatch().now());
         commentary.happened(well.get(), "the cluster is healthy");
         boolean _ = await(AFTERWARDS, () -> false);
+      }
+    } catch (Failure failure) {
+      breaks(failure, commentary);
+    }
+    try {
+      if (strike.healed().isPresent()) {
+        fencing.restore();
       }
     } catch (Failure failure) {
       breaks(failure, commentary);

@@ -19,19 +19,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * Mutable: injects one fault into one host and reverts it. A timer on the host reverts the fault
  * even if the control machine fails.
  */
-final class FaultInjection {
+public final class FaultInjection {
   private static final Duration SHORT = Duration.ofMinutes(1);
   // the timer is for a control machine that is gone: ours comes first
   private static final Duration MARGIN = Duration.ofSeconds(30);
   private static final Duration TIMERS_WORK = Duration.ofSeconds(15);
 
   private final Hosts hosts;
-  private final Drill drill;
+  private final Request request;
   private final NodeSpec target;
   private final Stopwatch stopwatch;
   private final AtomicReference<Optional<Duration>> struck =
@@ -41,21 +42,28 @@ final class FaultInjection {
 
   private Optional<Duration> armed = Optional.empty();
 
-  /** Does nothing yet. */
+  /** The name of a fault in the script, its longest duration, and its own arguments. */
+  public record Request(String fault, Duration duration, List<String> arguments) {}
+
   FaultInjection(Hosts hosts, Drill drill, NodeSpec target, Stopwatch stopwatch) {
+    this(hosts, new Request(drill.fault().word(), drill.lasts(), List.of()), target, stopwatch);
+  }
+
+  /** Does nothing yet. */
+  public FaultInjection(Hosts hosts, Request request, NodeSpec target, Stopwatch stopwatch) {
     this.hosts = hosts;
-    this.drill = drill;
+    this.request = request;
     this.target = target;
     this.stopwatch = stopwatch;
   }
 
   /** When it struck, as far as the host could say so; empty before. */
-  Optional<Duration> struck() {
+  public Optional<Duration> struck() {
     return struck.get();
   }
 
   /** When the fault was gone again; empty before. */
-  Optional<Duration> healed() {
+  public Optional<Duration> healed() {
     return healed.get();
   }
 
@@ -64,7 +72,7 @@ final class FaultInjection {
    *
    * @throws Failure if it is not known to be in; some of it may be, and is to be healed
    */
-  void strike() throws InterruptedException {
+  public void strike() throws InterruptedException {
     String heal = Scripts.script("drill/heal");
     // who cannot even log in has broken nothing
     Host host = hosts.login(target);
@@ -73,15 +81,18 @@ final class FaultInjection {
           host,
           new RemoteCommand(
               Scripts.script("drill/strike"),
-              List.of(
-                  HostFile.sha256(heal),
-                  drill.fault().word(),
-                  String.valueOf(timer().toSeconds()),
-                  String.valueOf(target.ssh().port())),
+              Stream.concat(
+                      Stream.of(
+                          HostFile.sha256(heal),
+                          request.fault(),
+                          String.valueOf(timer().toSeconds()),
+                          String.valueOf(target.ssh().port())),
+                      request.arguments().stream())
+                  .toList(),
               Stdin.of(Secret.of(heal)),
               SHORT),
           new Word("striking", struck),
-          drill.fault().word());
+          request.fault());
       tellOnce(struck);
     } finally {
       armed = Optional.of(stopwatch.now());
@@ -95,7 +106,7 @@ final class FaultInjection {
    * @param pause between two attempts
    * @throws Failure.Failed if it could not be done, nor seen that the timer did
    */
-  void heal(Duration pause) throws InterruptedException {
+  public void heal(Duration pause) throws InterruptedException {
     if (armed.isEmpty()) {
       return;
     }
@@ -115,7 +126,7 @@ final class FaultInjection {
           throw new Failure.Failed(
               DrillError.FAULT_NOT_REVERTED,
               "%s: the fault %s could not be reverted from the control machine: %s"
-                  .formatted(target.name(), drill.fault().word(), lost.getMessage()),
+                  .formatted(target.name(), request.fault(), lost.getMessage()),
               Message.of(
                   "A timer on the host keeps trying to revert it (see `systemctl list-timers"
                       + " mainstay-drill-heal.timer`). Run %s to see when the node is healthy.",
@@ -128,7 +139,7 @@ final class FaultInjection {
 
   /** From the strike until the host heals itself. */
   private Duration timer() {
-    return drill.lasts().plus(MARGIN);
+    return request.duration().plus(MARGIN);
   }
 
   /** An expected line of script output, and the time at which it arrived. */

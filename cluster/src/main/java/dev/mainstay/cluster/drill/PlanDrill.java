@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * <p>A drill starts only if {@code status} reports the cluster as healthy. During the drill, a
  * majority of the etcd members must stay healthy and one API server must stay ready.
  */
-final class PlanDrill {
+public final class PlanDrill {
   private static final int WATCHED_WORKERS = 10;
 
   /**
@@ -91,6 +91,28 @@ final class PlanDrill {
     return new Turn(target, through, List.copyOf(watched));
   }
 
+  /**
+   * Checks that the cluster is healthy and can tolerate that {@code target} loses its network.
+   *
+   * @param fault the name of the fault, for messages
+   * @throws Failure as {@link #of} does
+   */
+  public static void ensureCanDisconnect(
+      ClusterSpec spec, Look look, String fault, NodeSpec target) {
+    refuseTheUnwell(look);
+    if (target.isMaster()) {
+      refusal(spec, look.facts(), look.facts().api().orElseThrow(), Fault.MASTER_BLACK_HOLE, target)
+          .ifPresent(why -> {
+            throw unsafe(fault, target, why);
+          });
+    }
+  }
+
+  /** The master or worker called {@code name}. Throws a usage error if there is none. */
+  public static NodeSpec anyNode(ClusterSpec spec, NodeName name) {
+    return Fault.PROXY_RESTART.target(spec, name);
+  }
+
   private static void refuseTheUnwell(Look look) {
     for (HostFacts host : look.facts().hosts().values()) {
       if (host.traces().isInDrill()) {
@@ -131,7 +153,8 @@ final class PlanDrill {
     return List.of(target);
   }
 
-  private static boolean isJumpHost(ClusterSpec spec, ClusterFacts facts, NodeSpec target) {
+  /** Whether the cluster file specifies {@code target} as the jump host of a node. */
+  public static boolean isJumpHost(ClusterSpec spec, ClusterFacts facts, NodeSpec target) {
     Set<String> known = new HashSet<>();
     known.add(target.address().value());
     known.add(target.name().value());
@@ -167,14 +190,18 @@ final class PlanDrill {
       ClusterSpec spec, ClusterFacts facts, ClusterApi api, Fault fault, NodeSpec target) {
     refusal(spec, facts, api, fault, target)
         .ifPresent(why -> {
-          throw new Failure.Refused(
-              DrillError.DRILL_QUORUM_AT_RISK,
-              "the fault " + fault.word() + " on " + target.name() + " is not safe: " + why,
-              Message.of(
-                  "No fault was injected. To survive the loss of a master, a cluster needs three"
-                      + " masters that can reach each other. Run %s to check them.",
-                  mainstay("status")));
+          throw unsafe(fault.word(), target, why);
         });
+  }
+
+  private static Failure unsafe(String fault, NodeSpec target, String why) {
+    return new Failure.Refused(
+        DrillError.DRILL_QUORUM_AT_RISK,
+        "the fault " + fault + " on " + target.name() + " is not safe: " + why,
+        Message.of(
+            "No fault was injected. To survive the loss of a master, a cluster needs three"
+                + " masters that can reach each other. Run %s to check them.",
+            mainstay("status")));
   }
 
   private static Optional<String> refusal(

@@ -9,12 +9,12 @@ import java.util.function.LongSupplier;
  * @param nanoTime a monotonic clock
  * @param start its value at the start
  */
-record Stopwatch(LongSupplier nanoTime, long start) {
-  static Stopwatch start(LongSupplier nanoTime) {
+public record Stopwatch(LongSupplier nanoTime, long start) {
+  public static Stopwatch start(LongSupplier nanoTime) {
     return new Stopwatch(nanoTime, nanoTime.getAsLong());
   }
 
-  Duration now() {
+  public Duration now() {
     return Duration.ofNanos(nanoTime.getAsLong() - start);
   }
 }

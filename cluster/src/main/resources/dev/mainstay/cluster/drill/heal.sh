@@ -35,6 +35,12 @@ case $(cat $folder/fault) in
       case $rules in *MAINSTAY-DRILL*) die "the firewall still has chains from a drill; see '$filter -S'" ;; esac
     done
     ;;
+  node-down)
+    tables=$(nft list tables)
+    sed -n 's/^table .* mainstay-drill$/delete &/p' <<< "$tables" | nft -f -
+    after_network_is_back
+    tell_healed
+    ;;
   master-frozen)
     # one that kubelet has replaced meanwhile runs
     for pid in $(cat $folder/pids); do

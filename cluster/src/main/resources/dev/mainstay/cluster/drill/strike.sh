@@ -1,7 +1,8 @@
 # Puts a fault into this host, and before that a timer that heals it whatever becomes of the control machine. $2: the
 # fault. $3: seconds until the timer heals it. $4: the port of sshd as we know it. Standard input: the script that heals.
+# For node-down, the other arguments are the addresses of all nodes.
 # Prints "striking" at the moment that times are counted from.
-# Needs: clients drill/filters input node nodes/hooks step-lock units
+# Needs: clients drill/disconnect drill/filters input node nodes/hooks step-lock units
 take_input "$1"
 # no longer than who told us to waits for the answer
 one_at_a_time 20
@@ -16,6 +17,21 @@ case $2 in
   master-frozen) components=kube-apiserver ;;
   etcd-leader) components=etcd ;;
   master-black-hole | proxy-restart) components= ;;
+  node-down)
+    components=
+    ports=$(ssh_ports "$4")
+    nodes=$(printf '%s\n' "${@:5}")
+    require_outside_client "$ports" "$nodes"
+    rules=$(link_rules "$ports" "$nodes")
+    speakers=
+    if ! nft --check -f - <<< "$rules" 2> /dev/null; then
+      # This kernel cannot filter MetalLB's ARP packets. A restarted speaker announces nothing until it reaches the API.
+      rules=
+      speakers=$(timeout 20 crictl ps -q --label io.kubernetes.container.name=speaker --label io.kubernetes.pod.namespace=metallb-system)
+    fi
+    rules+=$'\n'$(ip_rules "$ports" "$nodes")
+    nft --check -f - <<< "$rules" || die "nftables rejects the rules; no fault was injected"
+    ;;
   *) die "no such fault: $2" 64 ;;
 esac
 for component in $components; do
@@ -44,19 +60,13 @@ case $2 in
   # nothing may start anew what ends
   master-down) systemctl stop kubelet.service ;;
   master-black-hole)
-    # whoever is logged in stays so: that is how the control machine looks on. Of loopback sshd has ports that it forwards
-    ports=$(
-      echo "$4"
-      awk '{print $4}' <<< "${SSH_CONNECTION:-}"
-      ss -Hltnp | awk '/"sshd"/ && $4 !~ /^(127\.|\[::1\])/ {n = split($4, at, ":"); print at[n]}'
-    )
     for filter in $(packet_filters); do
       for chain in INPUT OUTPUT FORWARD; do
         $filter -w 5 -N MAINSTAY-DRILL-$chain
       done
       $filter -w 5 -A MAINSTAY-DRILL-INPUT -i lo -j RETURN
       $filter -w 5 -A MAINSTAY-DRILL-OUTPUT -o lo -j RETURN
-      for port in $(sort -un <<< "$ports"); do
+      for port in $(ssh_ports "$4"); do
         $filter -w 5 -A MAINSTAY-DRILL-INPUT -p tcp --dport $port -j RETURN
         $filter -w 5 -A MAINSTAY-DRILL-OUTPUT -p tcp --sport $port -j RETURN
       done
@@ -84,6 +94,11 @@ case $2 in
       for filter in $(packet_filters); do $filter -w 5 -I $chain -j MAINSTAY-DRILL-$chain; done
     done
     after_network_is_cut
+    ;;
+  node-down)
+    nft -f - <<< "$rules"
+    after_network_is_cut
+    [ -z "$speakers" ] || timeout 20 crictl stop -t 0 $speakers > /dev/null
     ;;
   master-frozen) kill -STOP $pids ;;
   etcd-leader) kill -KILL $pids ;;

@@ -217,4 +217,44 @@ final class FaultScriptsIT extends ScriptSandbox {
                 .out())
         .isEqualTo("striking\netcd-leader\n");
   }
+
+  @Test
+  void nodeDownLeavesOnlySshFromOutsideTheClusterUntilItIsReverted() throws Exception {
+    Result result =
+        sandbox(
+            """
+            cp /usr/local/bin/fake /usr/local/bin/systemd-run
+            ip link add host0 up type veth peer name peer0
+            ip link set peer0 up
+            ip address add 192.0.2.2/24 dev host0
+            # The kernel rejects a datagram that a rule drops.
+            send() { { echo > /dev/udp/192.0.2.3/9; } 2> /dev/null && echo sent || echo dropped; }
+            SSH_CONNECTION='192.0.2.3 1 192.0.2.2 22' %1$s; send
+            SSH_CONNECTION='192.0.2.1 1 192.0.2.2 22' %1$s; send
+            nft list table inet mainstay-drill | grep -o 'tcp .port 22 accept'
+            %2$s timer; send; nft list tables
+            """
+                .formatted(
+                    fed(
+                        "drill/strike",
+                        "heal",
+                        "node-down",
+                        "50",
+                        "22",
+                        "192.0.2.2",
+                        "192.0.2.3",
+                        "2001:db8::3"),
+                    script("drill/heal")));
+    assertThat(result.out().lines())
+        .as(result.err())
+        .containsExactly(
+            "sent",
+            "striking",
+            "dropped",
+            "tcp dport 22 accept",
+            "tcp sport 22 accept",
+            "healed",
+            "sent");
+    assertThat(result.err()).contains("connects to this host from a node");
+  }
 }

@@ -259,4 +259,13 @@ final class PlanDrillTest {
         .isInstanceOf(Failure.Usage.class)
         .hasMessageContaining("the cluster file has no node named m9");
   }
+
+  @Test
+  void aWorkerCanBeDisconnectedButNotTheOnlyMaster() {
+    Look look = look(ONE, facts(ONE, Fixture.api(ONE, bundle)), Map.of());
+    PlanDrill.ensureCanDisconnect(ONE, look, "node-down", Fixture.node(ONE, "w1"));
+    assertThatThrownBy(
+            () -> PlanDrill.ensureCanDisconnect(ONE, look, "node-down", Fixture.node(ONE, "m1")))
+        .hasMessageContaining("node-down on m1 is not safe");
+  }
 }

@@ -101,11 +101,11 @@ public record DrillJson(
         millis(figures.back()));
   }
 
-  private static @Nullable Long millis(Optional<Duration> duration) {
+  static @Nullable Long millis(Optional<Duration> duration) {
     return duration.map(Duration::toMillis).orElse(null);
   }
 
-  private static String text(List<Failure> failures) {
+  static String text(List<Failure> failures) {
     return failures.stream().map(Failure::text).collect(Collectors.joining("\n"));
   }
 }

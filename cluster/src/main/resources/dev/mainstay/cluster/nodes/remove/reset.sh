@@ -19,7 +19,7 @@ mounted=$(awk '$2 ~ "^/(etc/kubernetes|etc/mainstay|var/lib/mainstay|var/lib/cni
 [ -z "$mounted" ] || fail volume-still-mounted "$mounted is a mount point whose content the reset would delete; nothing was changed on this host"
 # a drill whose fault is there still; of what it broke only the packet filter's rules would outlive what follows
 if [ -e /run/mainstay/drill/fault ]; then
-  bash /run/mainstay/drill/heal.sh || [ "$(cat /run/mainstay/drill/fault)" != master-black-hole ] || die "the fault of the running drill cannot be reverted"
+  bash /run/mainstay/drill/heal.sh || ! grep -qxE 'master-black-hole|node-down' /run/mainstay/drill/fault || die "the fault of the running drill cannot be reverted"
 fi
 [ ! -e /etc/systemd/system/mainstay-mtu.service ] || systemctl disable -q --now mainstay-mtu.service || true
 stop_units mainstay-drill-heal.timer mainstay-drill-heal.service

@@ -1,0 +1,86 @@
+package dev.mainstay.cluster.drill.nodedown;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One row of the report.
+ *
+ * @param outages when requests failed or the pod was missing, since the fault and in order of their
+ *     start
+ * @param sent the number of requests; 0 for a pod
+ * @param note why the row has no figure; empty if it has one
+ */
+public record Impact(
+    Subject subject, Finding finding, List<Outage> outages, int sent, String note) {
+  /** What a row measures. */
+  public enum Subject {
+    API_NEW,
+    API_OPEN,
+    DNS,
+    SERVICE,
+    URL,
+    DEPLOYMENT,
+    STATEFULSET;
+
+    /** The name in JSON and in the output of the scripts. */
+    public String id() {
+      return idOf(this);
+    }
+
+    public boolean isPod() {
+      return this == DEPLOYMENT || this == STATEFULSET;
+    }
+  }
+
+  /** Whether a row has a figure. */
+  public enum Finding {
+    MEASURED,
+    /** The measurement ended first, so the figure is a lower bound. */
+    NOT_RECOVERED,
+    /** Nothing failed, but the target had no part in it. */
+    NOT_EXERCISED,
+    NOT_MEASURED;
+
+    /** The name in JSON. */
+    public String id() {
+      return idOf(this);
+    }
+  }
+
+  /** The period of one failed request, or of a missing pod. */
+  public record Outage(Duration from, Duration until) {}
+
+  public Impact {
+    outages = List.copyOf(outages);
+  }
+
+  static Impact notMeasured(Subject subject, String note) {
+    return new Impact(subject, Finding.NOT_MEASURED, List.of(), 0, note);
+  }
+
+  /** The time from the first to the last failed request, or until the pod ran elsewhere. */
+  public Optional<Duration> duration() {
+    if (finding == Finding.NOT_EXERCISED || finding == Finding.NOT_MEASURED) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        outages.stream()
+            .map(Outage::until)
+            .max(Comparator.naturalOrder())
+            .map(last -> last.minus(outages.getFirst().from()))
+            .orElse(Duration.ZERO));
+  }
+
+  /** The number of failed requests. */
+  public int failed() {
+    return subject.isPod() ? 0 : outages.size();
+  }
+
+  private static String idOf(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,95 @@
+package dev.mainstay.cluster.drill.nodedown;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.drill.DrillError;
+import dev.mainstay.cluster.drill.PlanDrill;
+import dev.mainstay.cluster.drill.RunDrill;
+import dev.mainstay.cluster.drill.Stopwatch;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.status.ShowStatus;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+
+/** Plans and runs the drill that disconnects one node. */
+public final class NodeDownDrill {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final Hosts hosts;
+  private final Clock clock;
+
+  public NodeDownDrill(Hosts hosts, Clock clock) {
+    this.hosts = hosts;
+    this.clock = clock;
+  }
+
+  /**
+   * Checks that the cluster can tolerate the fault, and finds the workloads that cannot. It changes
+   * nothing.
+   *
+   * @throws Failure.Usage if the options do not fit the cluster
+   * @throws Failure.Refused if the cluster is unhealthy or would lose its quorum
+   */
+  public NodeDownPlan plan(ClusterSpec spec, NodeDownPlan.Choices choices)
+      throws InterruptedException {
+    NodeSpec target = PlanDrill.anyNode(spec, choices.target());
+    ShowStatus.Look look = inspect(spec, target);
+    if (PlanDrill.isJumpHost(spec, look.facts(), target)) {
+      throw new Failure.Usage(
+          DrillError.DRILL_TARGET_INVALID,
+          target.name() + " is the jump host of other nodes, which would become unreachable too",
+          "Use a jump host outside the cluster.");
+    }
+    FailoverSpec failover =
+        look.facts().recorded().orElse(look.status().spec()).get(FailoverKeys.FAILOVER);
+    if (choices.fence() && (!failover.isFast() || failover.fence().isEmpty())) {
+      throw new Failure.Usage(
+          GeneralError.USAGE,
+          "--fence needs a cluster with `failover.fast` and `failover.fence`",
+          Message.of("Set both keys, then run %s.", mainstay("apply")));
+    }
+    Queries queries = new Queries(hosts);
+    return new NodeDownPlan(
+        spec,
+        choices,
+        failover,
+        WorkloadRisks.of(
+            spec.kubernetesName(target).value(),
+            queries.require(
+                spec.masters(), "the running pods", "drill/nodedown/pods", List.of(), TIMEOUT),
+            queries.require(
+                spec.masters(), "the local volumes", "addons/local-volumes", List.of(), TIMEOUT)));
+  }
+
+  /**
+   * Runs the drill. A failure before the injection is thrown, and a later one is part of the
+   * report.
+   *
+   * @param stop a request on it reverts the fault; its guard can forbid the injection
+   */
+  public NodeDownReport run(NodeDownPlan plan, RunDrill.Listener listener, StopSignal stop)
+      throws InterruptedException {
+    return new NodeDownRun(
+            new NodeDownRun.Inputs(plan, listener, stop, Stopwatch.start(System::nanoTime)),
+            hosts,
+            new Observe(hosts, clock))
+        .run(() -> inspect(plan.spec(), plan.target()).facts());
+  }
+
+  private ShowStatus.Look inspect(ClusterSpec spec, NodeSpec target) throws InterruptedException {
+    ShowStatus.Look look = new ShowStatus(hosts, clock).look(spec, TIMEOUT);
+    PlanDrill.ensureCanDisconnect(spec, look, NodeDownPlan.FAULT, target);
+    return look;
+  }
+}

@@ -1,0 +1,262 @@
+package dev.mainstay.cluster.drill.nodedown;
+
+import dev.mainstay.cluster.drill.AbortCondition;
+import dev.mainstay.cluster.drill.DrillError;
+import dev.mainstay.cluster.drill.FaultInjection;
+import dev.mainstay.cluster.drill.FencingGuard;
+import dev.mainstay.cluster.drill.RunDrill;
+import dev.mainstay.cluster.drill.Stopwatch;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.steps.VerifyCluster;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Mutable: one run of a node-down drill.
+ *
+ * <pre>
+ * 1. Delete the objects of interrupted drills, and create new ones.
+ * 2. Start the probes, check the cluster again, and wait until all requests succeed.
+ * 3. Forbid fencing unless the user asked for it, then inject the fault.
+ * 4. Measure until all rows are known, the time is up, or more fails than intended.
+ * 5. Unless the node was fenced, revert the fault and wait until the cluster is healthy.
+ * 6. Delete the objects.
+ * </pre>
+ */
+final class NodeDownRun {
+  private static final Duration SETUP = Duration.ofMinutes(8);
+  private static final Duration BASELINE = Duration.ofSeconds(90);
+  private static final Duration SHORT = Duration.ofMinutes(1);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /**
+   * Keeps the command line short. The rules need these addresses only to block SSH and neighbor
+   * discovery.
+   */
+  private static final int MOST_ADDRESSES = 1000;
+
+  record Inputs(
+      NodeDownPlan plan, RunDrill.Listener listener, StopSignal stop, Stopwatch stopwatch) {}
+
+  /** Inspects the cluster, and throws if it can no longer tolerate the fault. */
+  interface SafetyCheck {
+    ClusterFacts run() throws InterruptedException;
+  }
+
+  private final NodeDownPlan plan;
+  private final RunDrill.Listener listener;
+  private final StopSignal stop;
+  private final Stopwatch stopwatch;
+  private final Hosts hosts;
+  private final Observe observe;
+  private final RemoteScripts remote;
+  private final FencingGuard fencing;
+  private final FaultInjection fault;
+  private final List<Failure> broken = new ArrayList<>();
+
+  NodeDownRun(Inputs inputs, Hosts hosts, Observe observe) {
+    this.plan = inputs.plan();
+    this.listener = inputs.listener();
+    this.stop = inputs.stop();
+    this.stopwatch = inputs.stopwatch();
+    this.hosts = hosts;
+    this.observe = observe;
+    this.remote = new RemoteScripts(hosts);
+    this.fencing =
+        new FencingGuard(remote, plan.master(), plan.spec().kubernetesName(plan.target()));
+    List<String> addresses =
+        Stream.of(List.of(plan.target()), plan.spec().masters(), plan.spec().workers())
+            .flatMap(List::stream)
+            .map(node -> node.address().value())
+            .distinct()
+            .limit(MOST_ADDRESSES)
+            .toList();
+    this.fault =
+        new FaultInjection(
+            hosts,
+            new FaultInjection.Request(NodeDownPlan.FAULT, plan.limit(), addresses),
+            plan.target(),
+            stopwatch);
+  }
+
+  NodeDownReport run(SafetyCheck check) throws InterruptedException {
+    deleteObjects();
+    NodeDownReport report;
+    try {
+      report = createAndMeasure(check);
+    } finally {
+      try {
+        deleteObjects();
+      } catch (Failure failure) {
+        addFailure(failure);
+      }
+    }
+    return report.with(broken);
+  }
+
+  private NodeDownReport createAndMeasure(SafetyCheck check) throws InterruptedException {
+    Instant began = observe.clock().instant();
+    // The namespace of the previous drill may still be terminating.
+    String namespace = "mainstay-drill-" + began.getEpochSecond();
+    Probes.Targets targets = createObjects(namespace);
+    Measurements measurements = new Measurements(plan, targets.dnsNodes());
+    ClusterFacts facts;
+    NodeDownReport report;
+    try (Probes probes = new Probes(hosts, stopwatch, measurements)) {
+      probes.start(plan, namespace, targets);
+      facts = check.run();
+      awaitBaseline(probes, measurements);
+      try {
+        inject();
+        measure(probes, measurements);
+        report = measurements.report(began, fault.struck().orElseThrow(), stopwatch.now());
+      } finally {
+        revert(measurements);
+      }
+    }
+    if (fault.healed().isPresent()) {
+      awaitHealthy(facts);
+    }
+    return report;
+  }
+
+  private Probes.Targets createObjects(String namespace) throws InterruptedException {
+    tell("starting pods in the namespace " + namespace);
+    List<String> arguments =
+        List.of(
+            namespace,
+            plan.spec().kubernetesName(plan.target()).value(),
+            plan.spec().kubernetesName(plan.observer()).value(),
+            String.valueOf(plan.choices().fence()));
+    return GoJson.read(
+        remote.run(
+            plan.master(), "creating the drill's pods", "drill/nodedown/create", arguments, SETUP),
+        Probes.Targets.class);
+  }
+
+  private void deleteObjects() throws InterruptedException {
+    remote.run(
+        plan.master(), "deleting the drill's namespace", "drill/nodedown/delete", List.of(), SHORT);
+  }
+
+  private void awaitBaseline(Probes probes, Measurements measurements) throws InterruptedException {
+    Duration deadline = stopwatch.now().plus(BASELINE);
+    while (true) {
+      Optional<Failure> obstacle = interruption().or(probes::failure);
+      if (obstacle.isPresent()) {
+        throw obstacle.get();
+      }
+      List<String> failing =
+          measurements.notReady(stopwatch.now()).stream().map(Impact.Subject::id).toList();
+      if (failing.isEmpty()) {
+        return;
+      }
+      if (stopwatch.now().compareTo(deadline) > 0) {
+        throw new Failure.Failed(
+            DrillError.DRILL_SETUP_FAILED,
+            "these probes fail even without a fault: " + String.join(", ", failing),
+            "No fault was injected. Each request must succeed within a second. Check the load of"
+                + " the nodes, cluster-wide network policies, and the URL if you passed one.");
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  private void inject() throws InterruptedException {
+    Optional<Failure> forbidden = stop.forbids().or(this::interruption);
+    if (forbidden.isPresent()) {
+      throw forbidden.get();
+    }
+    if (plan.choices().fence()) {
+      fencing.allow();
+    } else {
+      fencing.forbid(plan.limit());
+    }
+    fault.strike();
+    listener.happened(fault.struck().orElseThrow(), plan.target().name() + ": disconnected");
+  }
+
+  private void measure(Probes probes, Measurements measurements) throws InterruptedException {
+    Duration injected = fault.struck().orElseThrow();
+    try (AbortCondition abort = AbortCondition.start(observe, plan.master())) {
+      while (!measurements.isComplete(injected, stopwatch.now())
+          && stopwatch.now().minus(injected).compareTo(plan.limit()) < 0) {
+        Optional<Failure> obstacle =
+            interruption()
+                .or(abort::danger)
+                .or(probes::failure)
+                .or(() -> measurements.reached("fence-failed").map(_ -> fencingFailed()));
+        if (obstacle.isPresent()) {
+          addFailure(obstacle.get());
+          return;
+        }
+        Thread.sleep(POLL);
+      }
+    }
+  }
+
+  private static Failure fencingFailed() {
+    return new Failure.Failed(
+        DrillError.DRILL_ABORTED,
+        "the fence script failed",
+        "Check the node's FencingFailed Event with `kubectl get events`.");
+  }
+
+  private void revert(Measurements measurements) throws InterruptedException {
+    if (measurements.reached("fenced").isPresent()) {
+      // The rules do not survive a power-off.
+      tell(plan.target().name() + ": fenced");
+      return;
+    }
+    try {
+      fault.heal(Duration.ofSeconds(1));
+      if (fault.struck().isPresent()) {
+        tell(plan.target().name() + ": fault reverted");
+      }
+      fencing.restore();
+    } catch (Failure failure) {
+      addFailure(failure);
+    }
+  }
+
+  private void awaitHealthy(ClusterFacts facts) throws InterruptedException {
+    try {
+      if (new VerifyCluster(
+              plan.spec(), facts, remote, new ControlPlane(plan.spec(), facts, remote), observe)
+          .awaitUnless(stop::isRequested, this::tell)) {
+        tell("the cluster is healthy");
+      } else if (broken.isEmpty()) {
+        interruption().ifPresent(this::addFailure);
+      }
+    } catch (Failure failure) {
+      addFailure(failure);
+    }
+  }
+
+  private Optional<Failure> interruption() {
+    return stop.isRequested()
+        ? Optional.of(new Failure.Failed(GeneralError.INTERRUPTED, "the drill was interrupted", ""))
+        : Optional.empty();
+  }
+
+  private void addFailure(Failure failure) {
+    tell(failure.what());
+    broken.add(failure);
+  }
+
+  private void tell(String event) {
+    listener.happened(stopwatch.now(), event);
+  }
+}
