@@ -6,6 +6,7 @@
 #   fenced-worker, fenced-master      the same with fencing, which adds the StatefulSet
 #   baseline-worker, baseline-master  fast: false
 #   verdicts                          wrong verdicts under saturated cores, 2% packet loss and an upgrade
+#   cost                              CPU and memory on a master with 1,000 simulated nodes
 # The variables:
 #   ROUNDS=5        rounds of each part
 #   LIMIT=          the drill's --for; 90s shortens the baseline, which then has no figure for the Deployment
@@ -15,9 +16,9 @@
 #   REPORTS=        where to save the JSON and the chart of each round; target/node-loss by default
 set -euo pipefail
 name=${PLAYGROUND:-lossbench}
-[ $# -gt 0 ] || set -- worker master fenced-worker fenced-master baseline-worker baseline-master verdicts
+[ $# -gt 0 ] || set -- worker master fenced-worker fenced-master baseline-worker baseline-master cost verdicts
 for part; do
-  [[ $part =~ ^((fenced-|baseline-)?(worker|master)|verdicts)$ ]] || { echo "unknown part: $part" >&2; exit 2; }
+  [[ $part =~ ^((fenced-|baseline-)?(worker|master)|cost|verdicts)$ ]] || { echo "unknown part: $part" >&2; exit 2; }
 done
 . "$(dirname "$0")/../harness.sh"
 reports=${REPORTS:-$root/target/node-loss}
@@ -202,6 +203,7 @@ for part; do
   case $part in
     fenced-*) enable_fencing; drill_rounds "$part" --fence ;;
     baseline-*) configure '{fast: false}'; drill_rounds "$part" ;;
+    cost) configure '{fast: true}'; over_ssh m1 bash -s 30 < "$root/bench/node-loss/cost.sh" ;;
     verdicts) configure '{fast: true}'; count_wrong_verdicts ;;
     *) configure '{fast: true}'; drill_rounds "$part" ;;
   esac

@@ -28,7 +28,10 @@ final class ScriptsTest {
           "diff/kubelet-config",
           "diff/read-files",
           "drill/follow",
-          "drill/fencing",
+          "failover/clear", // these four use only the API
+"failover/confirm-off",
+"failover/guard",
+"failover/verdicts",
           "drill/nodedown/create",
           "drill/nodedown/delete",
           "drill/nodedown/pods",

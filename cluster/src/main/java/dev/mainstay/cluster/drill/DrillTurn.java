@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.drill;
 
+import dev.mainstay.cluster.failover.FencingGuard;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.drill.DrillReport.Round;

@@ -84,11 +84,6 @@ public record StepContext(
     return KubeadmConfig.HostTraits.of(facts);
   }
 
-  /** Runs a script that calls the API on any ready master, and returns its output. */
-  public String onMaster(String doing, String script, List<String> arguments)
-      throws InterruptedException {
-    return remote.run(controlPlane.readyMaster(), doing, script, arguments, API_DEADLINE);
-  }
 
   /** Runs a script on a ready master, with the input that {@code input} renders for that master. */
   public void feedMaster(

@@ -286,11 +286,11 @@ final class DrillTurnTest {
 
   @Test
   void fencingIsForbiddenForLongerThanTheFaultCanLast() throws Exception {
-    hosts.answer("drill/fencing", new Output(0, "1800000000\n", ""));
+    hosts.answer("failover/guard", new Output(0, "1800000000\n", ""));
     assertThat(turn()).isPresent();
     assertThat(hosts.scripts())
         .containsSubsequence(
-            "m1 drill/fencing", "m2 drill/strike", "m2 drill/heal", "m1 drill/fencing");
+            "m1 failover/guard", "m2 drill/strike", "m2 drill/heal", "m1 drill/fencing");
     assertThat(hosts.ran)
         .map(ran -> String.join(" ", ran.arguments()))
         .contains("forbid m2.demo.internal 605", "restore m2.demo.internal 1800000000");
@@ -298,7 +298,7 @@ final class DrillTurnTest {
 
   @Test
   void injectsNothingIfFencingCannotBeForbidden() {
-    hosts.answer("drill/fencing", new Output(1, "", "timed out"));
+    hosts.answer("failover/guard", new Output(1, "", "timed out"));
     assertThatThrownBy(this::turn).hasMessageContaining("suspending fencing");
     assertNothingIsBroken();
   }

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.drill.nodedown;
 import dev.mainstay.cluster.drill.AbortCondition;
 import dev.mainstay.cluster.drill.DrillError;
 import dev.mainstay.cluster.drill.FaultInjection;
-import dev.mainstay.cluster.drill.FencingGuard;
+import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.drill.Stopwatch;
 import dev.mainstay.cluster.observe.ClusterFacts;

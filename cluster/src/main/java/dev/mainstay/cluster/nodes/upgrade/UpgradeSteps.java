@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes.upgrade;
 
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
@@ -36,10 +38,8 @@ final class UpgradeSteps {
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** Outlasts a slow reboot, even if this run is interrupted. */
-  private static final Duration NO_FENCING = Duration.ofHours(1);
 
-  private final StepContext context;
+  private final ControlPlane controlPlane;
   private final ClusterSpec spec;
   private final KubeadmConfig.HostTraits traits;
   private final boolean keepsKubeProxy;
@@ -50,7 +50,7 @@ final class UpgradeSteps {
   private final AtomicReference<Optional<String>> failed = new AtomicReference<>(Optional.empty());
 
   UpgradeSteps(StepContext context) {
-    this.context = context;
+    this.controlPlane = context.controlPlane();
     this.spec = context.spec();
     this.traits = context.traits();
     this.keepsKubeProxy = PlanSettings.changesKubeProxy(context.spec(), context.facts());
@@ -239,20 +239,19 @@ final class UpgradeSteps {
             progress.at("waiting for the other masters to be healthy");
             others.await(node, true);
           }
-          forbidFencing(node, NO_FENCING);
-          restart(node, progress);
-          forbidFencing(node, Duration.ZERO);
+          restartUnfenced(node, progress);
         });
   }
 
-  /** Also keeps the reboot from counting as a flap. */
-  private void forbidFencing(NodeSpec node, Duration time) throws InterruptedException {
-    if (spec.get(FailoverKeys.FAILOVER).isFast()) {
-      context.onMaster(
-          "pausing or resuming fencing",
-          "failover/hold",
-          List.of(spec.kubernetesName(node).value(), String.valueOf(time.toSeconds())));
+  private void restartUnfenced(NodeSpec node, Progress progress) throws InterruptedException {
+    if (!spec.get(FailoverKeys.FAILOVER).isFast()) {
+      restart(node, progress);
+      return;
     }
+    FencingGuard fencing = new FencingGuard(remote, controlPlane.readyMaster(), spec.kubernetesName(node));
+    fencing.forbid(CONFIGURING.plus(REBOOTING));
+    restart(node, progress);
+    fencing.restore();
   }
 
   private void restart(NodeSpec node, Progress progress) throws InterruptedException {

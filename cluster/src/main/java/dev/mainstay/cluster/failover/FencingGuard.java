@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.drill;
+package dev.mainstay.cluster.failover;
 
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.KubernetesName;
@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mutable: keeps the masters from fencing the target of a drill, and from treating it as a flapping
+ * Mutable: keeps the masters from fencing the target of a drill or a reboot, and from treating it as a flapping
  * node. The deadline is stored on the node's Lease, so it holds if the control machine fails.
  */
 public final class FencingGuard {
-  /** Covers the injection, the delay of the timer that reverts the fault, and the node's return. */
+  /** Covers the time before the node goes down, and its return. */
   private static final Duration MARGIN = Duration.ofMinutes(10);
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -22,7 +22,7 @@ public final class FencingGuard {
   private final KubernetesName target;
   private Optional<String> deadline = Optional.empty();
 
-  /** Uses the API server on {@code master}, which must not be the target. */
+  /** Uses the API server on {@code master}. */
   public FencingGuard(RemoteScripts remote, NodeSpec master, KubernetesName target) {
     this.remote = remote;
     this.master = master;
@@ -50,7 +50,7 @@ public final class FencingGuard {
 
   private String run(String doing, String action, String argument) throws InterruptedException {
     return remote
-        .run(master, doing, "drill/fencing", List.of(action, target.value(), argument), TIMEOUT)
+        .run(master, doing, "failover/guard", List.of(action, target.value(), argument), TIMEOUT)
         .strip();
   }
 }
