@@ -29,9 +29,9 @@ final class ScriptsTest {
           "diff/read-files",
           "drill/follow",
           "failover/clear", // these four use only the API
-"failover/confirm-off",
-"failover/guard",
-"failover/verdicts",
+          "failover/confirm-off",
+          "failover/guard",
+          "failover/verdicts",
           "drill/nodedown/create",
           "drill/nodedown/delete",
           "drill/nodedown/pods",

@@ -208,7 +208,8 @@ public record ClusterSpec(
       ComponentSettings components,
       SecuritySpec secured,
       List<AddonSpec> installed,
-      EndpointSpec addresses, Map<String, Object> values) {
+      EndpointSpec addresses,
+      Map<String, Object> values) {
     return new ClusterSpec(
         name,
         domain,
@@ -224,7 +225,10 @@ public record ClusterSpec(
         installed,
         host,
         pools,
-        addresses, nodeNames, adopt, values);
+        addresses,
+        nodeNames,
+        adopt,
+        values);
   }
 
   /**

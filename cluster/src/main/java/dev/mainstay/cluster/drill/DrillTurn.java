@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.drill;
 
-import dev.mainstay.cluster.failover.FencingGuard;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.drill.DrillReport.Round;
 import dev.mainstay.cluster.drill.NodeFigures.Moments;
 import dev.mainstay.cluster.drill.RunDrill.Listener;
+import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;

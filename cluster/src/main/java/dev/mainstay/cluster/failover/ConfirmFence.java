@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.failover;
 
-import dev.mainstay.ssh.SshError;
-import dev.mainstay.model.ErrorCode;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -21,10 +19,12 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.SshError;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,12 @@ public record ConfirmFence(Hosts hosts, Clock clock) {
   private static final String PHASE = "nodes/fence";
 
   /** How a login to a machine that is off can fail. A rejected login shows that it is running. */
-  private static final Set<ErrorCode> NO_RESPONSE = Set.of(SshError.SSH_HOST_UNREACHABLE, SshError.SSH_HOST_UNRESOLVED, SshError.JUMP_FORWARDING_FAILED, SshError.PROXY_COMMAND_FAILED);
+  private static final Set<ErrorCode> NO_RESPONSE =
+      Set.of(
+          SshError.SSH_HOST_UNREACHABLE,
+          SshError.SSH_HOST_UNRESOLVED,
+          SshError.JUMP_FORWARDING_FAILED,
+          SshError.PROXY_COMMAND_FAILED);
 
   /** Observes the cluster and plans. The plan is empty if the node is already fenced. */
   public Plan<Action> plan(ClusterSpec spec, NodeSpec node) throws InterruptedException {
@@ -46,11 +51,15 @@ public record ConfirmFence(Hosts hosts, Clock clock) {
 
   static Plan<Action> plan(ClusterSpec spec, NodeSpec node, ClusterFacts facts) {
     Failure failure = facts.unreachable().get(node.name());
-if (facts.host(node.name()).isPresent() || (failure != null && !NO_RESPONSE.contains(failure.code()))) {
+    if (facts.host(node.name()).isPresent()
+        || (failure != null && !NO_RESPONSE.contains(failure.code()))) {
       throw new Failure.Refused(
           FailoverError.FENCE_TARGET_RUNNING,
           node.label() + " responds to SSH or could not be checked, so its machine may be running",
-          Message.of("Nothing was changed. Power the machine off, and check that %s reports it as unreachable.", mainstay("status")));
+          Message.of(
+              "Nothing was changed. Power the machine off, and check that %s reports it as"
+                  + " unreachable.",
+              mainstay("status")));
     }
     if (facts.api().isEmpty()) {
       throw new Failure.Refused(

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mutable: keeps the masters from fencing the target of a drill or a reboot, and from treating it as a flapping
- * node. The deadline is stored on the node's Lease, so it holds if the control machine fails.
+ * Mutable: keeps the masters from fencing the target of a drill or a reboot, and from treating it
+ * as a flapping node. The deadline is stored on the node's Lease, so it holds if the control
+ * machine fails.
  */
 public final class FencingGuard {
   /** Covers the time before the node goes down, and its return. */

@@ -25,7 +25,9 @@ public final class ClusterIds {
 
   /** A random ID for a new cluster. */
   public static String generate() {
-    return new StringBuilder(UUID.randomUUID().toString()).replace(MARKER_INDEX, MARKER_INDEX + MARKER.length(), MARKER).toString();
+    return new StringBuilder(UUID.randomUUID().toString())
+        .replace(MARKER_INDEX, MARKER_INDEX + MARKER.length(), MARKER)
+        .toString();
   }
 
   /** Whether the cluster was created with fast failover, graceful shutdown and reserved memory. */

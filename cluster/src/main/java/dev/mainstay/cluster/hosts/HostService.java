@@ -22,12 +22,15 @@ public record HostService(String name, String purpose, boolean hasTimer) {
       new HostService("api-failover", "API failover for pods", false);
   public static final HostService NODE_FAILOVER =
       new HostService("node-failover", "the detection of dead nodes", false);
-  public static final HostService SHUTDOWN = new HostService("shutdown", "graceful node shutdown", false);
+  public static final HostService SHUTDOWN =
+      new HostService("shutdown", "graceful node shutdown", false);
   public static final List<HostService> ALL =
       List.of(RENEWAL, DEFRAG, METRICS, REPAIR, API_FAILOVER, NODE_FAILOVER, SHUTDOWN);
 
-/** In a container with cgroup v1, systemd can miss the exit of a child process, and wait for 90 s. */
-public static final String QUICK_STOP = "TimeoutStopSec=2s\n";
+  /**
+   * In a container with cgroup v1, systemd can miss the exit of a child process, and wait for 90 s.
+   */
+  public static final String QUICK_STOP = "TimeoutStopSec=2s\n";
 
   /** The unit that must be enabled and active, as an observation names it. */
   public String unit() {

@@ -84,7 +84,6 @@ public record StepContext(
     return KubeadmConfig.HostTraits.of(facts);
   }
 
-
   /** Runs a script on a ready master, with the input that {@code input} renders for that master. */
   public void feedMaster(
       String doing, String script, Function<NodeSpec, String> input, List<String> arguments)

@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.failover;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.remote.Scripts;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -86,7 +86,8 @@ final class DecisionIT extends ScriptSandbox {
       throws Exception {
     assertThat(
             run(
-                "printf 'n - %s %s\\n' \"$@\" | suspects 800 | grep few | cut -d' ' -f4 | sort -n | xargs",
+                "printf 'n - %s %s\\n' \"$@\" | suspects 800 | grep few | cut -d' ' -f4 | sort -n |"
+                    + " xargs",
                 nodes))
         .as(situation)
         .isEqualTo(suspects);
@@ -118,6 +119,10 @@ final class DecisionIT extends ScriptSandbox {
 
   @Test
   void theLastNodeToReturnFromAMassFailureIsNoSuspect() throws Exception {
-    assertThat(run("printf '%s - %s %s\\n' \"$@\" | suspects 800 'w1 w2'", "w1 down 99000 w2 up 10 m2 up 10 m3 up 10")).isEqualTo("w1 - down 99000 many");
+    assertThat(
+            run(
+                "printf '%s - %s %s\\n' \"$@\" | suspects 800 'w1 w2'",
+                "w1 down 99000 w2 up 10 m2 up 10 m3 up 10"))
+        .isEqualTo("w1 - down 99000 many");
   }
 }

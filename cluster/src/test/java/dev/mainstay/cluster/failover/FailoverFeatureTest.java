@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.failover;
 
-import dev.mainstay.model.Failure;
-import dev.mainstay.ssh.SshError;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,11 +16,13 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.ssh.SshError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +121,9 @@ final class FailoverFeatureTest {
     assertThatThrownBy(() -> ConfirmFence.plan(ON, WORKER, facts(ON, true)))
         .hasMessageContaining("may be running");
     Failure rejected = new Failure.Unreachable(SshError.SSH_KEY_REJECTED, "rejected", "", false);
-    assertThatThrownBy(() -> ConfirmFence.plan(ON, WORKER, facts(ON, true).without(Map.of(WORKER.name(), rejected)))).hasMessageContaining("may be running");
+    assertThatThrownBy(() ->
+            ConfirmFence.plan(ON, WORKER, facts(ON, true).without(Map.of(WORKER.name(), rejected))))
+        .hasMessageContaining("may be running");
     assertThat(Plans.ids(ConfirmFence.plan(ON, WORKER, facts(ON, false))))
         .containsExactly("nodes/fence/w1");
     assertThat(ConfirmFence.plan(ON, WORKER, facts(ON, false, Verdicts.TAINT, FENCED)).steps())

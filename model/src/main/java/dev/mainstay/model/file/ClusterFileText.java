@@ -52,7 +52,7 @@ public final class ClusterFileText {
           }
         });
     files.addAll(StoredFiles.of(spec));
-spec.get(FailoverKeys.FAILOVER).fence().map(FailoverKeys::storedScript).ifPresent(files::add);
+    spec.get(FailoverKeys.FAILOVER).fence().map(FailoverKeys::storedScript).ifPresent(files::add);
     spec.addons().forEach(addon -> files.addAll(StoredAddons.files(addon)));
     return files;
   }

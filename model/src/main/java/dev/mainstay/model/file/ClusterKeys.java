@@ -173,7 +173,8 @@ final class ClusterKeys {
   /** Add the key of a new feature here, anywhere in the list. */
   private static final List<Key<ClusterSpec>> FEATURES =
       List.of(
-          CloudKeys.PROVIDER.key(), FailoverKeys.FAILOVER.key(),
+          CloudKeys.PROVIDER.key(),
+          FailoverKeys.FAILOVER.key(),
           PoolKeys.POOLS,
           HostKeys.HOST,
           VolumeKeys.API_SERVER,

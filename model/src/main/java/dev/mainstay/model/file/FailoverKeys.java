@@ -1,16 +1,17 @@
 package dev.mainstay.model.file;
 
-import dev.mainstay.model.failover.FailoverSpec;
-import dev.mainstay.model.ClusterFileError;
-import java.util.Optional;
-import java.time.Duration;
-import dev.mainstay.model.GoDuration;
-import java.util.TreeMap;
-import java.util.List;
-import dev.mainstay.model.SecretSource;
-import java.util.Map;
 import static dev.mainstay.model.file.Key.key;
 import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.failover.FailoverSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Declares and reads the {@code failover} keys. */
 public final class FailoverKeys {
@@ -24,32 +25,62 @@ public final class FailoverKeys {
 
   private static final List<Key<FailoverSpec.Fence>> FENCE =
       List.of(
-          key("script", Type.PATH, "The script. Its argument is the node's name. It must exit with 0 only if the machine is off.")
+          key(
+                  "script",
+                  Type.PATH,
+                  "The script. Its argument is the node's name. It must exit with 0 only if the"
+                      + " machine is off.")
               .required()
               .storedAs(FailoverKeys::storedScript),
-          key("env", Type.mapOf("mapping of variable names to secrets", VARIABLE, DeliveryKeys.SECRET),
-                  "The script's environment variables. Specify each value directly, or use `{env: NAME}` or `{file: PATH}`. Only root on the masters can read them.")
+          key(
+                  "env",
+                  Type.mapOf("mapping of variable names to secrets", VARIABLE, DeliveryKeys.SECRET),
+                  "The script's environment variables. Specify each value directly, or use `{env:"
+                      + " NAME}` or `{file: PATH}`. Only root on the masters can read them.")
               .storedAs(FailoverKeys::storedVariables));
 
   private static final List<Key<FailoverSpec>> KEYS =
       List.of(
-          key("fast", Type.BOOLEAN, "Whether pods fail over to a healthy API server, and the masters remove a dead node from all Services within seconds. The other keys take effect only with `true`.")
-              .defaultRule("`true` for new clusters, and `false` for clusters that were adopted or created without this feature.")
+          key(
+                  "fast",
+                  Type.BOOLEAN,
+                  "Whether pods fail over to a healthy API server, and the masters remove a dead"
+                      + " node from all Services within seconds. The other keys take effect only"
+                      + " with `true`.")
+              .defaultRule(
+                  "`true` for new clusters, and `false` for clusters that were adopted or created"
+                      + " without this feature.")
               .example("failover: {fast: true}")
               .storedAs(FailoverSpec::fast),
-          key("evictAfter", Type.DURATION, "How long a node must be unreachable before the masters evict its stateless pods and fence it, from 20s to 5m. Pods with a longer toleration of their own are not evicted early.")
+          key(
+                  "evictAfter",
+                  Type.DURATION,
+                  "How long a node must be unreachable before the masters evict its stateless pods"
+                      + " and fence it, from 20s to 5m. Pods with a longer toleration of their own"
+                      + " are not evicted early.")
               .byDefault(GoDuration.text(FailoverSpec.DEFAULT.evictAfter()))
               .example("failover: {evictAfter: 45s}")
               .storedAs(failover -> GoDuration.text(failover.evictAfter())),
-          section("fence", "A script that [powers a dead node off](../tasks/fencing.md), so that its stateful pods can move.")
-              .example("failover:\n  fence: {script: fence.sh, env: {BMC_PASSWORD: {env: BMC_PASSWORD}}}")
+          section(
+                  "fence",
+                  "A script that [powers a dead node off](../tasks/fencing.md), so that its"
+                      + " stateful pods can move.")
+              .example(
+                  "failover:\n"
+                      + "  fence: {script: fence.sh, env: {BMC_PASSWORD: {env: BMC_PASSWORD}}}")
               .containing(FailoverSpec::fence, FENCE));
 
   public static final FeatureKey<FailoverSpec> FAILOVER =
-      key("failover", Type.mapping(KEYS), "What the cluster does [when a node fails](../tasks/failover.md).")
+      key(
+              "failover",
+              Type.mapping(KEYS),
+              "What the cluster does [when a node fails](../tasks/failover.md).")
           .example("failover: {fast: true, evictAfter: 45s}")
-          .onChange("Mainstay updates the failover services. A change of `fast` also reloads the local proxies. Pods keep running.")
-          .readWithFiles(FailoverSpec.DEFAULT, FailoverKeys::read, failover -> Key.write(KEYS, failover));
+          .onChange(
+              "Mainstay updates the failover services. A change of `fast` also reloads the local"
+                  + " proxies. Pods keep running.")
+          .readWithFiles(
+              FailoverSpec.DEFAULT, FailoverKeys::read, failover -> Key.write(KEYS, failover));
 
   private FailoverKeys() {}
 
@@ -59,21 +90,30 @@ public final class FailoverKeys {
 
   private static Map<String, Object> storedVariables(FailoverSpec.Fence fence) {
     Map<String, Object> stored = new TreeMap<>();
-    fence.env().forEach((name, source) -> stored.put(name, StoredFiles.secret("fence/" + name, source)));
+    fence
+        .env()
+        .forEach((name, source) -> stored.put(name, StoredFiles.secret("fence/" + name, source)));
     return stored;
   }
 
   private static Optional<FailoverSpec> read(Section top, Fields fields) {
     Section failover = top.section("failover");
-    return Optional.of(new FailoverSpec(failover.bool("fast"), evictAfter(failover), fence(failover, fields)));
+    return Optional.of(
+        new FailoverSpec(failover.bool("fast"), evictAfter(failover), fence(failover, fields)));
   }
 
   private static Duration evictAfter(Section failover) {
     Optional<String> text = failover.text("evictAfter");
-    Optional<Duration> valid = text.flatMap(GoDuration::parse).filter(time -> time.compareTo(SHORTEST) >= 0 && time.compareTo(LONGEST) <= 0);
+    Optional<Duration> valid =
+        text.flatMap(GoDuration::parse)
+            .filter(time -> time.compareTo(SHORTEST) >= 0 && time.compareTo(LONGEST) <= 0);
     if (text.isPresent() && valid.isEmpty()) {
-      failover.error(ClusterFileError.INVALID_DURATION, "evictAfter", "must be from 20s to 5m, not " + text.get(),
-          "A node needs 20s to prove that it is running, and Kubernetes itself evicts pods after 5m.");
+      failover.error(
+          ClusterFileError.INVALID_DURATION,
+          "evictAfter",
+          "must be from 20s to 5m, not " + text.get(),
+          "A node needs 20s to prove that it is running, and Kubernetes itself evicts pods after"
+              + " 5m.");
     }
     return valid.orElse(FailoverSpec.DEFAULT.evictAfter());
   }
@@ -81,13 +121,20 @@ public final class FailoverKeys {
   private static Optional<FailoverSpec.Fence> fence(Section failover, Fields fields) {
     Section fence = failover.section("fence");
     Map<String, SecretSource> env = new TreeMap<>();
-    fence.named("env", (_, value) -> fields.secret(value)).forEach((name, source) -> {
-      if (!VARIABLE.accepts(name)) {
-        fence.error(ClusterFileError.INVALID_VALUE, "env", "\"" + name + "\" is not the name of an environment variable", "Use letters, digits and underscores, as in BMC_PASSWORD.");
-      }
-      source.ifPresent(secret -> env.put(name, secret));
-    });
-    return failover.get("fence")
+    fence
+        .named("env", (_, value) -> fields.secret(value))
+        .forEach((name, source) -> {
+          if (!VARIABLE.accepts(name)) {
+            fence.error(
+                ClusterFileError.INVALID_VALUE,
+                "env",
+                "\"" + name + "\" is not the name of an environment variable",
+                "Use letters, digits and underscores, as in BMC_PASSWORD.");
+          }
+          source.ifPresent(secret -> env.put(name, secret));
+        });
+    return failover
+        .get("fence")
         .flatMap(mapping -> fields.required(mapping, fence, "script", "fence.sh"))
         .flatMap(script -> fields.file(script, " This key takes a script file, not a command."))
         .map(script -> new FailoverSpec.Fence(script, env));

@@ -160,7 +160,8 @@ record Key<S>(
     }
 
     /** The same for a key that refers to files or secrets. */
-    <T> FeatureKey<T> readWithFiles(T absent, BiFunction<Section, Fields, Optional<T>> read, Function<T, ?> stored) {
+    <T> FeatureKey<T> readWithFiles(
+        T absent, BiFunction<Section, Fields, Optional<T>> read, Function<T, ?> stored) {
       reader = (top, fields) -> read.apply(top, fields).filter(value -> !value.equals(absent));
       return new FeatureKey<>(this, absent, stored);
     }

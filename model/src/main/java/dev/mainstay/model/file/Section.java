@@ -152,7 +152,8 @@ final class Section {
   /** Reads every {@link FeatureKey}. Returns the values that are not defaults, by key. */
   Map<String, Object> features(Fields fields) {
     Map<String, Object> values = new LinkedHashMap<>();
-    keys.forEach(key -> key.reader().apply(this, fields).ifPresent(value -> values.put(key.name(), value)));
+    keys.forEach(
+        key -> key.reader().apply(this, fields).ifPresent(value -> values.put(key.name(), value)));
     return values;
   }
 }

@@ -1,11 +1,11 @@
 package dev.mainstay.model.file;
 
-import dev.mainstay.model.References;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.model.CloudProvider;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.References;
 import dev.mainstay.model.yaml.YamlFile;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +41,11 @@ final class FeatureKeyTest {
             Stream.of("port: 80", "port: 22", "port: 0")
                 .map(text ->
                     Section.of(yaml, yaml.parse(text).orElseThrow(), List.of(port.key()))
-                        .features(new Fields(yaml, References.local(Path.of("cluster.yaml"), Path.of("/")), false)))
+                        .features(
+                            new Fields(
+                                yaml,
+                                References.local(Path.of("cluster.yaml"), Path.of("/")),
+                                false)))
                 .toList())
         .isEqualTo(List.of(Map.of("port", 80), Map.of(), Map.of()));
     assertThat(yaml.problems()).hasSize(1);

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.nodes.shutdown;
 
-import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
@@ -11,6 +10,7 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.FailoverKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,7 +26,6 @@ public final class ShutdownFeature implements Feature {
   /** The delay that unattended-upgrades needs. */
   private static final long MINIMUM_DELAY_SECONDS = 30;
 
-
   @Override
   public List<String> paths() {
     return List.of(LOGIND);
@@ -40,15 +39,19 @@ public final class ShutdownFeature implements Feature {
     return (node, host) -> {
       GracePeriods periods = GracePeriods.of(spec.settingsOf(node).kubelet());
       // An older cluster opts in with this key. A new one always has a value.
-if (!periods.isEnabled() || spec.get(FailoverKeys.FAILOVER).fast().isEmpty()) {
-        return Stream.concat(Stream.of(LOGIND), HostService.SHUTDOWN.paths().stream()).filter(host.installed()::hasFile).map(HostFile::absent).toList();
+      if (!periods.isEnabled() || spec.get(FailoverKeys.FAILOVER).fast().isEmpty()) {
+        return Stream.concat(Stream.of(LOGIND), HostService.SHUTDOWN.paths().stream())
+            .filter(host.installed()::hasFile)
+            .map(HostFile::absent)
+            .toList();
       }
       List<HostFile> files =
           new ArrayList<>(
               HostService.SHUTDOWN.files(
                   "remove pods from their Services during a shutdown",
-                  script.replace("@GROUPS@", periods.forScript()), HostService.QUICK_STOP));
-      
+                  script.replace("@GROUPS@", periods.forScript()),
+                  HostService.QUICK_STOP));
+
       files.add(
           new HostFile(
               LOGIND,
@@ -62,7 +65,6 @@ if (!periods.isEnabled() || spec.get(FailoverKeys.FAILOVER).fast().isEmpty()) {
       return files;
     };
   }
-
 
   @Override
   public List<Problem> warnings(PlanInput input) {

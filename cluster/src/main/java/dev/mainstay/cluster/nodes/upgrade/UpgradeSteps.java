@@ -1,8 +1,7 @@
 package dev.mainstay.cluster.nodes.upgrade;
 
-import dev.mainstay.cluster.steps.ControlPlane;
-import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.bundle.Artifact;
+import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
@@ -12,6 +11,7 @@ import dev.mainstay.cluster.nodes.drain.DrainNode;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
@@ -37,7 +37,6 @@ final class UpgradeSteps {
   private static final Duration REBOOTING = Duration.ofMinutes(15);
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
-
 
   private final ControlPlane controlPlane;
   private final ClusterSpec spec;
@@ -248,7 +247,8 @@ final class UpgradeSteps {
       restart(node, progress);
       return;
     }
-    FencingGuard fencing = new FencingGuard(remote, controlPlane.readyMaster(), spec.kubernetesName(node));
+    FencingGuard fencing =
+        new FencingGuard(remote, controlPlane.readyMaster(), spec.kubernetesName(node));
     fencing.forbid(CONFIGURING.plus(REBOOTING));
     restart(node, progress);
     fencing.restore();

@@ -1,13 +1,11 @@
 package dev.mainstay.cluster.nodes.shutdown;
 
-import dev.mainstay.model.file.FailoverKeys;
-import dev.mainstay.model.failover.FailoverSpec;
-import dev.mainstay.cluster.hosts.HostService;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.ClusterIds;
+import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -16,6 +14,8 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -92,8 +92,13 @@ final class ShutdownFeatureTest {
   @Test
   void theFilesExistOnlyWithAGracePeriod() {
     List<HostFile> files = files(created("", "", ""));
-    assertThat(files).extracting(HostFile::path).containsAll(FEATURE.paths()).containsAll(HostService.SHUTDOWN.paths());
-assertThat(files(created("", "", "").with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT))).as("an older cluster with a grace period").isEmpty();
+    assertThat(files)
+        .extracting(HostFile::path)
+        .containsAll(FEATURE.paths())
+        .containsAll(HostService.SHUTDOWN.paths());
+    assertThat(files(created("", "", "").with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT)))
+        .as("an older cluster with a grace period")
+        .isEmpty();
     assertThat(files.getLast().content()).contains("InhibitDelayMaxSec=60");
 
     ClusterSpec off = Fixture.spec(1, 1);
