@@ -27,7 +27,8 @@ final class FailoverE2E {
   private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
   /** A workload with a Service. Its pods prefer one node, but can run on any. */
-  private static final String WORKLOAD =
+  private static String workload(String kind, String name, String node) {
+return 
       """
       apply -f - <<'EOF'
       apiVersion: apps/v1
@@ -51,7 +52,8 @@ final class FailoverE2E {
       metadata: {name: %2$s, labels: {test: failover}}
       spec: {selector: {app: %2$s}, ports: [{port: 8080}]}
       EOF\
-      """;
+      """.formatted(kind, name, full(node), DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER);
+}
 
   private static String full(String node) {
     return node + "." + SharedCluster.DOMAIN;
@@ -59,8 +61,7 @@ final class FailoverE2E {
 
   private static void deploy(String kind, String name, String node) {
     CLUSTER.kubectl(
-        WORKLOAD.formatted(
-            kind, name, full(node), DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER));
+        workload(kind, name, node));
     CLUSTER.kubectl("rollout status %s/%s --timeout 2m".formatted(kind, name));
     eventually(() -> assertThat(endpoints("m1", name)).contains(full(node)));
   }

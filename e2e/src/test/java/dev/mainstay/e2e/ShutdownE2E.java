@@ -17,7 +17,8 @@ final class ShutdownE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
 
   /** One pod on m2 and one on the node that reboots. Each keeps serving during its preStop hook. */
-  private static final String APPLICATION =
+  private static String application(String host) {
+return 
       """
       apply -f - <<'EOF'
       apiVersion: apps/v1
@@ -49,7 +50,8 @@ final class ShutdownE2E {
         selector: {app: graceful}
         ports: [{port: 8080}]
       EOF
-      """;
+      """.formatted(host, DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER);
+}
 
   @Test
   void podsCannotUseTheReservedMemory() {
@@ -76,7 +78,7 @@ final class ShutdownE2E {
 
   private static void rebootUnderLoad(String host) throws Exception {
     CLUSTER.kubectl(
-        APPLICATION.formatted(host, DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER));
+        application(host));
     try {
       CLUSTER.kubectl("rollout status daemonset/graceful --timeout 2m");
       String address =

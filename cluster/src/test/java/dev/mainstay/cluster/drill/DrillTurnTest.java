@@ -290,7 +290,7 @@ final class DrillTurnTest {
     assertThat(turn()).isPresent();
     assertThat(hosts.scripts())
         .containsSubsequence(
-            "m1 failover/guard", "m2 drill/strike", "m2 drill/heal", "m1 drill/fencing");
+            "m1 failover/guard", "m2 drill/strike", "m2 drill/heal", "m1 failover/guard");
     assertThat(hosts.ran)
         .map(ran -> String.join(" ", ran.arguments()))
         .contains("forbid m2.demo.internal 605", "restore m2.demo.internal 1800000000");
