@@ -50,9 +50,9 @@ systemctl restart mainstay-proxy
 baseline=$(measure)
 
 # The interval and the timeout are those that Mainstay renders for 1,000 nodes.
-sed '/^backend nodes/,$s/inter 200ms/inter 1000ms/' "$saved/haproxy.cfg" > $config
+sed '/^backend nodes/,$s/inter 200ms/inter 2000ms/' "$saved/haproxy.cfg" > $config
 for node in {0..999}; do echo "    server s$node 198.18.$((node / 250)).$((node % 250 + 1)):10250"; done >> $config
-sed -i 's/silence_timeout=800/silence_timeout=1600/' $script
+sed -i 's/silence_timeout=800/silence_timeout=2600/' $script
 systemctl restart mainstay-proxy "${services[@]}"
 printf '\n| 1,000 nodes | CPU, of one core | Memory |\n|---|---|---|\n'
 row 'all running'

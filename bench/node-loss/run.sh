@@ -197,6 +197,9 @@ if [ -z "${PLAYGROUND:-}" ]; then
   echo "addons: {load-balancer: {addresses: [$subnet.240-$subnet.249]}, ingress: {}}" >> "$file"
   configure '{fast: true}'
 fi
+# All hosts share the cores, and flannel's check of its rules every 5 seconds is a seventh of their idle load.
+kubectl -n kube-flannel set env daemonset --all FLANNELD_IPTABLES_RESYNC=600 > /dev/null
+kubectl -n kube-flannel rollout status daemonset --timeout 5m > /dev/null
 await_health
 publish_ingress
 for part; do

@@ -28,40 +28,39 @@ final class FailoverE2E {
 
   /** A workload with a Service. Its pods prefer one node, but can run on any. */
   private static String workload(String kind, String name, String node) {
-return 
-      """
-      apply -f - <<'EOF'
-      apiVersion: apps/v1
-      kind: %1$s
-      metadata: {name: %2$s, labels: {test: failover}}
-      spec:
-        selector: {matchLabels: {app: %2$s}}
-        template:
-          metadata: {labels: {app: %2$s}}
-          spec:
-            terminationGracePeriodSeconds: 1
-            tolerations: [{key: node-role.kubernetes.io/control-plane}]
-            affinity:
-              nodeAffinity:
-                preferredDuringSchedulingIgnoredDuringExecution:
-                - {weight: 100, preference: {matchFields: [{key: metadata.name, operator: In, values: [%3$s]}]}}
-            containers: [{name: web, image: "%4$s", command: %5$s}]
-      ---
-      apiVersion: v1
-      kind: Service
-      metadata: {name: %2$s, labels: {test: failover}}
-      spec: {selector: {app: %2$s}, ports: [{port: 8080}]}
-      EOF\
-      """.formatted(kind, name, full(node), DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER);
-}
+    return """
+    apply -f - <<'EOF'
+    apiVersion: apps/v1
+    kind: %1$s
+    metadata: {name: %2$s, labels: {test: failover}}
+    spec:
+      selector: {matchLabels: {app: %2$s}}
+      template:
+        metadata: {labels: {app: %2$s}}
+        spec:
+          terminationGracePeriodSeconds: 1
+          tolerations: [{key: node-role.kubernetes.io/control-plane}]
+          affinity:
+            nodeAffinity:
+              preferredDuringSchedulingIgnoredDuringExecution:
+              - {weight: 100, preference: {matchFields: [{key: metadata.name, operator: In, values: [%3$s]}]}}
+          containers: [{name: web, image: "%4$s", command: %5$s}]
+    ---
+    apiVersion: v1
+    kind: Service
+    metadata: {name: %2$s, labels: {test: failover}}
+    spec: {selector: {app: %2$s}, ports: [{port: 8080}]}
+    EOF\
+    """
+        .formatted(kind, name, full(node), DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER);
+  }
 
   private static String full(String node) {
     return node + "." + SharedCluster.DOMAIN;
   }
 
   private static void deploy(String kind, String name, String node) {
-    CLUSTER.kubectl(
-        workload(kind, name, node));
+    CLUSTER.kubectl(workload(kind, name, node));
     CLUSTER.kubectl("rollout status %s/%s --timeout 2m".formatted(kind, name));
     eventually(() -> assertThat(endpoints("m1", name)).contains(full(node)));
   }

@@ -1,6 +1,7 @@
 package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.bundle.addons.Pack;
@@ -8,6 +9,7 @@ import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,7 @@ final class PoliciesE2E {
       SharedCluster.NODES.forEach(
           node -> assertThat(IsolatedPods.rulesOn(CLUSTER, node)).contains("KUBE-ROUTER-FORWARD"));
       pods.check(true);
+      policiesApplyDuringAnApiFailover();
       for (String family : List.of("iptables", "ip6tables")) {
         assertThat(CLUSTER.on("m1", family + "-save | grep -oE 'KUBE-(SRC|DST)-[A-Z0-9]+'").lines())
             .as("the sets in the rules of %s", family)
@@ -71,6 +74,29 @@ final class PoliciesE2E {
       assertThat(corefile()).isEqualTo(corefile);
     } finally {
       Files.writeString(file, original);
+    }
+  }
+
+  private static void policiesApplyDuringAnApiFailover() {
+    String drop =
+        " OUTPUT -p tcp -m multiport --dports 6443,7444 -d m2." + SharedCluster.DOMAIN + " -j DROP";
+    String connect =
+        "exec client -- /bin/busybox nc -w 2 10.96.0.1 443 -e /bin/busybox true && echo open ||"
+            + " echo blocked";
+    CLUSTER.on("w1", "iptables -w -I" + drop);
+    try {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> CLUSTER.on("w1", "nft list tables").contains("mainstay-api-failover"));
+      assertThat(CLUSTER.kubectl(connect)).contains("blocked");
+      CLUSTER.kubectl(
+          "patch networkpolicy client --type json -p '[{op: add, path: /spec/egress/-, value:"
+              + " {ports: [{port: 6443}]}}]'");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(CLUSTER.kubectl(connect)).contains("open"));
+    } finally {
+      CLUSTER.on("w1", "iptables -w -D" + drop);
     }
   }
 

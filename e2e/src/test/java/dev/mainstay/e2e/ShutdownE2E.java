@@ -18,40 +18,40 @@ final class ShutdownE2E {
 
   /** One pod on m2 and one on the node that reboots. Each keeps serving during its preStop hook. */
   private static String application(String host) {
-return 
-      """
-      apply -f - <<'EOF'
-      apiVersion: apps/v1
-      kind: DaemonSet
-      metadata: {name: graceful}
-      spec:
-        selector: {matchLabels: {app: graceful}}
-        template:
-          metadata: {labels: {app: graceful}}
-          spec:
-            terminationGracePeriodSeconds: 10
-            tolerations: [{key: node-role.kubernetes.io/control-plane}]
-            affinity:
-              nodeAffinity:
-                requiredDuringSchedulingIgnoredDuringExecution:
-                  nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [m2.shared.internal, %s.shared.internal]}]}]
-            containers:
-            - name: web
-              image: %s
-              command: %s
-              readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 2, timeoutSeconds: 5}
-              lifecycle: {preStop: {sleep: {seconds: 8}}}
-      ---
-      apiVersion: v1
-      kind: Service
-      metadata: {name: graceful}
-      spec:
-        type: NodePort
-        selector: {app: graceful}
-        ports: [{port: 8080}]
-      EOF
-      """.formatted(host, DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER);
-}
+    return """
+    apply -f - <<'EOF'
+    apiVersion: apps/v1
+    kind: DaemonSet
+    metadata: {name: graceful}
+    spec:
+      selector: {matchLabels: {app: graceful}}
+      template:
+        metadata: {labels: {app: graceful}}
+        spec:
+          terminationGracePeriodSeconds: 10
+          tolerations: [{key: node-role.kubernetes.io/control-plane}]
+          affinity:
+            nodeAffinity:
+              requiredDuringSchedulingIgnoredDuringExecution:
+                nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [m2.shared.internal, %s.shared.internal]}]}]
+          containers:
+          - name: web
+            image: %s
+            command: %s
+            readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 2, timeoutSeconds: 5}
+            lifecycle: {preStop: {sleep: {seconds: 8}}}
+    ---
+    apiVersion: v1
+    kind: Service
+    metadata: {name: graceful}
+    spec:
+      type: NodePort
+      selector: {app: graceful}
+      ports: [{port: 8080}]
+    EOF
+    """
+        .formatted(host, DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER);
+  }
 
   @Test
   void podsCannotUseTheReservedMemory() {
@@ -77,8 +77,7 @@ return
   }
 
   private static void rebootUnderLoad(String host) throws Exception {
-    CLUSTER.kubectl(
-        application(host));
+    CLUSTER.kubectl(application(host));
     try {
       CLUSTER.kubectl("rollout status daemonset/graceful --timeout 2m");
       String address =

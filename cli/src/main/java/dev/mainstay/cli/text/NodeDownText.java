@@ -68,8 +68,8 @@ public final class NodeDownText {
     }
     lines.add("");
     lines.add(
-        "An outage lasts from the first to the last failed request, or until the pod runs on"
-            + " another node.");
+        "An outage lasts from the first to the last failed request, without gaps of 5 s or more, or"
+            + " until the pod runs on another node.");
     report
         .declaredDead()
         .ifPresent(at ->

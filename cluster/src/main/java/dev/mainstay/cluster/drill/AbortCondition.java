@@ -36,18 +36,26 @@ public final class AbortCondition implements AutoCloseable {
   private Optional<Failure> danger = Optional.empty();
 
   /** Asks {@code master} every three seconds until it is closed. */
-  public static AbortCondition start(Observe observe, NodeSpec master) {
+  static AbortCondition start(Observe observe, NodeSpec master) {
+    return start(observe, master, Duration.ZERO);
+  }
+
+  /** The same, but the first query waits for {@code delay}. */
+  public static AbortCondition start(Observe observe, NodeSpec master, Duration delay) {
     AbortCondition abort = new AbortCondition();
     abort.thread =
-        Optional.of(Thread.ofVirtual().name("abort").start(() -> abort.run(observe, master)));
+        Optional.of(
+            Thread.ofVirtual().name("abort").start(() -> abort.run(observe, master, delay)));
     return abort;
   }
 
-  private void run(Observe observe, NodeSpec master) {
+  private void run(Observe observe, NodeSpec master, Duration delay) {
     try {
-      do {
+      for (Duration pause = delay;
+          !closed.await(pause.toMillis(), TimeUnit.MILLISECONDS);
+          pause = PERIOD) {
         saw(master, observe.ask(master, PATIENCE));
-      } while (!closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS));
+      }
     } catch (InterruptedException done) {
       // the fault is over
     }

@@ -1,7 +1,7 @@
 # Ends the restart back-off of the control plane after a partition. The kubelet would wait for up to five minutes.
 # Needs: node upkeep/locks
 leaderless_checks=0 recovery_checks=0
-# Call this every five seconds. $1: the exit status of a request to this master's API server.
+# Call this regularly, and every five seconds while a counter is positive. $1: the exit status of a request to this master's API server.
 end_back_off() {
   local health component
   [ "$1" != 0 ] || [ $((leaderless_checks + recovery_checks)) -gt 0 ] || return 0
@@ -9,7 +9,7 @@ end_back_off() {
   [[ $health != *'NO LEADER'* ]] || leaderless_checks=$((leaderless_checks + 1))
   [[ $health = *'"health":"true"'* ]] || return 0
   # A component that started without a quorum may still exit after the quorum is back.
-  [ $leaderless_checks -lt 12 ] || recovery_checks=6
+  [ $leaderless_checks -lt 9 ] || recovery_checks=6
   leaderless_checks=0
   [ $recovery_checks -gt 0 ] || return 0
   recovery_checks=$((recovery_checks - 1))

@@ -9,5 +9,5 @@ mark_fenced() {
   retry_conflicts record_fencing fenced "$1" && retry_conflicts set_taints fenced || return
   # The masters may have reverted the verdict just before the taint was added.
   if read_lease && [ "$state" != fenced ]; then retry_conflicts set_taints "$state"; fi
-  record_event Warning NodeFenced "$2 confirmed that the machine is off. Its stateful pods can move."
+  record_event Warning NodeFenced "$2 confirmed that the machine is off. Its stateful pods can move." || true
 }

@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.drill.nodedown;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -62,17 +61,26 @@ public record Impact(
     return new Impact(subject, Finding.NOT_MEASURED, List.of(), 0, note);
   }
 
-  /** The time from the first to the last failed request, or until the pod ran elsewhere. */
+  /**
+   * The time from the first to the last failed request without the stable periods between them, or
+   * until the pod ran elsewhere.
+   */
   public Optional<Duration> duration() {
     if (finding == Finding.NOT_EXERCISED || finding == Finding.NOT_MEASURED) {
       return Optional.empty();
     }
-    return Optional.of(
-        outages.stream()
-            .map(Outage::until)
-            .max(Comparator.naturalOrder())
-            .map(last -> last.minus(outages.getFirst().from()))
-            .orElse(Duration.ZERO));
+    Duration total = Duration.ZERO;
+    Duration end = outages.isEmpty() ? Duration.ZERO : outages.getFirst().from();
+    for (Outage outage : outages) {
+      if (outage.from().minus(end).compareTo(RequestSeries.STABLE) >= 0) {
+        end = outage.from();
+      }
+      if (outage.until().compareTo(end) > 0) {
+        total = total.plus(outage.until().minus(end));
+        end = outage.until();
+      }
+    }
+    return Optional.of(total);
   }
 
   /** The number of failed requests. */

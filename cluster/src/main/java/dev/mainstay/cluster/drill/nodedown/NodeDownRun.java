@@ -190,7 +190,9 @@ final class NodeDownRun {
 
   private void measure(Probes probes, Measurements measurements) throws InterruptedException {
     Duration injected = fault.struck().orElseThrow();
-    try (AbortCondition abort = AbortCondition.start(observe, plan.master())) {
+    // An immediate query would slow down the failover that the drill measures.
+    try (AbortCondition abort =
+        AbortCondition.start(observe, plan.master(), Duration.ofSeconds(6))) {
       while (!measurements.isComplete(injected, stopwatch.now())
           && stopwatch.now().minus(injected).compareTo(plan.limit()) < 0) {
         Optional<Failure> obstacle =

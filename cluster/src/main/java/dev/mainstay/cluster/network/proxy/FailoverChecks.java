@@ -16,9 +16,9 @@ public final class FailoverChecks {
 
   private FailoverChecks() {}
 
-  /** How often a master probes each node. It sends at most 1,000 probes a second. */
+  /** How often a master probes each node. It sends at most 500 probes a second. */
   public static long probeIntervalMillis(ClusterSpec spec) {
-    return Math.max(200, Math.ceilDiv(spec.nodes().size(), 100) * 100L);
+    return Math.max(200, Math.ceilDiv(spec.nodes().size(), 50) * 100L);
   }
 
   /** Continues the backend {@code masters}. */

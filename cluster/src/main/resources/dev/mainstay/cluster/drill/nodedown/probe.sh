@@ -6,7 +6,8 @@
 export curl=$tools/libexec/curl api=$2 service=$3 query=$4 account nameserver
 [ -x "$curl" ] || die "the host tools are from an earlier release and have no curl; an apply updates them"
 pid=$(process_of_pod "$1" probe)
-account=/proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount
+# With fs.protected_symlinks, root cannot follow the usual link to the token, which belongs to the pod's user.
+account=/proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount/..data
 nameserver=$(awk '$1 == "nameserver" {print $2; exit}' "/proc/$pid/root/etc/resolv.conf")
 
 # $1: the start of each line. $2: the URL. The other arguments are for curl.

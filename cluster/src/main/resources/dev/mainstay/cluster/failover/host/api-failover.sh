@@ -1,30 +1,25 @@
-# Gives pods the API failover of the local proxy. While all masters are healthy, or none is, it leaves their traffic alone.
+# Gives pods the API failover of the local proxy. While no master is down, or all are, it leaves their traffic alone.
+# A master that is only slow keeps its share, and one that shuts down removes its endpoint itself.
 # Needs: failover/proxy-view failover/steer
 set +e
 service=@SERVICE@
 trap steer_to EXIT
 steer_to
 listen_to_proxy api-failover
-steered=''
+steered='' avoided='' refresh_at=0
 while :; do
-  masters=$(checked_servers @BACKEND@)
-  healthy='' draining='' down='' avoided=''
+  healthy='' down='' names=''
   while read -r name address state; do
-    case $state in up) healthy+=" $address" ;; draining) draining+=" $address" ;; down) down+=" $address" ;; esac
-    [ "$state" = up ] || avoided+=" $name ($state)"
-  done <<< "$masters"
-  # The clients of a dead master can make the others slow, but those still serve.
-  [ -z "$down" ] || healthy=${healthy:-$draining}
-  if [ -n "$healthy" ] && [ -n "$avoided" ]; then
-    # This is repeated, because a reload of the firewall deletes the rules.
+    if [ "$state" = up ]; then healthy+=" $address"; else down+=" $address" names+=" $name"; fi
+  done < <(checked_servers @BACKEND@)
+  [ -n "$healthy" ] && [ -n "$down" ] || healthy='' down='' names=''
+  # The rules are refreshed, because a reload of the firewall deletes them.
+  if [[ $healthy != "$steered" || (-n $healthy && $SECONDS -ge $refresh_at) ]]; then
     steer_to $healthy || die "cannot change the nftables rules"
-    [ "$steered" = "$masters" ] || echo "Pods avoid the API server of$avoided."
-    steered=$masters
-    for address in $down; do reset_connections "$address"; done
-  elif [ -n "$steered" ]; then
-    steer_to || die "cannot delete the nftables rules"
-    echo "Pods use all API servers again."
-    steered=''
+    refresh_at=$((SECONDS + 10))
   fi
+  for address in $down; do [[ "$avoided " = *" $address "* ]] || reset_connections "$address"; done
+  [ "$down" = "$avoided" ] || echo "Pods avoid these API servers:${names:- none}."
+  steered=$healthy avoided=$down
   wait_for_proxy 10
 done

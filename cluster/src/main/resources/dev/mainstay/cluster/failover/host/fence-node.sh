@@ -17,6 +17,6 @@ bash -c '. "$0" && exec "$@"' $fence_directory/env "${command[@]}" < /dev/null >
 if [ $status = 0 ]; then
   mark_fenced "$last_renewal" "The fence script on $own"
 else
-  record_event Warning FencingFailed "The fence script exited with status $status, so stateful pods do not move. Read $log on $own."
+  record_event Warning FencingFailed "The fence script exited with status $status, so stateful pods do not move. Read $log on $own." || true
   retry_conflicts record_fencing fence-failed "$last_renewal"
 fi

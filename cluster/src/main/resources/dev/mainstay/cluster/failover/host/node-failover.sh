@@ -28,7 +28,7 @@ find_suspects() {
   [ ${#masters[@]} -gt 0 ] || return 0
   # Wake up when a node that fails its probes can reach the timeout.
   pause=$(awk -v timeout=$silence_timeout -v most=5000 '$3 == "down" && $4 < timeout && timeout - $4 < most {most = timeout - $4}
-    END {print (most + 10) / 1000}' <<< "$servers")
+    END {print most}' <<< "$servers")
   failed_together=''
   while read -r name ip _ age extent; do
     if [ "$extent" = many ]; then
@@ -37,7 +37,7 @@ find_suspects() {
     fi
     node=$name$suffix
     [ -n "${round_trip[$node]:-}" ] || round_trip[$node]=$(round_trip_to "$ip")
-    if [ "$age" -lt $((silence_timeout + 8 * ${round_trip[$node]})) ]; then pause=0.1 && continue; fi
+    if [ "$age" -lt $((silence_timeout + 8 * ${round_trip[$node]})) ]; then pause=100 && continue; fi
     [ -n "${last_renewal[$node]:-}" ] || due[$node]=0
     silence[$node]=$age address[$node]=$ip
   done < <(suspects $silence_timeout "$earlier" <<< "$servers")
@@ -100,15 +100,16 @@ review_node() {
       update_lease dead "$vote=$renewed" "$prefix/verdict=$renewed" || return
       once_per_verdict leave_services
       verdicts=$((verdicts + 1))
-      record_event Warning NodeDeclaredDead "A majority of the masters (${voters[*]}) cannot reach the node. Its pods leave their Services."
       ;;
-    revert)
-      update_lease returned "$prefix/returns=$EPOCHSECONDS ${recent_returns[0]:-}" || return
-      record_event Normal NodeReturned "The node has renewed its lease, so the verdict is reverted."
-      ;;
+    revert) update_lease returned "$prefix/returns=$EPOCHSECONDS ${recent_returns[0]:-}" || return ;;
     isolate | replace) once_per_verdict leave_services ;;
   esac
   states[$node]=$state
+  # The master that changed the state may have missed the response.
+  case $state in
+    dead | shutdown) once_per_verdict record_event Warning NodeDeclaredDead "A majority of the masters cannot reach the node. Its pods leave their Services." ;;
+    returned) once_per_verdict record_event Normal NodeReturned "The node has renewed its lease, so the verdict is reverted." ;;
+  esac
   # A failure must not stop the eviction: an admission webhook for Nodes may have run on the dead node.
   [ -z "$state${finished[$node set_taints]:-}" ] || retry_conflicts once_per_verdict set_taints "$state"
   [ "$state" != dead ] || once_per_verdict note_shutdown || return
@@ -120,16 +121,18 @@ review_node() {
   fi
 }
 review_due_nodes() {
+  local left
   for node in "${!due[@]}"; do
     # A vote is withdrawn immediately.
     [[ $now -ge ${due[$node]} || (-z ${silence[$node]:-} && -n ${last_renewal[$node]:-}) ]] || continue
-    due[$node]=$((now + 900))
+    due[$node]=$((now + 1000))
     if ! retry_conflicts review_node; then
       [ "$http_status" != 404 ] || unset "due[$node]" "states[$node]" "last_renewal[$node]"
       # The observations are old by now.
-      [ "$http_status" != 000 ] || { [ "${silence[$node]:-10000}" -ge 10000 ] || pause=0.1; return 0; }
+      [ "$http_status" != 000 ] || { [ "${silence[$node]:-10000}" -ge 10000 ] || pause=100 due[$node]=0; return 0; }
     elif [ -n "${silence[$node]:-}" ]; then
-      [ "${silence[$node]}" -lt $(((evict_after + 30) * 1000)) ] || due[$node]=$((now + 10000))
+      left=$((evict_after * 1000 - ${silence[$node]}))
+      due[$node]=$((now + (left > 0 && left < 5000 ? left : 5000)))
     elif [ -z "$state" ]; then
       unset "due[$node]" "states[$node]"
     elif [ "$state" = returned ] && [[ ${finished[$node set_taints]:-} = *returned ]]; then
@@ -138,7 +141,7 @@ review_due_nodes() {
       due[$node]=$((now + 2000))
     fi
   done
-  for node in "${!due[@]}"; do [[ $pause = 0* || ${due[$node]} -gt $((now + 2000)) ]] || pause=1; done
+  for left in "${due[@]}"; do pause=$((left - now < pause ? left - now : pause)); done
 }
 update_metrics() {
   local text="# HELP mainstay_failover_verdicts_total How often this master has cast the deciding vote that a node is dead.
@@ -155,17 +158,19 @@ mainstay_failover_verdicts_total{$labels} $verdicts
 
 listen_to_proxy node-failover
 while :; do
-  pause=5
+  pause=5000
   read_uptime
   find_suspects
   review_due_nodes
   # Finds the verdicts of other masters, and those from before a restart.
   if [ "$now" -ge $next_listing ] && [ -e /etc/kubernetes/admin.conf ]; then
-    next_listing=$((now + 4900))
     listed=$(nodes_with_state)
     end_back_off $?
+    next_listing=$((now + (leaderless_checks + recovery_checks > 0 ? 4900 : 19000)))
     for node in $listed; do : "${due[$node]:=0}"; done
-    update_metrics
   fi
-  wait_for_proxy $pause
+  update_metrics
+  pause=$((pause < 0 ? 20 : pause + 20))
+  printf -v pause %d.%03d $((pause / 1000)) $((pause % 1000))
+  wait_for_proxy "$pause"
 done

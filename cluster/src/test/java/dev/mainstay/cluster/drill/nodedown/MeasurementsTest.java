@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class MeasurementsTest {
@@ -108,5 +109,16 @@ final class MeasurementsTest {
     assertThat(measurements.report(Instant.EPOCH, FAULT, now).rows())
         .map(Impact::finding)
         .containsOnly(Finding.NOT_MEASURED);
+  }
+
+  @Test
+  void aStablePeriodBetweenTwoOutagesDoesNotCount() {
+    List<Impact.Outage> outages =
+        Stream.of(1, 3, 30)
+            .map(start ->
+                new Impact.Outage(Duration.ofSeconds(start), Duration.ofSeconds(start + 1)))
+            .toList();
+    assertThat(new Impact(Impact.Subject.DNS, Impact.Finding.MEASURED, outages, 200, "").duration())
+        .hasValue(Duration.ofSeconds(4));
   }
 }
