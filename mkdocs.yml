@@ -124,6 +124,7 @@ nav:
       - bench/etcd/RESULTS.md
       - bench/failover/RESULTS.md
       - bench/move/RESULTS.md
+      - bench/node-loss/RESULTS.md
       - bench/provision/RESULTS.md
       - bench/scale/RESULTS.md
       - bench/start/RESULTS.md
