@@ -48,9 +48,9 @@ has_subject_of_node() {
   [ "$(openssl req -in "$1" -noout -subject -nameopt RFC2253 2> /dev/null)" = "subject=CN=system:node:$2,O=system:nodes" ]
 }
 # Prints the names of the API server's certificate that node $1 must not have, because it could impersonate the API server with them. A
-# master may have them. The configuration of the local proxy lists the other masters.
+# master may have them. The configuration of the local proxy lists the API servers of the other masters.
 reserved_names() {
-  [ "$1" = "$(own_name)" ] || grep -qsF "@$1:" /etc/mainstay/haproxy.cfg ||
+  [ "$1" = "$(own_name)" ] || grep -qsF "@$1:6443" /etc/mainstay/haproxy.cfg ||
     openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -ext subjectAltName
 }
 # Whether the address with the hexadecimal digits $1 may belong to node $2, although /etc/hosts has another address for it. That is the case

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -90,8 +95,17 @@ final class ServingRulesIT extends ScriptSandbox {
         cases.stream()
             .map(one -> one.node() + ".demo.internal " + one.name() + "\n")
             .collect(Collectors.joining());
+    // With fast failover, a master's proxy configuration also names the workers.
+    ClusterSpec fast =
+        Fixture.spec(1, 1).with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT.fastByDefault());
+    Path proxy =
+        input(
+            ProxyConfig.render(
+                    fast, fast.masters().getFirst(), ProxyConfig.Mode.SELF, ProxyTimeouts.NEAR)
+                .content());
     return sandbox(
             REAL_CERTIFICATES
+                + "cp %s %s\n".formatted(proxy, ProxyConfig.PATH)
                 + "%s '%s' '%s' < %s"
                     .formatted(
                         installed(Scripts.assemble(JUDGE)), REPORTED, preparation, input(lines)))
