@@ -108,6 +108,10 @@ final class DrillTurn {
       }
       if (its.drill().fault().lasts()) {
         fencing.forbid(its.drill().lasts());
+        if (its.stop().isRequested()) {
+          fencing.restore();
+          return Optional.empty();
+        }
       }
       Set<String> notReady = breakAndHeal(commentary);
       if (strike.struck().isEmpty()) {

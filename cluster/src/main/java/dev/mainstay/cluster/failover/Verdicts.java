@@ -16,29 +16,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Reports the nodes that the masters have declared dead. */
-public final class Verdicts {
-  /** Every node with a verdict has this taint. */
-  public static final String TAINT = "failover.mainstay.dev/dead:NoSchedule";
+final class Verdicts {
 
   private static final String FENCED = "node.kubernetes.io/out-of-service=mainstay:NoExecute";
   private static final Duration DEADLINE = Duration.ofSeconds(6);
 
   private Verdicts() {}
 
-  public static boolean hasVerdict(ClusterApi.KubeNode node) {
-    return has(node, TAINT);
-  }
-
   static Stream<ClusterApi.KubeNode> tainted(ClusterFacts facts) {
-    return facts.api().stream().flatMap(api -> api.nodes().stream()).filter(Verdicts::hasVerdict);
+    return facts.api().stream()
+        .flatMap(api -> api.nodes().stream())
+        .filter(ClusterApi.KubeNode::isDeclaredDead);
   }
 
   static boolean isFenced(ClusterApi.KubeNode node) {
-    return has(node, FENCED);
-  }
-
-  private static boolean has(ClusterApi.KubeNode node, String taint) {
-    return node.marks().taints().orElse(List.of()).contains(taint);
+    return node.marks().taints().orElse(List.of()).contains(FENCED);
   }
 
   static List<Problem> query(Queries queries, ClusterSpec spec, ClusterFacts facts) {

@@ -122,6 +122,9 @@ public record ClusterApi(
       List<String> podNetworks,
       boolean awaitsNetwork,
       String providerId) {
+    /** Every node that the masters have declared dead has this taint. */
+    public static final String DEAD_TAINT = "failover.mainstay.dev/dead:NoSchedule";
+
     /** A node without a provider ID, whose kubelet does not report a missing pod network. */
     public KubeNode(
         String name,
@@ -176,6 +179,10 @@ public record ClusterApi(
      * What kubelet says that it is short of, so that it takes no new pods and ends some: {@code
      * disk}, {@code memory} or {@code pid}.
      */
+    public boolean isDeclaredDead() {
+      return marks.taints().orElse(List.of()).contains(DEAD_TAINT);
+    }
+
     public List<String> pressures() {
       return marks.taints().stream()
           .flatMap(List::stream)

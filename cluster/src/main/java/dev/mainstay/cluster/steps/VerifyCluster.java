@@ -22,6 +22,7 @@ import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Waits until the cluster is healthy. Every node must be Ready, reach the API through its local
@@ -169,10 +171,21 @@ public final class VerifyCluster {
     api.set(observe.ask(controlPlane.readyMaster()));
     return api.get()
         .map(seen ->
-            ClusterHealth.problems(spec, facts, seen, masters).stream()
-                .map(ClusterHealth::line)
+            Stream.concat(
+                    ClusterHealth.problems(spec, facts, seen, masters).stream()
+                        .map(ClusterHealth::line),
+                    verdicts(seen))
                 .toList())
         .orElse(List.of("the API server does not respond"));
+  }
+
+  /** A Node stays Ready during a short outage, but the masters must still revert their verdict. */
+  private Stream<String> verdicts(ClusterApi api) {
+    return api.nodes().stream()
+        .filter(node -> node.isDeclaredDead() && spec.get(FailoverKeys.FAILOVER).isFast())
+        .flatMap(node -> spec.nodeNameOf(node.name()).stream())
+        .filter(name -> facts.host(name).isPresent())
+        .map(name -> name + ": is still declared dead");
   }
 
   private List<String> silentProxies(Map<NodeName, List<String>> routes)

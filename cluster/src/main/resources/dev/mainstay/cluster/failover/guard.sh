@@ -4,7 +4,13 @@
 #   restore NODE UNTIL   waits until the node has returned, and removes the deadline if it is still UNTIL
 # Needs: clients
 node=$2
-lease() { kubectl_here --request-timeout 10s -n kube-node-lease "$1" lease "$node" "${@:2}"; }
+# This master may be the one that has just rebooted.
+lease() {
+  until kubectl_here --request-timeout 10s -n kube-node-lease "$1" lease "$node" "${@:2}"; do
+    [ $SECONDS -lt 60 ] || return 1
+    sleep 1
+  done
+}
 read_guard() {
   local fields
   fields=$(lease get -o 'jsonpath={.metadata.labels.failover\.mainstay\.dev/state},{.metadata.annotations.failover\.mainstay\.dev/no-fence-until}')

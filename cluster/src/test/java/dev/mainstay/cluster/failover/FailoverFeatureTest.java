@@ -109,11 +109,14 @@ final class FailoverFeatureTest {
     String step = "cluster/addons/failover";
     assertThat(
             Plans.waits(
-                plan(OFF, facts(ON, true, Verdicts.TAINT, FENCED)), step, "hosts/configure/m3"))
+                plan(OFF, facts(ON, true, ClusterApi.KubeNode.DEAD_TAINT, FENCED)),
+                step,
+                "hosts/configure/m3"))
         .isTrue();
-    assertThat(Plans.ids(plan(OFF, facts(OFF, false, Verdicts.TAINT, FENCED))))
+    assertThat(Plans.ids(plan(OFF, facts(OFF, false, ClusterApi.KubeNode.DEAD_TAINT, FENCED))))
         .doesNotContain(step);
-    assertThat(Plans.ids(plan(ON, facts(ON, true, Verdicts.TAINT)))).doesNotContain(step);
+    assertThat(Plans.ids(plan(ON, facts(ON, true, ClusterApi.KubeNode.DEAD_TAINT))))
+        .doesNotContain(step);
   }
 
   @Test
@@ -126,7 +129,9 @@ final class FailoverFeatureTest {
         .hasMessageContaining("may be running");
     assertThat(Plans.ids(ConfirmFence.plan(ON, WORKER, facts(ON, false))))
         .containsExactly("nodes/fence/w1");
-    assertThat(ConfirmFence.plan(ON, WORKER, facts(ON, false, Verdicts.TAINT, FENCED)).steps())
+    assertThat(
+            ConfirmFence.plan(ON, WORKER, facts(ON, false, ClusterApi.KubeNode.DEAD_TAINT, FENCED))
+                .steps())
         .isEmpty();
   }
 

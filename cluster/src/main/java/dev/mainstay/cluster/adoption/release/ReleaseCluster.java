@@ -2,11 +2,11 @@ package dev.mainstay.cluster.adoption.release;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.failover.Verdicts;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
+import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -104,7 +104,7 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
         .isEmpty()) {
       throw refusal(node, "is another node than the cluster file specifies");
     }
-    if (facts.kubeNode(spec, node).filter(Verdicts::hasVerdict).isPresent()) {
+    if (facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::isDeclaredDead).isPresent()) {
       throw refusal(node, "has failover taints, which nothing would remove after the release");
     }
     HostFacts.Traces traces = host.traces();

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.VerifyCluster;
@@ -175,14 +176,14 @@ final class NodeDownRun {
   }
 
   private void inject() throws InterruptedException {
-    Optional<Failure> forbidden = stop.forbids().or(this::interruption);
-    if (forbidden.isPresent()) {
-      throw forbidden.get();
-    }
     if (plan.choices().fence()) {
       fencing.allow();
     } else {
       fencing.forbid(plan.limit());
+    }
+    Optional<Failure> forbidden = stop.forbids().or(this::interruption);
+    if (forbidden.isPresent()) {
+      throw forbidden.get();
     }
     fault.strike();
     listener.happened(fault.struck().orElseThrow(), plan.target().name() + ": disconnected");
@@ -218,9 +219,16 @@ final class NodeDownRun {
 
   private void revert(Measurements measurements) throws InterruptedException {
     if (measurements.reached("fenced").isPresent()) {
-      // The rules do not survive a power-off.
-      tell(plan.target().name() + ": fenced");
-      return;
+      if (isOff()) {
+        // The rules do not survive a power-off.
+        tell(plan.target().name() + ": fenced");
+        return;
+      }
+      addFailure(
+          new Failure.Failed(
+              DrillError.DRILL_ABORTED,
+              "the fence script reported success, but the machine responds to SSH",
+              "Correct the script. It must power the machine off, and leave it off."));
     }
     try {
       fault.heal(Duration.ofSeconds(1));
@@ -231,6 +239,13 @@ final class NodeDownRun {
     } catch (Failure failure) {
       addFailure(failure);
     }
+  }
+
+  /** The fault does not block SSH, so a machine that is still running responds. */
+  private boolean isOff() {
+    return new Queries(remote)
+        .run(plan.target(), "status/backends", List.of(), Duration.ofSeconds(10))
+        .isEmpty();
   }
 
   private void awaitHealthy(ClusterFacts facts) throws InterruptedException {

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.nodes.labels;
 
-import dev.mainstay.cluster.failover.Verdicts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
+import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
@@ -187,7 +187,7 @@ public final class LabelChanges {
     List<String> taints =
         replaced.taints().orElse(List.of()).stream()
             .filter(taint -> !taint.matches("node[.](cloudprovider[.])?kubernetes[.]io/.*"))
-            .filter(taint -> !taint.equals(Verdicts.TAINT))
+            .filter(taint -> !taint.equals(ClusterApi.KubeNode.DEAD_TAINT))
             .toList();
     return new NodeMarks(
         labels,

@@ -65,7 +65,8 @@ record Drains(ClusterSpec spec, ClusterFacts facts, Duration timeout) {
 
   /** A node that is cordoned or was not ready for a moment may be full of pods. */
   private static boolean isByOwner(String taint) {
-    return !taint.startsWith("node.kubernetes.io/");
+    return !taint.startsWith("node.kubernetes.io/")
+        && !taint.equals(ClusterApi.KubeNode.DEAD_TAINT);
   }
 
   private static boolean keepsPodsOff(String taint) {

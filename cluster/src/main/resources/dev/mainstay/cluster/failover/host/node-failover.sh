@@ -101,7 +101,11 @@ review_node() {
       once_per_verdict leave_services
       verdicts=$((verdicts + 1))
       ;;
-    revert) update_lease returned "$prefix/returns=$EPOCHSECONDS ${recent_returns[0]:-}" || return ;;
+    revert)
+      update_lease returned "$prefix/returns=$EPOCHSECONDS ${recent_returns[0]:-}" || return
+      # A restore of etcd can bring back a verdict that was already reverted.
+      unset "finished[$node set_taints]"
+      ;;
     isolate | replace) once_per_verdict leave_services ;;
   esac
   states[$node]=$state
