@@ -8,5 +8,11 @@ cd "$(dirname "$0")"
 
 read -r -t 5 host password
 [[ $password == "$BMC_PASSWORD" && $host =~ ^[a-z0-9][a-z0-9-]*$ ]] || { echo denied; exit; }
-../../mainstay playground stop --name "$1" "$host" < /dev/null >&2
+name=$1
+. ../harness.sh
+trap 'rm -rf "$out"' EXIT
+# `playground stop` starts a JVM, which would take the cores from the cluster. The drill leaves SSH open.
+ssh_options=(-n -o ConnectTimeout=5 -o ServerAliveInterval=1)
+[ "$(over_ssh "$host" 'echo accepted; poweroff --force --no-sync' 2> /dev/null)" = accepted ]
+while socat -u /dev/null "TCP:$(address "$host"):22,connect-timeout=1" 2> /dev/null; do sleep 0.2; done
 echo off

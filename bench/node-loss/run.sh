@@ -9,6 +9,7 @@
 #   cost                              CPU and memory on a master with 1,000 simulated nodes
 # The variables:
 #   ROUNDS=5        rounds of each part
+#   BASELINE_ROUNDS rounds of each baseline part, which take eight minutes each; ROUNDS by default
 #   LIMIT=          the drill's --for; 90s shortens the baseline, which then has no figure for the Deployment
 #   MINUTES=30      the shortest duration of the part "verdicts"
 #   UPGRADE=1.37.2  the version that it upgrades to; empty for no upgrade
@@ -205,7 +206,7 @@ publish_ingress
 for part; do
   case $part in
     fenced-*) enable_fencing; drill_rounds "$part" --fence ;;
-    baseline-*) configure '{fast: false}'; drill_rounds "$part" ;;
+    baseline-*) configure '{fast: false}'; ROUNDS=${BASELINE_ROUNDS:-${ROUNDS:-}} drill_rounds "$part" ;;
     cost) configure '{fast: true}'; over_ssh m1 bash -s 30 < "$root/bench/node-loss/cost.sh" ;;
     verdicts) configure '{fast: true}'; count_wrong_verdicts ;;
     *) configure '{fast: true}'; drill_rounds "$part" ;;
