@@ -76,15 +76,7 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
                 PHASE,
                 node,
                 StepReason.RELEASE_ASKED,
-                "remove "
-                    + (host.installed().hasFile(HostService.API_FAILOVER.unitFile())
-                        ? "fast failover, "
-                        : "")
-                    + "automatic certificate renewal, self-repair and metrics"
-                    + (node.isMaster()
-                        ? ", the etcd backup and defragmentation timers, and the stored"
-                            + " configuration"
-                        : ""),
+                describe(node, host),
                 Disruption.NONE,
                 Set.of(),
                 new NodeScript(
@@ -92,6 +84,17 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
       }
     }
     return new Plan<>(List.of(new Phase<>(PHASE, "stop managing the nodes", steps)));
+  }
+
+  private static String describe(NodeSpec node, HostFacts host) {
+    List<String> parts = new ArrayList<>();
+    HostService.ALL.stream()
+        .filter(service -> host.installed().hasFile(service.unitFile()))
+        .forEach(service -> parts.add(service.purpose()));
+    if (node.isMaster()) {
+      parts.addAll(List.of("the etcd backup timer", "the stored configuration"));
+    }
+    return parts.isEmpty() ? "stop managing the node" : "remove " + String.join(", ", parts);
   }
 
   private static void refuseUnfinished(

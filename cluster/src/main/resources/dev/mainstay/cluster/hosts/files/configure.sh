@@ -138,7 +138,8 @@ if [ -f $parameters ]; then
   done < $parameters
 fi
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
-for unit in mainstay-{{etcd-backup,renewal,defrag,metrics}.timer,{mtu,apiserver-watch,etcd-watch,repair,api-failover,node-failover,shutdown}.service}; do
+timers='etcd-backup renewal defrag metrics' services='repair api-failover node-failover shutdown mtu'
+for unit in $(printf 'mainstay-%s.timer ' $timers; printf 'mainstay-%s.service ' $services apiserver-watch etcd-watch); do
   [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
 done
 # enabling reads all units anew, which takes a second
@@ -158,15 +159,8 @@ keep_running() {
     systemctl restart "$unit" 2> /dev/null || { systemctl daemon-reload && systemctl restart "$unit"; }
   fi
 }
-keep_running mainstay-etcd-backup.timer
-keep_running mainstay-renewal.timer
-keep_running mainstay-defrag.timer
-keep_running mainstay-metrics.timer
-keep_running mainstay-repair.service /etc/mainstay/repair.sh
-keep_running mainstay-api-failover.service /etc/mainstay/api-failover.sh
-keep_running mainstay-node-failover.service /etc/mainstay/node-failover.sh
-keep_running mainstay-shutdown.service /etc/mainstay/shutdown.sh
-keep_running mainstay-mtu.service /etc/mainstay/mtu.sh
+for name in $timers; do keep_running "mainstay-$name.timer"; done
+for name in $services; do keep_running "mainstay-$name.service" "/etc/mainstay/$name.sh"; done
 keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh
 if has_changed /etc/mainstay/containerd.toml || has_changed /etc/systemd/system/containerd.service ||

@@ -11,6 +11,8 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -52,5 +54,15 @@ final class ReleaseClusterTest {
         .hasMessageContaining("not in the cluster file");
     assertThatThrownBy(() -> plan(Fixture.named("other", spec)))
         .hasMessageContaining("another node");
+  }
+
+  @Test
+  void thePlanNamesEachServiceThatIsRemoved() {
+    assertThat(plan(spec).steps().getFirst().what())
+        .contains("self-repair")
+        .doesNotContain("dead nodes");
+    ClusterSpec fast = spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT.fastByDefault());
+    master.at(Stage.PROVISIONED, fast, bundle);
+    assertThat(plan(fast).steps().getFirst().what()).contains("dead nodes");
   }
 }
