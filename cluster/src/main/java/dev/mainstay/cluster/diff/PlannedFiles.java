@@ -74,7 +74,9 @@ record PlannedFiles(
       COMPONENTS.stream().filter(_ -> node.isMaster()).map(StaticPod::path).forEach(generated::add);
       if (node.isMaster()) {
         // the configuration that the master has during the join is temporary
-        HostFile proxy = ProxyConfig.render(spec, node, ProxyConfig.Mode.SELF, ProxyTimeouts.NEAR);
+        HostFile proxy =
+            ProxyConfig.render(
+                spec, node, ProxyConfig.Mode.SELF, ProxyTimeouts.forNode(facts, node));
         written.put(proxy.path(), proxy);
       }
     } else if (hasStep.test(PlanUpgrade.MASTERS) || hasStep.test(PlanUpgrade.WORKERS)) {

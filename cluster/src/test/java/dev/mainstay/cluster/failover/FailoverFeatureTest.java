@@ -9,6 +9,8 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -160,5 +162,14 @@ final class FailoverFeatureTest {
     assertThat(problem.code()).isEqualTo(code);
     assertThat(problem.where()).isEqualTo("w1");
     assertThat(problem.isError()).isEqualTo(code != FailoverError.NODE_RETURNED);
+  }
+
+  @Test
+  void aMastersChecksFollowTheRoundTrip() {
+    String config =
+        ProxyConfig.render(ON, Fixture.node(ON, "m1"), ProxyConfig.Mode.SELF, ProxyTimeouts.REMOTE)
+            .content();
+    assertThat(config).contains("timeout check 1000ms", "check inter 1000ms");
+    assertThat(ProxyConfig.timeouts(config)).isEqualTo(ProxyTimeouts.REMOTE);
   }
 }

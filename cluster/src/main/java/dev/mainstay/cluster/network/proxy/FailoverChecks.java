@@ -27,14 +27,14 @@ public final class FailoverChecks {
   }
 
   /** A master's proxy forwards only to itself, but its pods use all masters. */
-  static String ofMaster(ClusterSpec spec, NodeSpec master) {
+  static String ofMaster(ClusterSpec spec, NodeSpec master, ProxyTimeouts timeouts) {
     List<NodeSpec> others =
         spec.nodes().stream().filter(node -> !node.name().equals(master.name())).toList();
     return ifFast(
         spec,
         "backend apiservers\n"
             + API_LOG
-            + ProxyConfig.healthChecks(ProxyTimeouts.NEAR.interval().toMillis())
+            + ProxyConfig.healthChecks(timeouts.interval().toMillis())
             + ProxyConfig.servers(spec, spec.masters(), EndpointSpec.API_PORT)
             + """
             # The node's kernel responds to these probes. They end before the kubelet sees a connection.

@@ -6,6 +6,7 @@ import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.EndpointSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +56,7 @@ public final class ProxyConfig {
   /**
    * The configuration of {@code node}; in mode {@code OTHERS} never with the node itself.
    *
-   * @param timeouts what suits the way to the farthest master; matters in mode {@code OTHERS} only
+   * @param timeouts those for the round trip to the farthest master
    */
   public static HostFile render(
       ClusterSpec spec, NodeSpec node, Mode mode, ProxyTimeouts timeouts) {
@@ -65,10 +66,10 @@ public final class ProxyConfig {
           case OTHERS ->
               head(timeouts) + others(spec, node, timeouts) + FailoverChecks.ofWorker(spec);
           case SELF ->
-              head(ProxyTimeouts.NEAR)
+              head(spec.get(FailoverKeys.FAILOVER).isFast() ? timeouts : ProxyTimeouts.NEAR)
                   + self()
                   + relay(spec, node)
-                  + FailoverChecks.ofMaster(spec, node);
+                  + FailoverChecks.ofMaster(spec, node, timeouts);
         };
     return new HostFile(PATH, "644", text);
   }

@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.network.proxy;
 
 import dev.mainstay.cluster.hosts.RoundTrips;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 
 /**
@@ -98,5 +100,10 @@ public enum ProxyTimeouts {
       }
     }
     return REMOTE;
+  }
+
+  /** Those that the proxy of {@code node} should have; {@code NEAR} if it was not observed. */
+  public static ProxyTimeouts forNode(ClusterFacts facts, NodeSpec node) {
+    return facts.host(node.name()).map(host -> of(host.network().roundTrips())).orElse(NEAR);
   }
 }

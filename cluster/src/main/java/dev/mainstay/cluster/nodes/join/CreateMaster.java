@@ -62,7 +62,7 @@ record CreateMaster(
    * Names the etcd member, points the kubeconfigs to the master's own apiserver, waits for its
    * /readyz, and only then lets its proxy lead to itself.
    */
-  boolean finish(NodeSpec node) throws InterruptedException {
+  boolean finish(NodeSpec node, ProxyTimeouts timeouts) throws InterruptedException {
     remote.run(
         node,
         "configuring the master to use its name instead of its IP address",
@@ -73,8 +73,7 @@ record CreateMaster(
         node,
         "pointing the local proxy to the master's own API server",
         "nodes/join/serve",
-        Secret.of(
-            ProxyConfig.render(spec, node, ProxyConfig.Mode.SELF, ProxyTimeouts.NEAR).content()),
+        Secret.of(ProxyConfig.render(spec, node, ProxyConfig.Mode.SELF, timeouts).content()),
         List.of(node.address().value()),
         FINISHING);
     controlPlane.hasFinished(node);

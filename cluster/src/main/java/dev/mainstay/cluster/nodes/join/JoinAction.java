@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.join;
 
+import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
@@ -38,7 +39,8 @@ public sealed interface JoinAction extends RunnableAction {
     return switch (this) {
       case CleanUp(NodeSpec node) -> join.cleanUp(node, context.facts().stageSeen(node.name()));
       case Initialise(NodeSpec node, Optional<Rebuild> rebuild) -> master.initialise(node, rebuild);
-      case FinishMaster(NodeSpec node) -> master.finish(node);
+      case FinishMaster(NodeSpec node) ->
+          master.finish(node, ProxyTimeouts.forNode(context.facts(), node));
       case JoinMaster(NodeSpec node) -> join.joinMaster(node, progress);
       case JoinWorker(NodeSpec node) -> join.joinWorker(node);
     };
