@@ -38,6 +38,9 @@ final class PlanDns {
   private static final Pattern FORWARDING_WAS_STOPPED =
       Pattern.compile("\\n *prometheus :9153\\n *cache 30( \\{[^}]*})?\\n *reload\\n");
 
+  private static final Pattern TEMPORARY_OR_TOLERATED =
+      Pattern.compile("/(dead|unreachable|not-ready|control-plane):");
+
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final Planning plan;
@@ -181,7 +184,24 @@ final class PlanDns {
     }
     return dns.onlyNode()
         .filter(node -> !leaving.contains(node)) // from there they are drained
-        .flatMap(
-            node -> dns.couldLeave(node, leaving) ? Optional.of(plan.afterNodeUpdates()) : joins);
+        .flatMap(node ->
+            dns.couldLeave(node, leaving) || aDeadNodeReturns()
+                ? Optional.of(plan.afterNodeUpdates())
+                : joins);
+  }
+
+  /** A node with a new address can look dead, and lose its pod, until this plan has run. */
+  private boolean aDeadNodeReturns() {
+    return facts.api().stream()
+        .flatMap(api -> api.nodes().stream())
+        .filter(ClusterApi.KubeNode::isDeclaredDead)
+        .filter(node ->
+            node.marks().taints().orElse(List.of()).stream()
+                .allMatch(TEMPORARY_OR_TOLERATED.asPredicate()))
+        .anyMatch(node ->
+            spec.nodeNameOf(node.name())
+                .flatMap(spec::node)
+                .filter(facts::isProvisioned)
+                .isPresent());
   }
 }
