@@ -43,8 +43,8 @@ final class PowerSwitch implements AutoCloseable {
 
   /** A fence script, which needs the variable {@code PASSWORD}. */
   String script() {
-    return "/usr/local/lib/mainstay/tools/libexec/curl -fsS \"http://%s:%d/$PASSWORD/$1\"\n"
-        .formatted(server.getAddress().getHostString(), server.getAddress().getPort());
+    return "/usr/local/lib/mainstay/tools/libexec/curl -fsS \"http://%s/$PASSWORD/$1\"\n"
+        .formatted(server.getAddress().toString().replaceFirst(".*/", ""));
   }
 
   @Override

@@ -118,6 +118,8 @@ final class DrillTurn {
         // some of it may have been in: the next one must not find that
         if (strike.healed().isPresent()) {
           awaitWell(commentary);
+        } else {
+          resumeFencing(commentary);
         }
         throw broken.getFirst();
       }
@@ -213,19 +215,23 @@ final class DrillTurn {
     } catch (Failure failure) {
       breaks(failure, commentary);
     }
-    try {
-      if (strike.healed().isPresent()) {
-        fencing.restore();
-      }
-    } catch (Failure failure) {
-      breaks(failure, commentary);
-    }
+    resumeFencing(commentary);
     if (well.isEmpty() && its.stop().isRequested()) {
       breaks(
           new Failure.Failed(GeneralError.INTERRUPTED, "the drill was interrupted", ""),
           commentary);
     }
     return well;
+  }
+
+  private void resumeFencing(Commentary commentary) throws InterruptedException {
+    try {
+      if (!strike.mayBeActive()) {
+        fencing.restore();
+      }
+    } catch (Failure failure) {
+      breaks(failure, commentary);
+    }
   }
 
   /** Returns whether every proxy led to the target again before a stop was requested. */

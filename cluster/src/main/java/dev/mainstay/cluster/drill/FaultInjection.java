@@ -137,6 +137,11 @@ public final class FaultInjection {
     }
   }
 
+  /** Whether the injection has started, and the fault is not known to be reverted. */
+  boolean mayBeActive() {
+    return armed.isPresent() && healed().isEmpty();
+  }
+
   /** From the strike until the host heals itself. */
   private Duration timer() {
     return request.duration().plus(MARGIN);

@@ -86,9 +86,9 @@ final class Verdicts {
           Problem.error(
               FailoverError.FENCING_FAILED,
               node,
-              "is dead, and the fence script has failed, so its stateful pods cannot move",
+              "is dead, and fencing has failed, so its stateful pods cannot move",
               Message.of(
-                  "Read /var/lib/mainstay/log/fence.log on the masters. Or power the machine off"
+                  "Read the FencingFailed Event of the node. Or power the machine off"
                       + " yourself, then run %s.",
                   mainstay("fence " + node)));
       default ->

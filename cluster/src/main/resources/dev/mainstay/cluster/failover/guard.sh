@@ -1,43 +1,37 @@
 # Prepares the Lease of node $2 for a drill or a reboot, or restores it. Neither counts as flapping, so the node's returns are forgotten.
-#   forbid NODE SECONDS  forbids fencing for that long, and prints the deadline unless a later one is already set
+#   forbid NODE SECONDS  forbids fencing for that long, and prints that deadline
 #   allow NODE           fails if fencing is forbidden
 #   restore NODE UNTIL   waits until the node has returned, and removes the deadline if it is still UNTIL
-# Needs: clients
+# Needs: failover/decision failover/lease
 node=$2
+# A cluster with the host tools of an earlier release has no fast failover.
+[ -x /usr/local/lib/mainstay/tools/libexec/curl ] || [ -e /etc/mainstay/node-failover.sh ] || exit 0
+wanted=''
+change_lease() {
+  read_lease || return
+  local deadline=$no_fence_until
+  case $1 in
+    forbid)
+      : "${wanted:=$((EPOCHSECONDS + $3))}"
+      [ "${deadline:-0}" -gt "$wanted" ] || deadline=$wanted
+      ;;
+    allow)
+      [ "${deadline:-0}" -le "$EPOCHSECONDS" ] ||
+        die "the annotation $prefix/no-fence-until on the node's Lease forbids fencing for another $((deadline - EPOCHSECONDS)) seconds"
+      ;;
+    restore)
+      ! is_verdict "$state" || return 1
+      [ "$deadline" != "$3" ] || deadline=''
+      ;;
+  esac
+  update_lease "$state" "$prefix/returns=" "$prefix/no-fence-until=$deadline"
+}
 # This master may be the one that has just rebooted.
-lease() {
-  until kubectl_here --request-timeout 10s -n kube-node-lease "$1" lease "$node" "${@:2}"; do
-    [ $SECONDS -lt 60 ] || return 1
-    sleep 1
-  done
-}
-read_guard() {
-  local fields
-  fields=$(lease get -o 'jsonpath={.metadata.labels.failover\.mainstay\.dev/state},{.metadata.annotations.failover\.mainstay\.dev/no-fence-until}')
-  IFS=, read -r state deadline <<< "$fields"
-  [[ $deadline =~ ^[1-9][0-9]{9}$ ]] || deadline=0
-}
-changes=(failover.mainstay.dev/returns-)
-read_guard
-case $1 in
-  forbid)
-    wanted=$((EPOCHSECONDS + $3))
-    if [ "$deadline" -lt $wanted ]; then
-      changes+=("failover.mainstay.dev/no-fence-until=$wanted")
-      echo $wanted
-    fi
-    ;;
-  allow)
-    [ "$deadline" -le "$EPOCHSECONDS" ] ||
-      die "the annotation failover.mainstay.dev/no-fence-until on the node's Lease forbids fencing for another $((deadline - EPOCHSECONDS)) seconds"
-    ;;
-  restore)
-    while [ "${state:-returned}" != returned ]; do
-      [ $SECONDS -lt 120 ] || die "the masters still report $node as $state"
-      sleep 2
-      read_guard
-    done
-    [ "$deadline" != "$3" ] || changes+=(failover.mainstay.dev/no-fence-until-)
-    ;;
-esac
-lease annotate --overwrite "${changes[@]}" > /dev/null
+until change_lease "$@"; do
+  if [ $SECONDS -ge 120 ]; then
+    [ "$http_status" != 200 ] || die "the masters still report $node as $state"
+    die "cannot change the Lease of $node (HTTP status $http_status)"
+  fi
+  sleep 1
+done
+echo "$wanted"

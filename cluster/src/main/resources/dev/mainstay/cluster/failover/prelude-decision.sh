@@ -22,6 +22,9 @@ suspects() {
 is_verdict() { [[ $1 = @(dead|shutdown|fenced|fence-failed) ]]; }
 # A single master cannot tell a dead node from a broken link.
 is_majority() { [ "$1" -gt 1 ] && [ $((2 * $1)) -gt "$2" ]; }
+# $1: the state of the node. $2: the seconds until the deadline. $3: the seconds since this master last tried.
+# A first attempt that is too late only reports that.
+is_time_to_fence() { [[ $1 = dead || ($2 -gt 0 && $3 -ge 60) ]]; }
 # Sets $action to what this master does next about one node. Its arguments are NAME=VALUE:
 #   state     the state on the node's Lease
 #   outdated  1 if the node has renewed its Lease since that state was set

@@ -30,7 +30,7 @@ json_string() {
   local pattern="\"$2\":\"(${3:-[0-9A-Za-z:.-]*})\""
   if [[ $response =~ $pattern ]]; then printf -v "$1" %s "${BASH_REMATCH[1]}"; else printf -v "$1" %s ''; fi
 }
-version='' renewed='' state='' verdict='' returns='' no_fence_until='' voters=()
+version='' renewed='' state='' verdict='' moved='' returns='' no_fence_until='' voters=()
 # A vote and a verdict name the renewal that they follow, so the next renewal invalidates them.
 parse_lease() {
   local rest=$response vote
@@ -38,6 +38,7 @@ parse_lease() {
   json_string renewed renewTime
   json_string state $prefix/state
   json_string verdict $prefix/verdict
+  json_string moved $prefix/moved
   json_string returns $prefix/returns '([1-9][0-9]{9} ?)*'
   json_string no_fence_until $prefix/no-fence-until '[1-9][0-9]{9}'
   voters=() vote="\"vote.$prefix/([a-z0-9-]+)\":\"$renewed\"(.*)"

@@ -125,4 +125,15 @@ final class DecisionIT extends ScriptSandbox {
                 "w1 down 99000 w2 up 10 m2 up 10 m3 up 10"))
         .isEqualTo("w1 - down 99000 many");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "dead 300 0, yes",
+    "fence-failed 70 59, no",
+    "fence-failed 70 60, yes",
+    "fence-failed 0 60, no"
+  })
+  void fencingIsTriedEveryMinuteForFiveMinutes(String times, String isDue) throws Exception {
+    assertThat(run("is_time_to_fence \"$@\" && echo yes || echo no", times)).isEqualTo(isDue);
+  }
 }

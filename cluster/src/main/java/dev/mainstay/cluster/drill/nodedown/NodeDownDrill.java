@@ -53,7 +53,7 @@ public final class NodeDownDrill {
     }
     FailoverSpec failover =
         look.facts().recorded().orElse(look.status().spec()).get(FailoverKeys.FAILOVER);
-    if (choices.fence() && (!failover.isFast() || failover.fence().isEmpty())) {
+    if (choices.fence() && !failover.fences()) {
       throw new Failure.Usage(
           GeneralError.USAGE,
           "--fence needs a cluster with `failover.fast` and `failover.fence`",

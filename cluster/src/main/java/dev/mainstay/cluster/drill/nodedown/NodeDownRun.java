@@ -229,6 +229,14 @@ final class NodeDownRun {
               DrillError.DRILL_ABORTED,
               "the fence script reported success, but the machine responds to SSH",
               "Correct the script. It must power the machine off, and leave it off."));
+    } else if (fencingIsDue() && isOff()) {
+      addFailure(
+          new Failure.Failed(
+              DrillError.DRILL_ABORTED,
+              plan.target().name()
+                  + " does not respond to SSH, so the fence script has probably powered it off",
+              "Power the machine on. If it is still running, a timer on it reverts the fault."));
+      return;
     }
     try {
       fault.heal(Duration.ofSeconds(1));
@@ -239,6 +247,14 @@ final class NodeDownRun {
     } catch (Failure failure) {
       addFailure(failure);
     }
+  }
+
+  private boolean fencingIsDue() {
+    return plan.choices().fence()
+        && fault
+            .struck()
+            .filter(at -> stopwatch.now().minus(at).compareTo(plan.failover().evictAfter()) >= 0)
+            .isPresent();
   }
 
   /** The fault does not block SSH, so a machine that is still running responds. */

@@ -68,7 +68,25 @@ public final class ShutdownFeature implements Feature {
 
   @Override
   public List<Problem> warnings(PlanInput input) {
-    return withoutLogind(input.spec(), input.facts()).toList();
+    return Stream.concat(
+            withoutLogind(input.spec(), input.facts()), fencedDuringReboots(input.spec()))
+        .toList();
+  }
+
+  static Stream<Problem> fencedDuringReboots(ClusterSpec spec) {
+    if (!spec.get(FailoverKeys.FAILOVER).fences()
+        || spec.nodes().stream()
+            .allMatch(node -> GracePeriods.of(spec.settingsOf(node).kubelet()).isEnabled())) {
+      return Stream.of();
+    }
+    return Stream.of(
+        Problem.warning(
+            ShutdownError.FENCING_WITHOUT_GRACEFUL_SHUTDOWN,
+            "failover.fence",
+            "can power off a node that you reboot yourself, because not all nodes have graceful"
+                + " node shutdown",
+            "Set `shutdownGracePeriodByPodPriority` under `kubelet`, or let Mainstay reboot the"
+                + " nodes."));
   }
 
   @Override

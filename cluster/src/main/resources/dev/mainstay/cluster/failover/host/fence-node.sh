@@ -1,10 +1,16 @@
 # Runs the user's fence script. mainstay-node-failover starts this under a lock in etcd, so only one node is fenced at a time.
-# Arguments: the Kubernetes name of the node, its address, and the number of masters.
+# Arguments: the Kubernetes name of the node, its address, the number of masters, and the deadline.
 # Needs: failover/decision failover/fencing node
 node=$1 own=$(identity node) log=/var/lib/mainstay/log/fence.log
 # The wait for the lock may have been long.
 read_lease && may_fence && [[ " ${voters[*]} " = *" $own "* ]] && is_majority ${#voters[@]} "$3" || exit 0
 last_renewal=$renewed status=0 interpreter=(bash)
+give_up() {
+  record_event Warning FencingFailed "$1" || true
+  retry_conflicts record_fencing fence-failed "$last_renewal"
+  exit
+}
+[ "$EPOCHSECONDS" -lt "$4" ] || give_up "The fence script could not start within five minutes, so stateful pods do not move."
 [ "$(head -c 2 $fence_directory/script)" != '#!' ] || read -ra interpreter < <(head -n 1 $fence_directory/script | cut -c3-)
 command=("$(command -v timeout)" -k 5s 60s "${interpreter[@]}" "$fence_directory/script" "${node%%.*}")
 MAINSTAY_CLUSTER=$(identity cluster)
@@ -14,9 +20,5 @@ mkdir -p ${log%/*}
 install -m 600 /dev/null $log
 # shellcheck disable=SC2016  # the inner shell expands it
 bash -c '. "$0" && exec "$@"' $fence_directory/env "${command[@]}" < /dev/null > $log 2>&1 || status=$?
-if [ $status = 0 ]; then
-  mark_fenced "$last_renewal" "The fence script on $own"
-else
-  record_event Warning FencingFailed "The fence script exited with status $status, so stateful pods do not move. Read $log on $own." || true
-  retry_conflicts record_fencing fence-failed "$last_renewal"
-fi
+[ $status = 0 ] || give_up "The fence script exited with status $status, so stateful pods do not move. Read $log on $own."
+mark_fenced "$last_renewal" "The fence script on $own"

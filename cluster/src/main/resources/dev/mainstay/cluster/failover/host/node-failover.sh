@@ -1,5 +1,5 @@
 # Votes with the other masters on whether a node is dead, and acts on the verdict. Each master does every action, so any of them may fail.
-# Needs: clients failover/back-off failover/decision failover/fencing failover/silence failover/workloads metrics node-names
+# Needs: clients failover/back-off failover/decision failover/fencing failover/new-address failover/silence failover/workloads metrics node-names
 set +e
 evict_after=@EVICT_AFTER@ silence_timeout=@TIMEOUT@
 request_timeout=3
@@ -9,7 +9,10 @@ suffix=${suffix#"$own"}
 labels="cluster=\"$(identity cluster)\",node=\"$own\""
 # All of these are indexed by the name of a Node.
 declare -A silence=() address=() round_trip=() due=() last_renewal=() quiet_since=() renewing=() states=() finished=() fenced_at=()
-masters=() verdicts=0 failed_together='' fence_job='' published='' next_listing=0
+masters=() verdicts=0 fence_job='' published='' next_listing=0
+# This service may restart during a mass failure.
+mass_failure=/run/mainstay-mass-failure
+failed_together=$(cat $mass_failure 2> /dev/null)
 
 # Sets $now to the milliseconds since the boot, which a change of the clock does not affect.
 read_uptime() {
@@ -41,6 +44,7 @@ find_suspects() {
     [ -n "${last_renewal[$node]:-}" ] || due[$node]=0
     silence[$node]=$age address[$node]=$ip
   done < <(suspects $silence_timeout "$earlier" <<< "$servers")
+  [ "$failed_together" = "$earlier" ] || echo "$failed_together" > $mass_failure
 }
 # Sets $action from the Lease that was just read.
 choose_action() {
@@ -82,11 +86,12 @@ note_shutdown() {
 }
 start_fencing() {
   may_fence && ! kill -0 "$fence_job" 2> /dev/null || return 0
-  # The retries end, so that they cannot hit a repaired machine while it boots.
-  [[ $state = dead || ($now -ge $((${fenced_at[$node]:--60000} + 60000)) && ${silence[$node]} -lt $(((evict_after + 300) * 1000))) ]] || return 0
+  # A late attempt could hit a machine that is being repaired, or that is slow to reboot.
+  local left=$((evict_after + 300 - ${silence[$node]} / 1000))
+  is_time_to_fence "$state" $left $(((now - ${fenced_at[$node]:--60000}) / 1000)) || return 0
   fenced_at[$node]=$now
   # The lock outlasts the script's timeout, in case this master loses its quorum.
-  etcdctl_here lock --ttl 120 /mainstay/fence -- bash $fence_directory/fence-node.sh "$node" "${address[$node]}" ${#masters[@]} &
+  etcdctl_here lock --ttl 120 /mainstay/fence -- bash $fence_directory/fence-node.sh "$node" "${address[$node]}" ${#masters[@]} $((EPOCHSECONDS + left)) &
   fence_job=$!
 }
 review_node() {
@@ -166,6 +171,7 @@ while :; do
   read_uptime
   find_suspects
   review_due_nodes
+  report_new_address
   # Finds the verdicts of other masters, and those from before a restart.
   if [ "$now" -ge $next_listing ] && [ -e /etc/kubernetes/admin.conf ]; then
     listed=$(nodes_with_state)

@@ -17,6 +17,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,5 +126,21 @@ final class ShutdownFeatureTest {
           assertThat(problem.where()).isEqualTo("m1");
           assertThat(problem.isError()).isFalse();
         });
+  }
+
+  @Test
+  void fencingWithoutAGracePeriodIsAWarning() {
+    ClusterSpec plain = Fixture.spec(3, 0);
+    FailoverSpec.Fence fence = new FailoverSpec.Fence(Path.of("fence.sh"), Map.of());
+    ClusterSpec fenced =
+        plain.with(
+            FailoverKeys.FAILOVER,
+            new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
+    ClusterSpec withDefaults =
+        EffectiveSpec.of(fenced, Fixture.facts(List.of(), Optional.empty()), ClusterIds.generate());
+
+    assertThat(List.of(plain, fenced, withDefaults))
+        .map(spec -> ShutdownFeature.fencedDuringReboots(spec).count())
+        .containsExactly(0L, 1L, 0L);
   }
 }

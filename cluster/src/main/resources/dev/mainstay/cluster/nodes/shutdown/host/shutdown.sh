@@ -21,10 +21,10 @@ delete_pods_below() {
     END {for (space in names) print space names[space]}' <<< "$2" |
     xargs -r -L 1 -P 8 kubectl --kubeconfig /etc/kubernetes/kubelet.conf --request-timeout 5s delete pod --wait=false --ignore-not-found -n
 }
+# The masters do not fence a node that has shut down. Its Ready condition shows that for less than a minute.
+mark_shutdown() { as_node annotate node "$(identity node)@SUFFIX@" --overwrite "failover.mainstay.dev/shutdown=$1" < /dev/null; }
 follow_kubelet() {
   local group pods deadline
-  # The masters do not fence a node that has shut down. Its Ready condition shows that for less than a minute.
-  as_node annotate node "$(identity node)@SUFFIX@" --overwrite "failover.mainstay.dev/shutdown=$(< /proc/sys/kernel/random/boot_id)" &
   for group in $groups; do
     deadline=$((SECONDS + ${group#*:}))
     while :; do
@@ -42,5 +42,11 @@ until [ -S /run/dbus/system_bus_socket ]; do sleep 30; done
 busctl monitor --match "type='signal',interface='org.freedesktop.login1.Manager',member='PrepareForShutdown'" | while read -r line; do
   [[ $line = *Member=PrepareForShutdown* ]] || continue
   # Any user can send the signal, so logind must confirm it. When Mainstay reboots a host, it has already stopped the kubelet.
-  if [ "$(query_logind get-property PreparingForShutdown)" = 'b true' ] && ! is_inhibitor_missing; then follow_kubelet < /dev/null; fi
+  case $(query_logind get-property PreparingForShutdown) in
+    'b true')
+      mark_shutdown "$(< /proc/sys/kernel/random/boot_id)" &
+      is_inhibitor_missing || follow_kubelet < /dev/null
+      ;;
+    'b false') mark_shutdown canceled ;;
+  esac
 done
