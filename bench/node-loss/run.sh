@@ -5,6 +5,7 @@
 #   worker, master                    fast failover; the master leads etcd and the controllers
 #   fenced-worker, fenced-master      the same with fencing, which adds the StatefulSet
 #   baseline-worker, baseline-master  fast: false
+#   return                            how soon a master serves again after a partition of five minutes
 #   verdicts                          wrong verdicts under saturated cores, 2% packet loss and an upgrade
 #   cost                              CPU and memory on a master with 1,000 simulated nodes
 # The variables:
@@ -17,9 +18,9 @@
 #   REPORTS=        where to save the JSON and the chart of each round; target/node-loss by default
 set -euo pipefail
 name=${PLAYGROUND:-lossbench}
-[ $# -gt 0 ] || set -- worker master fenced-worker fenced-master baseline-worker baseline-master cost verdicts
+[ $# -gt 0 ] || set -- worker master fenced-worker fenced-master baseline-worker baseline-master cost return verdicts
 for part; do
-  [[ $part =~ ^((fenced-|baseline-)?(worker|master)|cost|verdicts)$ ]] || { echo "unknown part: $part" >&2; exit 2; }
+  [[ $part =~ ^((fenced-|baseline-)?(worker|master)|cost|return|verdicts)$ ]] || { echo "unknown part: $part" >&2; exit 2; }
 done
 . "$(dirname "$0")/../harness.sh"
 reports=${REPORTS:-$root/target/node-loss}
@@ -149,6 +150,17 @@ drill_rounds() {
     if length == 0 then "\($first.result) | | 0 |" else "\(.[length / 2 | floor] | figure) | \(last | figure) | \(length) |" end' "${results[@]}"
 }
 
+measure_return() {
+  local start
+  run playground cut --name "$name" m3
+  sleep 300
+  start=$SECONDS
+  run playground heal --name "$name" m3
+  over_ssh w1 "timeout 400 bash -c 'until echo show stat | socat - /run/mainstay-proxy/admin.sock | grep -q ^masters,m3,.*,UP,; do sleep 0.5; done'"
+  printf '\nA worker forwards to a master %d s after a partition of five minutes has ended.\n' $((SECONDS - start))
+  await_health
+}
+
 verdict_events() {
   kubectl -n default get events --field-selector reason=NodeDeclaredDead -o json | jq -r '.items[] | "\(.metadata.name) \(.count // 1) \(.message)"'
 }
@@ -208,6 +220,7 @@ for part; do
     fenced-*) enable_fencing; drill_rounds "$part" --fence ;;
     baseline-*) configure '{fast: false}'; ROUNDS=${BASELINE_ROUNDS:-${ROUNDS:-}} drill_rounds "$part" ;;
     cost) configure '{fast: true}'; over_ssh m1 bash -s 30 < "$root/bench/node-loss/cost.sh" ;;
+    return) configure '{fast: true}'; measure_return ;;
     verdicts) configure '{fast: true}'; count_wrong_verdicts ;;
     *) configure '{fast: true}'; drill_rounds "$part" ;;
   esac
