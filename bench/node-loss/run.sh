@@ -145,7 +145,9 @@ drill_rounds() {
   done
   printf '\n| %s | Median | Worst | Rounds |\n|---|---|---|---|\n' "$1"
   jq -rs 'def figure: (if .result == "measured" then "" else "at least " end) + "\(.outageMs / 100 | round / 10) s";
-    map(.rows) | transpose[] | .[0] as $first | map(select(.outageMs)) | sort_by(.result, .outageMs) |
+    map(.rows) | transpose[] | .[0] as $first |
+    # A round in which a worker failed and no API request did counts as 0.
+    map(if .note | endswith("runs no API server") then .result = "measured" | .outageMs = 0 else . end) | map(select(.outageMs)) | sort_by(.result, .outageMs) |
     "| \($first.name | sub("url"; "ingress")) | " +
     if length == 0 then "\($first.result) | | 0 |" else "\(.[length / 2 | floor] | figure) | \(last | figure) | \(length) |" end' "${results[@]}"
 }
