@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
       "Test failover: inject a fault, revert it, and measure how the fault affected each node.",
       "",
       "FAULT is one of:",
-      "  node-down NAME          disconnect any node, and measure from a pod",
+      "  node-down NAME          disconnect any node, which evicts its pods",
       "  master-down NAME        kill the kubelet, static pods and local proxy",
       "  master-black-hole NAME  drop all network traffic except SSH",
       "  master-frozen NAME      suspend the API server process",

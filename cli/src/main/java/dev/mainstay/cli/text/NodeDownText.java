@@ -21,7 +21,7 @@ public final class NodeDownText {
         "The drill disconnects %s for up to %d s, and measures from a pod on %s in a temporary namespace."
             .formatted(target, plan.limit().toSeconds(), plan.observer().name()));
     lines.add(
-        "Your pods on %s become unreachable, and are evicted after %s."
+        "Your pods on %s become unreachable, and are evicted if that lasts for %s."
             .formatted(
                 target,
                 plan.failover().isFast()
@@ -31,6 +31,9 @@ public final class NodeDownText {
         plan.choices().fence()
             ? "The fence script powers the node off. You must power it on again."
             : "The node is not fenced, so its stateful pods do not move.");
+    plan.choices()
+        .url()
+        .ifPresent(_ -> lines.add("This machine requests your URL five times per second."));
     lines.add(
         plan.risks().isEmpty()
             ? "No workload or local volume depends on this node alone."
@@ -68,8 +71,8 @@ public final class NodeDownText {
     }
     lines.add("");
     lines.add(
-        "An outage lasts from the first to the last failed request, without gaps of 5 s or more, or"
-            + " until the pod runs on another node.");
+        "An outage lasts from the first to the last failed request. Gaps of 5 s or more are"
+            + " subtracted. For a pod, it lasts until the pod runs on another node.");
     report
         .declaredDead()
         .ifPresent(at ->

@@ -57,8 +57,8 @@ public record ConfirmFence(Hosts hosts, Clock clock) {
           FailoverError.FENCE_TARGET_RUNNING,
           node.label() + " responds to SSH or could not be checked, so its machine may be running",
           Message.of(
-              "Nothing was changed. Power the machine off, and check that %s reports it as"
-                  + " unreachable.",
+              "Nothing was changed. If this is the right node, power it off, and check that %s"
+                  + " reports it as unreachable.",
               mainstay("status")));
     }
     if (facts.api().isEmpty()) {

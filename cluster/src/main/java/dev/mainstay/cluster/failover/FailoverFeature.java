@@ -1,6 +1,9 @@
 package dev.mainstay.cluster.failover;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
@@ -12,6 +15,8 @@ import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
@@ -34,15 +39,28 @@ public final class FailoverFeature implements Feature {
   /** A plan needs the secrets of the fence script. */
   @Override
   public List<Problem> preflight(Hosts hosts, ClusterState cluster, Purpose purpose) {
-    if (purpose == Purpose.PLAN) {
+    try {
       FailoverFiles.fence(cluster.spec().get(FailoverKeys.FAILOVER), System.getenv());
+      return List.of();
+    } catch (Failure.InvalidFile unusable) {
+      if (purpose == Purpose.PLAN) {
+        throw unusable;
+      }
+      return List.of(unusable.asProblem().asWarning());
     }
-    return List.of();
   }
 
   @Override
   public List<Problem> warnings(PlanInput input) {
     FailoverSpec failover = input.spec().get(FailoverKeys.FAILOVER);
+    if (startsFencing(input.spec(), input.facts())) {
+      return List.of(
+          Problem.warning(
+              FailoverError.FENCING_ENABLED,
+              "failover.fence",
+              "after this apply, the masters power off a node that stays unreachable",
+              Message.of("Test the script with %s.", mainstay("drill node-down NODE --fence"))));
+    }
     if ((failover.isFast() && input.spec().masters().size() > 1)
         || (failover.fence().isEmpty()
             && failover.evictAfter().equals(FailoverSpec.DEFAULT.evictAfter()))) {
@@ -54,6 +72,14 @@ public final class FailoverFeature implements Feature {
             "failover",
             "`evictAfter` and `fence` have no effect, because no node can be declared dead",
             "Set `failover.fast` to true, and use three masters."));
+  }
+
+  static boolean startsFencing(ClusterSpec spec, ClusterFacts facts) {
+    return spec.get(FailoverKeys.FAILOVER).fences()
+        && spec.masters().size() > 1
+        && facts
+            .hostsOf(spec.masters())
+            .noneMatch(host -> host.installed().hasFile(FailoverFiles.SCRIPT));
   }
 
   @Override

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** The failover services, and the fence script with its secrets. */
 final class FailoverFiles {
   private static final String RUNNER = "/etc/mainstay/fence/fence-node.sh";
-  private static final String SCRIPT = "/etc/mainstay/fence/script";
+  static final String SCRIPT = "/etc/mainstay/fence/script";
   private static final String VARIABLES = "/etc/mainstay/fence/env";
   static final List<String> FENCE_PATHS = List.of(RUNNER, SCRIPT, VARIABLES);
 

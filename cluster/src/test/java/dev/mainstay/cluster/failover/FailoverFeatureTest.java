@@ -172,4 +172,18 @@ final class FailoverFeatureTest {
     assertThat(config).contains("timeout check 1000ms", "check inter 1000ms");
     assertThat(ProxyConfig.timeouts(config)).isEqualTo(ProxyTimeouts.REMOTE);
   }
+
+  @Test
+  void onlyThePlanThatEnablesFencingAnnouncesIt() throws IOException {
+    FailoverSpec.Fence fence =
+        new FailoverSpec.Fence(Files.writeString(directory.resolve("fence.sh"), "false"), Map.of());
+    ClusterSpec fenced =
+        OFF.with(
+            FailoverKeys.FAILOVER,
+            new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
+
+    assertThat(FailoverFeature.startsFencing(fenced, facts(ON, true))).isTrue();
+    assertThat(FailoverFeature.startsFencing(fenced, facts(fenced, true))).isFalse();
+    assertThat(FailoverFeature.startsFencing(ON, facts(ON, true))).isFalse();
+  }
 }

@@ -78,7 +78,8 @@ public final class FailoverKeys {
           .example("failover: {fast: true, evictAfter: 45s}")
           .onChange(
               "Mainstay updates the failover services. A change of `fast` also reloads the local"
-                  + " proxies. Pods keep running.")
+                  + " proxies. Your pods keep running. The speakers of the built-in load balancer"
+                  + " restart.")
           .readWithFiles(
               FailoverSpec.DEFAULT, FailoverKeys::read, failover -> Key.write(KEYS, failover));
 

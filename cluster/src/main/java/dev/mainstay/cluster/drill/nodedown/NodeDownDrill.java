@@ -56,7 +56,7 @@ public final class NodeDownDrill {
     if (choices.fence() && !failover.fences()) {
       throw new Failure.Usage(
           GeneralError.USAGE,
-          "--fence needs a cluster with `failover.fast` and `failover.fence`",
+          "--fence needs `failover.fast` and `failover.fence` in the applied configuration",
           Message.of("Set both keys, then run %s.", mainstay("apply")));
     }
     Queries queries = new Queries(hosts);
