@@ -39,6 +39,10 @@ public record ClusterSpec(
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
 
+  private record Spares(String name, List<NodeSpec> absent) implements Setting<List<NodeSpec>> {}
+
+  private static final Spares SPARES = new Spares("spares", List.of());
+
   /** The nodes with an index, because planning looks up masters and single nodes once per node. */
   private static final class Nodes extends IndexedList<NodeName, NodeSpec> {
     final List<NodeSpec> masters;
@@ -195,6 +199,29 @@ public record ClusterSpec(
     values.put(setting.name(), value);
     values.remove(setting.name(), setting.absent());
     return copy(nodes, kubernetes, settings, security, addons, endpoints, values);
+  }
+
+  /** The machines that may replace a node, in file order. Their role has no meaning. */
+  public List<NodeSpec> spares() {
+    return get(SPARES);
+  }
+
+  public Optional<NodeSpec> spare(NodeName name) {
+    return spares().stream().filter(spare -> spare.name().equals(name)).findFirst();
+  }
+
+  public ClusterSpec withSpares(List<NodeSpec> others) {
+    return with(SPARES, List.copyOf(others));
+  }
+
+  /** The nodes, followed by the spares. */
+  public List<NodeSpec> machines() {
+    return Stream.concat(nodes.stream(), spares().stream()).toList();
+  }
+
+  /** The node or the spare with this name. */
+  public Optional<NodeSpec> machine(NodeName name) {
+    return node(name).or(() -> spare(name));
   }
 
   /** The same cluster with other nodes. */

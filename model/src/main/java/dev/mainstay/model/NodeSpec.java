@@ -37,6 +37,11 @@ public record NodeSpec(
     return new NodeSpec(name, role, UNKNOWN, ssh);
   }
 
+  /** The same node with another address and login. */
+  public NodeSpec at(Address other, SshSpec login) {
+    return new NodeSpec(name, role, other, login, marks, pool, settings);
+  }
+
   public boolean hasKnownAddress() {
     return !address.equals(UNKNOWN);
   }

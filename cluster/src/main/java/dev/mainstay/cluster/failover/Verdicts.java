@@ -88,7 +88,7 @@ final class Verdicts {
               node,
               "is dead, and fencing has failed, so its stateful pods cannot move",
               Message.of(
-                  "Read the FencingFailed Event of the node. Or power the machine off"
+                  "Read /var/lib/mainstay/log/fence.log on the masters. Or power the machine off"
                       + " yourself, then run %s.",
                   mainstay("fence " + node)));
       default ->

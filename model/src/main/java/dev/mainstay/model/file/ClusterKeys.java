@@ -175,6 +175,8 @@ final class ClusterKeys {
       List.of(
           CloudKeys.PROVIDER.key(),
           FailoverKeys.FAILOVER.key(),
+          AutopilotKeys.AUTOPILOT.key(),
+          NodeKeys.SPARES,
           PoolKeys.POOLS,
           HostKeys.HOST,
           VolumeKeys.API_SERVER,

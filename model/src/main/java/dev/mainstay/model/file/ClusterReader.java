@@ -199,7 +199,8 @@ public final class ClusterReader {
         required(top, entries, "kubernetes").flatMap(this::version);
     NodesReader nodesReader = new NodesReader(yaml, source.references(), named, nodeValues);
     required(top, entries, "masters");
-    List<NodeSpec> listed = nodesReader.read(entries);
+    NodesReader.Machines machines = nodesReader.read(entries);
+    List<NodeSpec> listed = machines.nodes();
     NetworkSpec network =
         new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues).read(entries, listed);
     ManagedSettings managed = new ManagedSettings(name.map(ClusterName::value).orElse(""), network);
@@ -225,7 +226,8 @@ public final class ClusterReader {
     SecuritySpec security = new SecurityReader(yaml).read(entries);
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
     EndpointSpec endpoints = new EndpointKeys(yaml, nodes, network, addons).read(entries);
-    nodesReader.refuseLoopback(nodes);
+    List<NodeSpec> all = Stream.concat(nodes.stream(), machines.spares().stream()).toList();
+    nodesReader.refuseLoopback(all);
     NodeNaming naming =
         entries.text("nodeNames").filter("short"::equals).isPresent()
             ? NodeNaming.SHORT
@@ -233,31 +235,32 @@ public final class ClusterReader {
     Optional<String> adopt = entries.text("adopt").map(text -> text.replace("sha256:", ""));
     domain
         .filter(_ -> naming == NodeNaming.FULL)
-        .ifPresent(its -> nodesReader.refuseLongNames(nodes, its));
+        .ifPresent(its -> nodesReader.refuseLongNames(all, its));
     boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
     if (name.isEmpty() || domain.isEmpty() || version.isEmpty() || !hasMaster) {
       return Optional.empty();
     }
     return Optional.of(
         new ClusterSpec(
-            name.get(),
-            domain.get(),
-            version.get(),
-            nodes,
-            network,
-            settings,
-            certificates,
-            etcd.backup(),
-            upgrade,
-            delivery,
-            security,
-            addons,
-            host,
-            pools,
-            endpoints,
-            naming,
-            adopt,
-            features));
+                name.get(),
+                domain.get(),
+                version.get(),
+                nodes,
+                network,
+                settings,
+                certificates,
+                etcd.backup(),
+                upgrade,
+                delivery,
+                security,
+                addons,
+                host,
+                pools,
+                endpoints,
+                naming,
+                adopt,
+                features)
+            .withSpares(machines.spares()));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

@@ -32,7 +32,7 @@ record NamedAddresses(Map<NodeName, Answer> answers, boolean mustResolve) {
 
   /** The nodes of {@code spec} that need an answer. */
   static List<NameResolver.Query> queries(ClusterSpec spec) {
-    return spec.nodes().stream()
+    return spec.machines().stream()
         .flatMap(node ->
             node.ssh().name().stream()
                 .map(name -> new NameResolver.Query(node.name(), name, node.ssh())))

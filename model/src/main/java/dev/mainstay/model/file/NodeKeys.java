@@ -242,6 +242,25 @@ final class NodeKeys {
           .onChange(JOIN_OR_LEAVE)
           .storedAs(spec -> write(spec.workers(), spec));
 
+  static final List<Key<Member>> SPARE =
+      BASIC.stream()
+          .filter(key -> List.of("address", "ssh", "hostKey").contains(key.name()))
+          .toList();
+
+  static final Key<ClusterSpec> SPARES =
+      key(
+              "spares",
+              Type.mapOf(
+                      "mapping of names to an address, or to a mapping",
+                      Type.DNS_LABEL,
+                      Type.either(Type.HOST, Type.mapping(SPARE)))
+                  .describedElsewhere(),
+              "Machines that [replace dead nodes](../tasks/autopilot.md#replace-dead-nodes). A"
+                  + " spare has the keys `address`, `ssh` and `hostKey` of a node.")
+          .example("spares: {s1: 192.0.2.31}")
+          .onChange("Mainstay checks a new spare and copies the artifacts to it.")
+          .storedAs(spec -> write(spec.spares(), spec));
+
   private NodeKeys() {}
 
   private static Type orFile(Type nodes) {

@@ -47,19 +47,26 @@ final class NodesReader {
     this.values = values;
   }
 
-  /** The nodes of the file whose top level is {@code entries}. */
-  List<NodeSpec> read(Section entries) {
+  /** The machines of a cluster file. */
+  record Machines(List<NodeSpec> nodes, List<NodeSpec> spares) {}
+
+  /** Reads the file whose top level is {@code entries}. */
+  Machines read(Section entries) {
     SshSpec ssh = sshReader.ofCluster(entries);
     boolean ipv6 = usesIpv6(entries);
     List<NodeSpec> nodes = new ArrayList<>();
     Map<Address, NodeName> addresses = new HashMap<>();
-    for (Role role : Role.values()) {
-      Optional<Value> group = entries.get(role == Role.MASTER ? "masters" : "workers");
+    int nodeCount = 0;
+    for (String key : List.of("masters", "workers", "spares")) {
+      Role role = key.equals("masters") ? Role.MASTER : Role.WORKER;
+      boolean isSpare = key.equals("spares");
+      nodeCount = nodes.size();
+      Optional<Value> group = entries.get(key);
       if (group.isEmpty()) {
         continue;
       }
       if (group.get().node() instanceof SequenceNode) {
-        refuseList(group.get(), role);
+        refuseList(group.get());
         continue;
       }
       Map<String, Value> members = yaml.entries(group.get());
@@ -72,11 +79,11 @@ final class NodesReader {
           yaml.error(
               ClusterFileError.DUPLICATE_NODE,
               value,
-              "a master already has this name",
+              (isSpare ? "a node" : "a master") + " already has this name",
               "Give every node a unique name.");
           return;
         }
-        node(node, role, value, ssh, ipv6)
+        node(node, role, isSpare, value, ssh, ipv6)
             .ifPresent(spec -> {
               NodeName other = addresses.putIfAbsent(spec.address(), node);
               if (other != null) {
@@ -99,20 +106,25 @@ final class NodesReader {
               nodes.add(spec);
             });
       });
-      if (role == Role.MASTER && members.isEmpty() && yaml.problems().isEmpty()) {
-        yaml.error(
-            ClusterFileError.MISSING_KEY, group.get(), "is empty", "Add at least one master.");
-      }
-      if (role == Role.MASTER && members.size() > 1 && members.size() % 2 == 0) {
-        yaml.warning(
-            ClusterFileError.EVEN_MASTER_COUNT,
-            group.get(),
-            "a cluster with %s masters tolerates the loss of %s of them, which is no more than a cluster with %s tolerates"
-                .formatted(members.size(), (members.size() - 1) / 2, members.size() - 1),
-            "Use an odd number of masters.");
+      if (role == Role.MASTER) {
+        checkMasterCount(group.get(), members.size());
       }
     }
-    return nodes;
+    return new Machines(nodes.subList(0, nodeCount), nodes.subList(nodeCount, nodes.size()));
+  }
+
+  private void checkMasterCount(Value masters, int count) {
+    if (count == 0 && yaml.problems().isEmpty()) {
+      yaml.error(ClusterFileError.MISSING_KEY, masters, "is empty", "Add at least one master.");
+    }
+    if (count > 1 && count % 2 == 0) {
+      yaml.warning(
+          ClusterFileError.EVEN_MASTER_COUNT,
+          masters,
+          "a cluster with %s masters tolerates the loss of %s of them, which is no more than a cluster with %s tolerates"
+              .formatted(count, (count - 1) / 2, count - 1),
+          "Use an odd number of masters.");
+    }
   }
 
   /** Reports a node name that is invalid or reserved. */
@@ -210,7 +222,7 @@ final class NodesReader {
   }
 
   /** Other tools take a list of hosts. The advice shows the same hosts as a mapping. */
-  private void refuseList(Value list, Role role) {
+  private void refuseList(Value list) {
     List<Value> items = yaml.items(list);
     List<String> lines = new ArrayList<>();
     for (Value item : items.subList(0, Math.min(items.size(), NODES_IN_ADVICE))) {
@@ -218,7 +230,7 @@ final class NodesReader {
           yaml.entry(item, "name")
               .flatMap(YamlFile::firstScalar)
               .filter(NodeName::isValid)
-              .orElse(role.word().substring(0, 1) + (lines.size() + 1));
+              .orElse(list.path().substring(0, 1) + (lines.size() + 1));
       String address =
           Stream.of("address", "ip", "host")
               .flatMap(key -> yaml.entry(item, key).stream())
@@ -266,11 +278,11 @@ final class NodesReader {
   }
 
   private Optional<NodeSpec> node(
-      NodeName name, Role role, Value value, SshSpec defaults, boolean ipv6) {
+      NodeName name, Role role, boolean isSpare, Value value, SshSpec defaults, boolean ipv6) {
     boolean isMapping = value.node() instanceof MappingNode;
     Section entries =
         isMapping
-            ? Section.of(yaml, value, NodeKeys.NODE)
+            ? Section.of(yaml, value, isSpare ? NodeKeys.SPARE : NodeKeys.NODE)
             : Section.shorthand(yaml, "address", value, NodeKeys.NODE);
     sections.put(name, entries);
     SshSpec ssh =
@@ -287,7 +299,7 @@ final class NodesReader {
           "address is missing",
           "Add the key, for example `address: 192.0.2.11`.");
     }
-    NodeMarks marks = new MarksReader(yaml).read(entries);
+    NodeMarks marks = isSpare ? NodeMarks.NONE : new MarksReader(yaml).read(entries);
     Optional<String> host = at == null ? Optional.empty() : sshReader.host(at);
     if (at == null || host.isEmpty()) {
       return Optional.empty();

@@ -120,6 +120,14 @@ final class Section {
     return text;
   }
 
+  /** The strings of a list; empty if it is not set. */
+  List<String> texts(String name) {
+    return get(name).stream()
+        .flatMap(list -> yaml.items(list).stream())
+        .flatMap(item -> yaml.text(item).stream())
+        .toList();
+  }
+
   /** The boolean; empty if it is not set, or after reporting that it is something else. */
   Optional<Boolean> bool(String name) {
     Optional<String> text = get(name).flatMap(yaml::text);

@@ -1,0 +1,48 @@
+package dev.mainstay.model.autopilot;
+
+import dev.mainstay.model.Cidr;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What autopilot may do. An empty part is off. */
+public record AutopilotSpec(
+    Optional<Addresses> addresses, Optional<Replace> replace, Optional<Maintenance> maintenance) {
+  public static final AutopilotSpec OFF =
+      new AutopilotSpec(Optional.empty(), Optional.empty(), Optional.empty());
+
+  /** Following nodes to new addresses. Without ranges, only names are resolved again. */
+  public record Addresses(List<Cidr> search) {
+    public static final int LIMIT = 4096;
+
+    public Addresses {
+      search = List.copyOf(search);
+    }
+
+    /** Whether the ranges have more than {@link #LIMIT} addresses in total. */
+    public boolean exceedLimit() {
+      return search.stream()
+              .distinct()
+              .mapToDouble(range -> Math.pow(2, (range.isIpv6() ? 128 : 32) - range.prefix()))
+              .sum()
+          > LIMIT;
+    }
+  }
+
+  /** Replacing dead nodes with spares. */
+  public record Replace(Duration after, int perDay) {
+    public static final Replace DEFAULT = new Replace(Duration.ofMinutes(15), 1);
+  }
+
+  /** Updates of the operating system, and patch releases of Kubernetes. */
+  public record Maintenance(Window window, boolean osUpdates, boolean patchesKubernetes) {}
+
+  public boolean isOff() {
+    return equals(OFF);
+  }
+
+  /** The ranges that may be searched. */
+  public List<Cidr> ranges() {
+    return addresses.map(Addresses::search).orElse(List.of());
+  }
+}

@@ -1,0 +1,168 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.Cidr;
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.autopilot.AutopilotSpec;
+import dev.mainstay.model.autopilot.AutopilotSpec.Addresses;
+import dev.mainstay.model.autopilot.AutopilotSpec.Maintenance;
+import dev.mainstay.model.autopilot.AutopilotSpec.Replace;
+import dev.mainstay.model.autopilot.Window;
+import dev.mainstay.model.yaml.YamlFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Declares and reads the {@code autopilot} keys. */
+public final class AutopilotKeys {
+  private static final Duration SHORTEST = Duration.ofSeconds(30);
+  private static final String WINDOW = "\"Sat 02:00-05:00 Europe/Berlin\"";
+
+  private static final List<Key<Addresses>> ADDRESSES =
+      List.of(
+          key(
+                  "search",
+                  Type.listOf("list of CIDRs", Type.STRING),
+                  "The ranges in which autopilot looks for the SSH host key of a missing node. They"
+                      + " may have 4,096 addresses in total.")
+              .defaultRule("None. Autopilot only resolves the node's name again.")
+              .storedAs(addresses -> addresses.search().stream().map(Cidr::toString).toList()));
+
+  private static final List<Key<Replace>> REPLACE =
+      List.of(
+          key(
+                  "after",
+                  Type.DURATION,
+                  "How long a node must be dead, at least 30s. It must be longer than your slowest"
+                      + " reboot.")
+              .byDefault(GoDuration.text(Replace.DEFAULT.after()))
+              .storedAs(replace -> GoDuration.text(replace.after())),
+          key("perDay", Type.integer(1, 100), "How many replacements may start in any 24 hours.")
+              .byDefault(Replace.DEFAULT.perDay())
+              .storedAs(Replace::perDay));
+
+  private static final List<Key<Maintenance>> MAINTENANCE =
+      List.of(
+          key(
+                  "window",
+                  Type.STRING,
+                  "When maintenance may start on a node, as `DAYS HH:MM-HH:MM ZONE`. DAYS is a list"
+                      + " such as `Mon-Wed,Sat`. Omit it for every day. A window may extend past"
+                      + " midnight.")
+              .required()
+              .storedAs(maintenance -> maintenance.window().toString()),
+          key(
+                  "osUpdates",
+                  Type.BOOLEAN,
+                  "Whether to install operating system updates, and to reboot if they require it.")
+              .byDefault(false)
+              .storedAs(Maintenance::osUpdates),
+          key(
+                  "kubernetes",
+                  Type.choice(List.of("none", "patch")),
+                  "With `patch`, autopilot upgrades to the newest patch release of the cluster's"
+                      + " minor version.")
+              .byDefault("none")
+              .storedAs(maintenance -> maintenance.patchesKubernetes() ? "patch" : "none"));
+
+  private static final List<Key<AutopilotSpec>> KEYS =
+      List.of(
+          section("addresses", "Follow nodes to their new addresses.")
+              .containing(AutopilotSpec::addresses, ADDRESSES),
+          section("replace", "Replace a dead node with one of the [`spares`](#spares).")
+              .example("autopilot:\n  replace: {after: 30m, perDay: 2}")
+              .containing(AutopilotSpec::replace, REPLACE),
+          section("maintenance", "Install updates in a maintenance window, one node at a time.")
+              .example(
+                  "autopilot:\n  maintenance: {window: "
+                      + WINDOW
+                      + ", osUpdates: true, kubernetes: patch}")
+              .containing(AutopilotSpec::maintenance, MAINTENANCE));
+
+  public static final FeatureKey<AutopilotSpec> AUTOPILOT =
+      key(
+              "autopilot",
+              Type.mapping(KEYS),
+              "What [`mainstay autopilot`](../tasks/autopilot.md) may do. A part that you omit is"
+                  + " off.")
+          .example("autopilot:\n  addresses: {search: [192.0.2.0/24]}")
+          .onChange("Autopilot uses the new value after `mainstay apply`.")
+          .readWithFiles(
+              AutopilotSpec.OFF, AutopilotKeys::read, autopilot -> Key.write(KEYS, autopilot));
+
+  private AutopilotKeys() {}
+
+  private static Optional<AutopilotSpec> read(Section top, Fields fields) {
+    Section parts = top.section("autopilot");
+    return Optional.of(
+        new AutopilotSpec(
+            parts.get("addresses").map(_ -> addresses(parts.section("addresses"))),
+            parts.get("replace").map(_ -> replace(parts.section("replace"))),
+            parts
+                .get("maintenance")
+                .flatMap(mapping -> maintenance(mapping, parts.section("maintenance"), fields))));
+  }
+
+  private static Addresses addresses(Section keys) {
+    List<Cidr> ranges = new ArrayList<>();
+    for (String text : keys.texts("search")) {
+      Cidr.parse(text)
+          .ifPresentOrElse(
+              ranges::add,
+              () ->
+                  keys.error(
+                      ClusterFileError.INVALID_VALUE,
+                      "search",
+                      "\"" + text + "\" is not a network in CIDR notation",
+                      "Use a range such as "
+                          + Cidr.around(text).map(Cidr::toString).orElse("192.0.2.0/24")
+                          + "."));
+    }
+    Addresses addresses = new Addresses(ranges);
+    if (addresses.exceedLimit()) {
+      keys.error(
+          ClusterFileError.INVALID_VALUE,
+          "search",
+          "has more than 4,096 addresses",
+          "List only the ranges from which the nodes get their addresses.");
+    }
+    return addresses;
+  }
+
+  private static Replace replace(Section keys) {
+    Optional<String> text = keys.text("after");
+    Optional<Duration> after =
+        text.flatMap(GoDuration::parse).filter(time -> time.compareTo(SHORTEST) >= 0);
+    if (text.isPresent() && after.isEmpty()) {
+      keys.error(
+          ClusterFileError.INVALID_DURATION,
+          "after",
+          "must be from 30s to 100 years, not " + text.get(),
+          "Choose a time that is longer than a reboot, such as 15m.");
+    }
+    return new Replace(
+        after.orElse(Replace.DEFAULT.after()),
+        keys.number("perDay").orElse(Replace.DEFAULT.perDay()));
+  }
+
+  private static Optional<Maintenance> maintenance(
+      YamlFile.Value mapping, Section keys, Fields fields) {
+    Optional<String> text =
+        fields.required(mapping, keys, "window", WINDOW).flatMap(_ -> keys.text("window"));
+    Optional<Window> window = text.flatMap(Window::parse);
+    if (text.isPresent() && window.isEmpty()) {
+      keys.error(
+          ClusterFileError.INVALID_VALUE,
+          "window",
+          "\"" + text.get() + "\" is not a maintenance window",
+          "Write the days, two different times and a time zone, as in " + WINDOW + ".");
+    }
+    boolean osUpdates = keys.bool("osUpdates").orElse(false);
+    boolean patches = keys.text("kubernetes").filter("patch"::equals).isPresent();
+    return window.map(valid -> new Maintenance(valid, osUpdates, patches));
+  }
+}
