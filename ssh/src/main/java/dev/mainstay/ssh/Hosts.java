@@ -1,7 +1,11 @@
 package dev.mainstay.ssh;
 
+import dev.mainstay.model.Address;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Logs in to hosts, and keeps the connections open until it is closed. */
 public interface Hosts extends AutoCloseable {
@@ -12,6 +16,25 @@ public interface Hosts extends AutoCloseable {
    *     one pinned for the node's name
    */
   Host login(NodeSpec node) throws InterruptedException;
+
+  /**
+   * Finds the {@code addresses} at which a host proves that it has the pinned key of one of {@code
+   * nodes}. It only exchanges keys with them: it sends no credential, pins no key and shows no
+   * prompt. It uses each node's port and jump host, and opens at most 100 connections per second.
+   *
+   * <p>The search fails for a node without a pinned key, even if {@code addresses} is empty.
+   */
+  default KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
+      throws InterruptedException {
+    Failure unsupported =
+        new Failure.Unreachable(
+            SshError.HOST_SEARCH_FAILED,
+            "this transport cannot search for hosts",
+            "Correct the address in the cluster file.",
+            false);
+    return new KeyMatches(
+        Map.of(), nodes.stream().collect(Collectors.toMap(NodeSpec::name, _ -> unsupported)));
+  }
 
   @Override
   void close();

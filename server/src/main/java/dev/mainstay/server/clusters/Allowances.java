@@ -1,11 +1,13 @@
 package dev.mainstay.server.clusters;
 
+import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.KeyMatches;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +98,12 @@ public final class Allowances {
               false);
         }
         return host;
+      }
+
+      @Override
+      public KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
+          throws InterruptedException {
+        return hosts.findKeys(nodes, addresses);
       }
 
       @Override

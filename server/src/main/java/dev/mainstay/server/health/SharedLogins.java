@@ -1,10 +1,13 @@
 package dev.mainstay.server.health;
 
+import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.KeyMatches;
 import dev.mainstay.ssh.KnownHosts;
+import java.util.List;
 
 /** Lets several read-only operations use the same SSH connections, until it is closed. */
 final class SharedLogins implements AutoCloseable {
@@ -22,6 +25,12 @@ final class SharedLogins implements AutoCloseable {
           @Override
           public Host login(NodeSpec node) throws InterruptedException {
             return hosts.login(node);
+          }
+
+          @Override
+          public KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
+              throws InterruptedException {
+            return hosts.findKeys(nodes, addresses);
           }
 
           @Override

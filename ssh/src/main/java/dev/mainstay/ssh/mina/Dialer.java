@@ -17,6 +17,8 @@ import java.security.PublicKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.sshd.client.SshClient;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.client.session.forward.PortForwardingTracker;
@@ -28,6 +30,7 @@ record Dialer(SshClient client, HostKeys hostKeys, PrivateKeys privateKeys, Jump
   // three attempts of TCP
   private static final Duration CONNECT_DEADLINE = Duration.ofSeconds(5);
   private static final Duration LOGIN_DEADLINE = Duration.ofSeconds(20);
+  private static final Duration KEY_EXCHANGE_DEADLINE = Duration.ofSeconds(10);
   private static final String LOOPBACK = "127.0.0.1";
 
   /** Provides the session to a jump host. */
@@ -105,6 +108,27 @@ record Dialer(SshClient client, HostKeys hostKeys, PrivateKeys privateKeys, Jump
     } finally {
       closeAgent(login);
     }
+  }
+
+  /** The key that the host proves to have; empty if it does not complete a key exchange. */
+  Optional<PublicKey> provenKey(Login login) throws InterruptedException {
+    login.isProbe = true;
+    Route route = route(login);
+    ClientSession session = null;
+    try {
+      session = connect(login, route);
+      CountDownLatch closed = new CountDownLatch(1);
+      session.addCloseFutureListener(_ -> closed.countDown());
+      var _ = closed.await(KEY_EXCHANGE_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (IOException failed) {
+      MinaHost.throwIfInterrupted(failed);
+    } finally {
+      if (session != null) {
+        session.close(true);
+      }
+      route.close();
+    }
+    return Optional.ofNullable(login.proven);
   }
 
   /** Another login that may succeed where {@code failed} did not. */

@@ -53,6 +53,11 @@ final class HostKeys {
     if (login == null) {
       return false;
     }
+    if (login.isProbe) {
+      // MINA has already verified the host's signature of the key exchange.
+      login.proven = key;
+      return false;
+    }
     NodeSpec node = login.node;
     String label = node.label();
     String shown = KeyUtils.getFingerPrint(key);

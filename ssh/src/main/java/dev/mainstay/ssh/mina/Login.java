@@ -40,6 +40,13 @@ final class Login {
 
   volatile @Nullable UnixAgent agent;
 
+  /**
+   * Whether the connection ends after the key exchange, which stores the key in {@link #proven}.
+   */
+  volatile boolean isProbe;
+
+  volatile @Nullable PublicKey proven;
+
   /** Whether the server has said which SSH it speaks, and what it said before or instead. */
   volatile boolean isMet;
 

@@ -98,7 +98,11 @@ final class LoginFailure {
               + " logins, fail2ban may block the control machine for a while.",
           true);
     }
-    if (why.contains("timeout") || why.contains("imed out") || why.contains("No route to host")) {
+    if (why.contains("timeout")
+        || why.contains("imed out")
+        || why.contains("No route to host")
+        || why.contains("Network is unreachable")
+        || why.contains("Host is down")) {
 
       return new Failure.Unreachable(
           SshError.SSH_HOST_UNREACHABLE,

@@ -330,7 +330,7 @@ final class MinaHost implements Host {
   }
 
   /** The server's own word that it does not open a channel; empty for any other failure. */
-  private static Optional<SshChannelOpenException> refusal(IOException failed) {
+  static Optional<SshChannelOpenException> refusal(IOException failed) {
     for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
       if (cause instanceof SshChannelOpenException refused) {
         return Optional.of(refused);

@@ -10,6 +10,7 @@ import dev.mainstay.model.SshSpec;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.KeyMatches;
 import dev.mainstay.ssh.KnownHosts;
 import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
@@ -19,6 +20,7 @@ import dev.mainstay.ssh.config.SshConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,7 @@ public final class MinaHosts implements Hosts {
   private final SshUser user;
   private final SshClient client;
   private final Dialer dialer;
+  private final KeyScan scan;
   private final Semaphore window = new Semaphore(MinaClient.LOGIN_WINDOW);
   // by all that is known of them: a machine and the one that takes its name may both be met
   private final Map<NodeSpec, MinaHost> hosts = new ConcurrentHashMap<>();
@@ -57,6 +60,7 @@ public final class MinaHosts implements Hosts {
     this.dialer =
         new Dialer(
             client, hostKeys, new PrivateKeys(user.passphrases(), user.storedKeys()), this::jump);
+    this.scan = new KeyScan(dialer, user.destinations());
     client.start();
   }
 
@@ -128,6 +132,22 @@ public final class MinaHosts implements Hosts {
     } finally {
       window.release();
     }
+  }
+
+  @Override
+  public KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
+      throws InterruptedException {
+    KeyMatches matches = scan.find(nodes, addresses);
+    // A host that has just responded is worth another login.
+    missed
+        .keySet()
+        .removeIf(host ->
+            host instanceof NodeSpec node
+                && matches
+                    .addresses()
+                    .getOrDefault(node.name(), List.of())
+                    .contains(node.address()));
+    return matches;
   }
 
   /** A host that is off takes the whole deadline to say so: not once for each who asks. */

@@ -1,0 +1,12 @@
+# Prints which machine this is, as one "KEY VALUE" per line. Changes nothing.
+for file in /etc/mainstay/node.json /etc/mainstay/spare.json; do
+  [ -e $file ] || continue
+  identity=$(< $file)
+  echo "identity ${identity//$'\n'/ }"
+  break
+done
+if [ -e /etc/machine-id ]; then
+  machine=$(< /etc/machine-id)
+  echo "machine-id $machine"
+fi
+[ ! -e /etc/hosts ] || sed -n 's/^# BEGIN mainstay /hosts &/p' /etc/hosts
