@@ -10,8 +10,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.Optional;
 
 /** Replaces a file atomically. */
 public final class WholeFile {
@@ -27,17 +31,41 @@ public final class WholeFile {
    * @throws IOException if it cannot be written; the file is then as it was
    */
   public static void write(Path file, String text, String mode) throws IOException {
+    write(file, StandardCharsets.UTF_8.encode(text), mode, Optional.empty());
+  }
+
+  /**
+   * Replaces the content of an existing file. It keeps its mode, owner and group, and links to it.
+   */
+  public static void rewrite(Path file, byte[] content) throws IOException {
+    Path target = file.toRealPath();
+    Optional<PosixFileAttributes> before =
+        FileModes.areThereFor(target)
+            ? Optional.of(Files.readAttributes(target, PosixFileAttributes.class))
+            : Optional.empty();
+    write(
+        target,
+        ByteBuffer.wrap(content),
+        before.map(its -> PosixFilePermissions.toString(its.permissions())).orElse(""),
+        before.map(PosixFileAttributes::group));
+  }
+
+  private static void write(
+      Path file, ByteBuffer bytes, String mode, Optional<GroupPrincipal> group) throws IOException {
     Path fresh =
         Files.createTempFile(
             file.toAbsolutePath().resolveSibling("."), "." + file.getFileName() + ".", ".new");
     try {
       try (FileChannel channel =
           FileChannel.open(fresh, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
+
         while (bytes.hasRemaining()) {
           channel.write(bytes);
         }
         channel.force(true);
+      }
+      if (group.isPresent()) {
+        setGroup(group.get(), fresh);
       }
       FileModes.set(fresh, mode);
       if (Files.exists(file) && FileModes.areThereFor(file)) {
@@ -62,6 +90,15 @@ public final class WholeFile {
           .setOwner(owner);
     } catch (FileSystemException notRoot) {
       // the folder is ours, or it could not be written at all: so is the file from now on
+    }
+  }
+
+  private static void setGroup(GroupPrincipal group, Path file) throws IOException {
+    try {
+      Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+          .setGroup(group);
+    } catch (FileSystemException notAMember) {
+      // Only root and the members of a group may assign it.
     }
   }
 }

@@ -45,7 +45,7 @@ public final class YamlText {
   }
 
   /** By the mark, or by where the zeros are: the first character of YAML is of ASCII. */
-  private static Charset encoding(byte[] bytes) {
+  public static Charset encoding(byte[] bytes) {
     int first = at(bytes, 0) << 8 | at(bytes, 1);
     int second = at(bytes, 2) << 8 | at(bytes, 3);
     if (first == 0 && (second == 0xfeff || isLow(second))) {

@@ -1,8 +1,13 @@
 package dev.mainstay.model.yaml;
 
 import dev.mainstay.model.yaml.YamlFile.Value;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.nodes.CollectionNode;
@@ -17,6 +22,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * layout that it cannot change safely.
  */
 public final class YamlEdits {
+  private static final Pattern ALIAS = Pattern.compile("\\s*:\\s*\\*[^\\s,\\]}]+");
+
   private YamlEdits() {}
 
   /** The scalar at {@code path}, a list of keys; empty if there is none. */
@@ -34,7 +41,9 @@ public final class YamlEdits {
             text.substring(0, offset(text, node.getStartMark()))
                 + quoted(value)
                 + text.substring(end(text, node)))
-        .filter(edited -> scalar(edited, path).equals(Optional.of(value)));
+        .filter(edited ->
+            scalar(edited, path).equals(Optional.of(value))
+                && rest(edited, path).equals(rest(text, path)));
   }
 
   /** Adds a new entry to the top-level mapping {@code parent}, which may be missing. */
@@ -54,6 +63,123 @@ public final class YamlEdits {
               default -> Optional.<String>empty();
             })
         .filter(edited -> scalar(edited, path).equals(Optional.of(value)));
+  }
+
+  /** The value at {@code path} on one line in flow style, with aliases and merges expanded. */
+  public static Optional<String> flow(String text, List<String> path) {
+    return find(text, path).map(node -> flow(node, List.of()));
+  }
+
+  /**
+   * Replaces or adds the entry at {@code path}, whose parent exists. {@code yaml} is in flow style.
+   */
+  public static Optional<String> put(String text, List<String> path, String yaml) {
+    if (flow(text, path).equals(Optional.of(yaml))) {
+      return Optional.of(text);
+    }
+    return parent(text, path)
+        .map(mapping ->
+            ownChild(mapping, path.getLast())
+                .map(entry -> withValue(text, entry, yaml))
+                .orElseGet(() -> addTo(text, mapping, quoted(path.getLast()) + ": " + yaml)))
+        .filter(edited ->
+            flow(edited, path).equals(Optional.of(yaml))
+                && rest(edited, path).equals(rest(text, path)));
+  }
+
+  /** Changes the key of the entry at {@code path}. */
+  public static Optional<String> rename(String text, List<String> path, String key) {
+    List<String> renamed = new ArrayList<>(path);
+    renamed.set(path.size() - 1, key);
+    return parent(text, path)
+        .flatMap(mapping -> ownChild(mapping, path.getLast()))
+        .map(entry ->
+            text.substring(0, start(text, entry))
+                + quoted(key)
+                + text.substring(end(text, entry.getKeyNode())))
+        .filter(edited -> rest(edited, renamed).equals(rest(text, path)));
+  }
+
+  /** Removes the entry at {@code path} if there is one, and each mapping that becomes empty. */
+  public static Optional<String> remove(String text, List<String> path) {
+    if (find(text, path).isEmpty()) {
+      return Optional.of(text);
+    }
+    MappingNode mapping = parent(text, path).orElseThrow();
+    if (YamlFile.tuples(mapping).size() == 1) {
+      return path.size() == 1 ? Optional.empty() : remove(text, path.subList(0, path.size() - 1));
+    }
+    return ownChild(mapping, path.getLast())
+        .map(entry -> without(text, mapping, entry))
+        .filter(edited -> flow(edited, List.of()).equals(rest(text, path)));
+  }
+
+  private static String withValue(String text, NodeTuple entry, String yaml) {
+    int afterKey = end(text, entry.getKeyNode());
+    int value = offset(text, entry.getValueNode().getStartMark());
+    return (value > afterKey ? text.substring(0, value) : text.substring(0, afterKey) + ": ")
+        + yaml
+        + text.substring(end(text, entry));
+  }
+
+  private static String without(String text, MappingNode mapping, NodeTuple entry) {
+    String before = text.substring(0, start(text, entry));
+    String removed = text.substring(before.length(), end(text, entry));
+    String after = text.substring(end(text, entry));
+    if (mapping.getFlowStyle() == FlowStyle.FLOW) {
+      return after.stripLeading().startsWith(",")
+          ? before + after.replaceFirst("^\\s*,( +(?=[^ #]))?", "")
+          : before.replaceFirst(", *\\z", "") + after;
+    }
+    // A comment on its own line may be about something else, such as an entry that is commented
+    // out.
+    return before.substring(0, before.lastIndexOf('\n') + 1)
+        + removed
+            .lines()
+            .filter(line -> line.stripLeading().startsWith("#"))
+            .map(line -> line + lineBreak(text))
+            .collect(Collectors.joining())
+        + (removed.endsWith("\n") ? after : after.replaceFirst("^[^\n]*\n?", ""));
+  }
+
+  /**
+   * Everything except the entry at {@code path}. Through an anchor, an edit can change that too.
+   */
+  private static Optional<String> rest(String text, List<String> path) {
+    return find(text, List.of()).map(top -> flow(top, path));
+  }
+
+  private static String flow(Node node, List<String> omitted) {
+    if (node instanceof ScalarNode scalar) {
+      return scalar.isPlain() && scalar.getValue().matches("[\\w~/.-]*")
+          ? scalar.getValue()
+          : quoted(scalar.getValue());
+    }
+    if (node.isRecursive()) {
+      return "*recursive";
+    }
+    if (node instanceof SequenceNode list) {
+      return list.getValue().stream()
+          .map(item -> flow(item, List.of()))
+          .collect(Collectors.joining(", ", "[", "]"));
+    }
+    StringJoiner entries = new StringJoiner(", ", "{", "}");
+    for (NodeTuple entry : YamlFile.tuples((MappingNode) node)) {
+      boolean isOnPath = !omitted.isEmpty() && hasKey(entry, omitted.getFirst());
+      if (!isOnPath || omitted.size() > 1) {
+        entries.add(
+            flow(entry.getKeyNode(), List.of())
+                + ": "
+                + flow(
+                    entry.getValueNode(),
+                    isOnPath ? omitted.subList(1, omitted.size()) : List.of()));
+      }
+    }
+    return entries.toString();
+  }
+
+  private static int start(String text, NodeTuple entry) {
+    return offset(text, entry.getKeyNode().getStartMark());
   }
 
   private static String addTo(String text, MappingNode mapping, String entry) {
@@ -90,14 +216,17 @@ public final class YamlEdits {
 
   /** An alias has the position of its anchor, which is before the key. */
   private static int end(String text, NodeTuple entry) {
-    return Math.max(end(text, entry.getKeyNode()), end(text, entry.getValueNode()));
+    int afterKey = end(text, entry.getKeyNode());
+    Matcher alias = ALIAS.matcher(text).region(afterKey, text.length());
+    return alias.lookingAt() ? alias.end() : Math.max(afterKey, end(text, entry.getValueNode()));
   }
 
   private static int offset(String text, Optional<Mark> mark) {
     return text.offsetByCodePoints(0, mark.orElseThrow().getIndex());
   }
 
-  private static String quoted(String value) {
+  /** {@code value} as a YAML string. */
+  public static String quoted(String value) {
     return value.matches("[A-Za-z0-9][\\w.-]*") && KubernetesYaml.isText(value)
         ? value
         : "'" + value.replace("'", "''") + "'";
@@ -111,12 +240,24 @@ public final class YamlEdits {
     return node;
   }
 
+  private static Optional<MappingNode> parent(String text, List<String> path) {
+    return find(text, path.subList(0, path.size() - 1))
+        .filter(MappingNode.class::isInstance)
+        .map(MappingNode.class::cast);
+  }
+
   private static Optional<NodeTuple> child(Node parent, String key) {
     return parent instanceof MappingNode mapping
-        ? mapping.getValue().stream()
-            .filter(entry ->
-                entry.getKeyNode() instanceof ScalarNode name && name.getValue().equals(key))
-            .findFirst()
+        ? YamlFile.tuples(mapping).stream().filter(entry -> hasKey(entry, key)).findFirst()
         : Optional.empty();
+  }
+
+  /** Empty for an entry that is merged from another mapping. */
+  private static Optional<NodeTuple> ownChild(MappingNode parent, String key) {
+    return child(parent, key).filter(parent.getValue()::contains);
+  }
+
+  private static boolean hasKey(NodeTuple entry, String key) {
+    return entry.getKeyNode() instanceof ScalarNode name && name.getValue().equals(key);
   }
 }
