@@ -26,6 +26,9 @@ contents:
   - src: packaging/mainstay.service
     dst: /usr/lib/systemd/system/mainstay.service
     file_info: {owner: root, group: root, mode: 0644}
+  - src: packaging/mainstay-autopilot@.service
+    dst: /usr/lib/systemd/system/mainstay-autopilot@.service
+    file_info: {owner: root, group: root, mode: 0644}
 scripts:
   postinstall: packaging/postinstall.sh
   preremove: packaging/preremove.sh

@@ -1,9 +1,13 @@
 #!/bin/sh
-# Creates the user of mainstay.service. The service stays disabled, and a running one is restarted.
+# Creates the users of the services. The services stay disabled, and running ones are restarted.
 set -e
-getent passwd mainstay > /dev/null || ! command -v useradd > /dev/null ||
-  useradd --system --user-group --home-dir /var/lib/mainstay-server --shell /usr/sbin/nologin mainstay
+create_user() {
+  getent passwd "$1" > /dev/null || ! command -v useradd > /dev/null ||
+    useradd --system --user-group --home-dir "$2" --shell /usr/sbin/nologin "$1"
+}
+create_user mainstay /var/lib/mainstay-server
+create_user mainstay-autopilot /var/lib/mainstay-autopilot
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || true
-  systemctl try-restart mainstay.service || true
+  systemctl try-restart mainstay.service 'mainstay-autopilot@*.service' || true
 fi

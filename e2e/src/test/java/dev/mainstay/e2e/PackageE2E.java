@@ -315,12 +315,23 @@ final class PackageE2E {
               systemctl enable --now mainstay
               get http://127.0.0.1/healthz >&2
               get "$(runuser -u mainstay -- mainstay serve login --data /var/lib/mainstay-server)" >&2
+              unit=mainstay-autopilot@demo home=/var/lib/mainstay-autopilot/demo
+              if systemctl is-enabled -q $unit; then exit 1; fi
+              mkdir -p $home
+              echo '{name: demo, kubernetes: 1.36.3, masters: {m1: 127.0.0.1}}' > $home/cluster.yaml
+              systemctl enable --now $unit
+              timeout 60 sh -c "until test -d $home/.mainstay; do sleep 0.2; done"
+              autopilot=$(systemctl show -P InvocationID $unit)
               before=$(systemctl show -P MainPID mainstay)
               dpkg -i /root/mainstay.deb >&2
               test "$(systemctl show -P MainPID mainstay)" != "$before"
+              test "$(systemctl show -P InvocationID $unit)" != "$autopilot"
+              systemctl is-active -q $unit
               get http://127.0.0.1/account
               dpkg -r mainstay >&2
-              if pgrep -u mainstay >&2; then exit 1; fi
+              if pgrep -u mainstay,mainstay-autopilot >&2; then exit 1; fi
+              test ! -L /etc/systemd/system/multi-user.target.wants/$unit.service
+              test -f $home/cluster.yaml
               test -n "$(ls /var/lib/mainstay-server)"
               """);
       assertThat(page).contains("Account: admin");
