@@ -1,6 +1,7 @@
 package dev.mainstay.operations;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.ClusterFileEdits;
 import dev.mainstay.model.storage.FileErrors;
@@ -44,5 +45,17 @@ public final class UpdateClusterFile {
           "cannot update " + file + ": " + FileErrors.reason(failed),
           "Make these changes in the file yourself: " + Change.describe(changes) + ".");
     }
+  }
+
+  /** A warning for each change that a person must make. */
+  public static List<Problem> warnings(String file, ClusterFileEdits.Result result) {
+    return result.manual().entrySet().stream()
+        .map(manual ->
+            Problem.warning(
+                OperationError.CLUSTER_FILE_NOT_UPDATED,
+                file,
+                "was not updated, because " + manual.getValue(),
+                "Make this change yourself: " + manual.getKey().describe() + "."))
+        .toList();
   }
 }

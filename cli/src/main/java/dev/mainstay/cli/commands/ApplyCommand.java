@@ -2,10 +2,10 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ApplyOptions;
 import dev.mainstay.cli.options.ClusterCommand;
+import dev.mainstay.cli.options.SearchOptions;
 import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.operations.ApplyOperation;
+import dev.mainstay.operations.AddressSearch;
 import dev.mainstay.operations.ApplyRequest;
-import dev.mainstay.operations.run.ManagedCluster;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
     description = "Make the cluster match the cluster file. A second run changes nothing.")
 public final class ApplyCommand extends ClusterCommand {
   @Mixin ApplyOptions apply = new ApplyOptions();
+  @Mixin SearchOptions search = new SearchOptions();
 
   @Option(
       names = "--remove",
@@ -32,7 +33,7 @@ public final class ApplyCommand extends ClusterCommand {
   @Override
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(remove);
-    ManagedCluster cluster = options.cluster(session);
-    return options.run(session, cluster, new ApplyOperation(cluster, request));
+    AddressSearch found = search.run(session, options.cluster(session), request);
+    return options.run(session, found.cluster(), found.apply(request));
   }
 }

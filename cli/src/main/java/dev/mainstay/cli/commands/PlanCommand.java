@@ -2,6 +2,7 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ApplyOptions;
 import dev.mainstay.cli.options.ClusterCommand;
+import dev.mainstay.cli.options.SearchOptions;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.text.FileDiffText;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
             + " pending.")
 public final class PlanCommand extends ClusterCommand {
   @Mixin ApplyOptions apply = new ApplyOptions();
+  @Mixin SearchOptions search = new SearchOptions();
 
   @Option(
       names = "--diff",
@@ -40,7 +42,7 @@ public final class PlanCommand extends ClusterCommand {
   @Override
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(List.of());
-    ManagedCluster cluster = options.cluster(session);
+    ManagedCluster cluster = search.run(session, options.cluster(session), request).cluster();
     ApplyOperation operation = new ApplyOperation(cluster, request);
     ApplyOperation.PlanWithDiff planned =
         diff ? operation.planWithDiff() : new ApplyOperation.PlanWithDiff(operation.plan());

@@ -94,7 +94,8 @@ public final class ClusterLock implements Relock, AutoCloseable {
       throw Logins.unreachable(
           LockError.NO_MASTER_REACHABLE,
           unreachable,
-          "Nothing was changed because no master is reachable.",
+          "Nothing was changed because no master is reachable. If the hosts have new addresses,"
+              + " pass `--search CIDR` to `apply`.",
           unreachable.stream().anyMatch(Failure::isRetryable));
     }
     return lock;

@@ -15,11 +15,13 @@ import dev.mainstay.model.SshSpec;
 import dev.mainstay.ssh.Channel;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.HostKeyPolicy;
+import dev.mainstay.ssh.KeyMatches;
 import dev.mainstay.ssh.KnownHosts;
 import dev.mainstay.ssh.LineOutput;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.Stdin;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,6 +46,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -1391,5 +1394,52 @@ final class MinaHostsIT {
     assertThat(server.logins).hasValue(2);
     server.dropNextCommand();
     assertThat(host.query(RemoteCommand.of("echo whole")).stdout()).isEqualTo("whole\n");
+  }
+
+  // searching
+
+  private static final List<Address> RANGE =
+      List.of(new Address("127.0.0.1"), new Address("127.0.0.2"));
+
+  @Test
+  void aSearchFindsPinnedKeysInOnePassWithoutALogin() throws Exception {
+    TestServer server = server(TestServer.key(ECDSA), hostKey);
+    NodeSpec moved = node(server).at(RANGE.getLast(), ssh(server.port()));
+    NodeSpec other = new NodeSpec(new NodeName("m2"), Role.MASTER, moved.address(), moved.ssh());
+    NodeSpec unpinned = new NodeSpec(new NodeName("m3"), Role.MASTER, moved.address(), moved.ssh());
+    known.pin(M1, PublicKeyEntry.toString(hostKey.getPublic()));
+    known.pin(other.name(), PublicKeyEntry.toString(user.getPublic()));
+
+    KeyMatches matches = hosts((_, _) -> true).findKeys(List.of(other, moved, unpinned), RANGE);
+
+    assertThat(matches.addresses())
+        .isEqualTo(Map.of(M1, List.of(RANGE.getFirst()), other.name(), List.of()));
+    assertThat(matches.failed().values())
+        .extracting(Failure::code)
+        .containsExactly(SshError.HOST_KEY_NOT_PINNED);
+    assertThat(server.logins).hasValue(0);
+    assertThat(server.connections).hasValueLessThanOrEqualTo(2);
+    assertThat(known.pinned(unpinned.name())).isEmpty();
+  }
+
+  @Test
+  void aSearchIgnoresAHostThatCannotProveTheKey() throws Exception {
+    TestServer server = server(new KeyPair(hostKey.getPublic(), user.getPrivate()));
+    known.pin(M1, PublicKeyEntry.toString(hostKey.getPublic()));
+    assertThat(hosts(HostKeyPolicy.REFUSE).findKeys(List.of(node(server)), RANGE).addresses())
+        .containsEntry(M1, List.of());
+  }
+
+  @Test
+  void aSearchUsesTheJumpHostAndFailsIfThatDoesNotForward() throws Exception {
+    TestServer bastion = server(TestServer.key(ED25519));
+    List<NodeSpec> nodes = List.of(node(through(jump(bastion.port()), server().port())));
+    known.pin(M1, PublicKeyEntry.toString(hostKey.getPublic()));
+    MinaHosts hosts = hosts((_, _) -> true);
+    bastion.allowForwarding();
+    assertThat(hosts.findKeys(nodes, RANGE))
+        .isEqualTo(new KeyMatches(Map.of(M1, List.of(RANGE.getFirst())), Map.of()));
+    bastion.refuseForwarding();
+    assertThat(hosts.findKeys(nodes, RANGE).failed()).containsOnlyKeys(M1);
   }
 }
