@@ -140,6 +140,11 @@ public final class BundleCache {
     return directories().stream().map(Bundle::open).toList();
   }
 
+  /** The Kubernetes versions of all bundles, oldest first. */
+  public List<KubernetesVersion> versions() {
+    return directories().stream().map(BundleCache::version).distinct().toList();
+  }
+
   private List<Path> directories() {
     if (!Files.isDirectory(directory)) {
       return List.of();

@@ -20,6 +20,7 @@ import dev.mainstay.cluster.nodes.shutdown.ShutdownFeature;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.spares.SparesFeature;
 import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.cluster.upkeep.UpkeepFeature;
 import dev.mainstay.model.ClusterSpec;
@@ -49,7 +50,8 @@ public final class Features {
           new AddonsFeature(),
           new CloudFeature(),
           new BackupsFeature(),
-          new UpkeepFeature());
+          new UpkeepFeature(),
+          new SparesFeature());
 
   private Features() {}
 

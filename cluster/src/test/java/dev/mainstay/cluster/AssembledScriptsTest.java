@@ -69,6 +69,7 @@ final class AssembledScriptsTest {
           "ownership",
           "pods",
           "private-files",
+          "reboot-required",
           "reported",
           "restore-paths",
           "running",
@@ -82,6 +83,7 @@ final class AssembledScriptsTest {
           String.join(
               "|",
               "(changes|observe|status|stored)/.*",
+              "spares/record",
               "access/admin-conf",
               "diff/read-files",
               "network/dns/could-move",
@@ -89,7 +91,7 @@ final class AssembledScriptsTest {
               "certificates/serving/(kubelets|reported-names|requests)",
               "etcd/(authorities|backups|members/look|restore/others|read-backup)",
               "nodes/(master-healthy|settings/edits|cloud/initialized-nodes)",
-              "nodes/drain/(budgets|lone-pods)",
+              "nodes/drain/(budgets|lone-pods|replicas)",
               "steps/(answers|members-healthy|ready)",
               "encryption/(export-keys|own-configuration|state|usage)",
               "nodes/upgrade/(rebooted|removed-apis)"));

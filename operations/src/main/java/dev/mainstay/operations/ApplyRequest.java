@@ -34,6 +34,8 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
   private static final String REPLACED = "replaced";
   private static final String REBOOTED = "rebooted";
   private static final String REBOOT_REQUIRED = "rebootRequired";
+  private static final String OS_UPDATED = "osUpdated";
+  private static final String UPDATES_EVERY_OS = "updatesEveryOs";
   private static final String REMOVABLE = "removable";
   private static final String DRAIN_TIMEOUT = "drainTimeout";
   private static final String ONLY = "only";
@@ -65,7 +67,9 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
             new ApplyRequest(
                 new PlanChanges.Wishes(
                         names(facts, REPLACED), Duration.parse(timeout), names(facts, REBOOTED))
-                    .rebooting(Boolean.parseBoolean(facts.get(REBOOT_REQUIRED))),
+                    .rebooting(Boolean.parseBoolean(facts.get(REBOOT_REQUIRED)))
+                    .updatingOs(names(facts, OS_UPDATED))
+                    .updatingEveryOs(Boolean.parseBoolean(facts.get(UPDATES_EVERY_OS))),
                 names(facts, REMOVABLE),
                 words(facts, ONLY)));
   }
@@ -78,6 +82,10 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
         joined(options.rebooted()),
         REBOOT_REQUIRED,
         String.valueOf(options.rebootsRequired()),
+        OS_UPDATED,
+        joined(options.osUpdated()),
+        UPDATES_EVERY_OS,
+        String.valueOf(options.updatesEveryOs()),
         REMOVABLE,
         joined(removable),
         DRAIN_TIMEOUT,
@@ -94,6 +102,9 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
             + NodeOptions.text("--replace", options.replaced())
             + NodeOptions.text("--reboot", options.rebooted())
             + (options.rebootsRequired() ? " --reboot-required" : "")
+            + (options.updatesEveryOs()
+                ? " --update-os"
+                : NodeOptions.text("--update-os", options.osUpdated()))
             + NodeOptions.text("--remove", removable)
             + only.stream().map(phase -> " --only " + phase).collect(Collectors.joining())
             + (timeout.equals(PlanChanges.Wishes.NONE.drainTimeout())
@@ -103,12 +114,7 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
 
   /** What is left of this request once its nodes have been replaced and removed. */
   ApplyRequest afterReplacements() {
-    return new ApplyRequest(
-        new PlanChanges.Wishes(Set.of(), options.drainTimeout(), options.rebooted())
-            .rebooting(options.rebootsRequired())
-            .inspectingAddons(options.inspectsAddons()),
-        Set.of(),
-        only);
+    return new ApplyRequest(options.remaining(Set.of(), options.rebooted()), Set.of(), only);
   }
 
   private static Set<NodeName> names(Map<String, String> facts, String key) {

@@ -12,6 +12,8 @@ import dev.mainstay.bundle.Upstream;
 import dev.mainstay.bundle.addons.AddonListener;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.CachedAddons;
+import dev.mainstay.bundle.download.Network;
+import dev.mainstay.bundle.download.NewestPatch;
 import dev.mainstay.bundle.make.BundleBuild;
 import dev.mainstay.bundle.make.BundleFetch;
 import dev.mainstay.cluster.changes.PlanChanges;
@@ -128,6 +130,12 @@ public final class BundleSupply {
       @Override
       public AddonSupply addons() {
         return addons.get();
+      }
+
+      @Override
+      public KubernetesVersion newestPatch(KubernetesVersion current) throws InterruptedException {
+        return new NewestPatch(Network.of(environment), new Upstream(upstream, environment), cache)
+            .of(current);
       }
     };
   }

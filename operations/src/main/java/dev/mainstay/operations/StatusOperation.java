@@ -6,6 +6,7 @@ import dev.mainstay.cluster.certificates.ListCertificates;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.ListMembers;
 import dev.mainstay.cluster.remote.Logins;
+import dev.mainstay.cluster.spares.InspectSpares;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.MeasureEndpoints;
 import dev.mainstay.cluster.status.ShowStatus;
@@ -112,6 +113,10 @@ public final class StatusOperation {
 
   /** The user may have to confirm a host key, which must not count toward a host's timeout. */
   private void logIn(Hosts hosts) throws InterruptedException {
-    Logins.refused(hosts, cluster.spec().nodes());
+    Logins.refused(
+        hosts,
+        Stream.concat(
+                cluster.spec().nodes().stream(), InspectSpares.machines(cluster.spec()).stream())
+            .toList());
   }
 }

@@ -11,6 +11,8 @@ import picocli.CommandLine.Option;
 
 /** Mutable (filled by picocli): the options that {@code plan} and {@code apply} share. */
 public final class ApplyOptions {
+  private static final String EVERY_NODE = "*";
+
   @Option(
       names = "--replace",
       paramLabel = "NAME",
@@ -34,6 +36,16 @@ public final class ApplyOptions {
           "Reboot every host that needs a reboot after package updates, in the same way as"
               + " --reboot.")
   boolean rebootRequired;
+
+  @Option(
+      names = "--update-os",
+      paramLabel = "NAME",
+      arity = "0..1",
+      fallbackValue = EVERY_NODE,
+      description =
+          "Install operating system updates on all nodes, or only on node NAME. Nodes with updates"
+              + " are drained one at a time, and rebooted if needed. Can be repeated.")
+  List<String> updateOs = List.of();
 
   @Option(
       names = "--drain-timeout",
@@ -71,7 +83,12 @@ public final class ApplyOptions {
                 NodeOptions.parse("--replace", replace),
                 timeout,
                 NodeOptions.parse("--reboot", reboot))
-            .rebooting(rebootRequired),
+            .rebooting(rebootRequired)
+            .updatingEveryOs(updateOs.contains(EVERY_NODE))
+            .updatingOs(
+                NodeOptions.parse(
+                    "--update-os",
+                    updateOs.stream().filter(name -> !name.equals(EVERY_NODE)).toList())),
         NodeOptions.parse("--remove", remove),
         only);
   }

@@ -89,6 +89,11 @@ public final class StatusText {
       text.append(
           "A row named NAME+N stands for the worker NAME and N other workers in the same state.\n");
     }
+    if (!status.spares().isEmpty()) {
+      Table spares = new Table("SPARE", "ADDRESS", "STATE");
+      status.spares().forEach(spare -> spares.row(spare.name(), spare.address(), spare.state()));
+      text.append('\n').append(spares);
+    }
     List<Problem> problems = everyNode ? status.problems() : ProblemSummary.of(status.problems());
     Message report = ProblemText.below(text.toString(), problems);
     return isSummary || problems.size() < status.problems().size()

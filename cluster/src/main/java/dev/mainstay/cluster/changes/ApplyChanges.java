@@ -170,11 +170,13 @@ public final class ApplyChanges {
   /** Reboots come last, and a part of a plan does not go on with the next version. */
   private static void refuseEarlyReboot(ClusterSpec spec, Changes changes, Request request) {
     if (!request.only().isEmpty()
-        && (!request.wishes().rebooted().isEmpty() || request.wishes().rebootsRequired())
+        && (!request.wishes().rebooted().isEmpty()
+            || request.wishes().rebootsRequired()
+            || request.wishes().updatesAnyOs())
         && !changes.spec().kubernetes().equals(spec.kubernetes())) {
       throw new Failure.Refused(
           ChangeError.REBOOT_NEEDS_UPGRADE,
-          "`--reboot` runs after the upgrade to %s, but `--only` skips that upgrade"
+          "reboots and operating system updates run after the upgrade to %s, but `--only` skips that upgrade"
               .formatted(spec.kubernetes()),
           "Nothing was changed. Run the command without `--only`, or set the version in the cluster"
               + " file to the one that the cluster runs.");
@@ -249,6 +251,8 @@ public final class ApplyChanges {
       for (Step<Action> step : changes.plan().steps()) {
         if (step.reason() == StepReason.REBOOT_ASKED) {
           rebooted.removeIf(name -> name.value().equals(step.node()));
+        } else if (step.reason() == StepReason.OS_UPDATE_ASKED) {
+          wishes = wishes.updatingOs(Set.of()).updatingEveryOs(false);
         } else if (step.reason() == StepReason.NODE_UNWANTED) {
           removable.removeIf(name -> name.value().equals(step.node()));
         }
@@ -258,12 +262,7 @@ public final class ApplyChanges {
         replaced.clear();
       }
       return new Request(
-          new PlanChanges.Wishes(replaced, wishes.drainTimeout(), rebooted)
-              .rebooting(wishes.rebootsRequired())
-              .inspectingAddons(wishes.inspectsAddons()),
-          removable,
-          request.planIsShown(),
-          request.only());
+          wishes.remaining(replaced, rebooted), removable, request.planIsShown(), request.only());
     }
 
     /** Nodes that the request would remove, and that are neither in the file nor in the cluster. */
@@ -317,7 +316,9 @@ public final class ApplyChanges {
             request.only().isEmpty()
                 || its.stream().anyMatch(entry -> entry.getKey().action().endsNode());
         if (leaves && its.stream().allMatch(entry -> entry.getValue().isDone())) {
-          known.forget(name);
+          if (changes.spec().spare(name).isEmpty()) {
+            known.forget(name);
+          }
           logins.forget(name);
         }
       }

@@ -147,7 +147,8 @@ public final class Changes {
         && plan.steps().stream()
             .anyMatch(step ->
                 step.reason() == StepReason.VERSION_DIFFERS
-                    || step.reason() == StepReason.REBOOT_ASKED);
+                    || step.reason() == StepReason.REBOOT_ASKED
+                    || step.reason() == StepReason.OS_UPDATE_ASKED);
   }
 
   /** The part that needs no facts from the API. Throws {@link Failure.Failed} if there is none. */

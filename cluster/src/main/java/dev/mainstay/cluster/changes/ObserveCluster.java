@@ -14,6 +14,7 @@ import dev.mainstay.cluster.network.pods.NetworkManifests;
 import dev.mainstay.cluster.nodes.join.Rebuild;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
 import dev.mainstay.cluster.nodes.remove.FindRemovals;
+import dev.mainstay.cluster.nodes.upgrade.OsUpdates;
 import dev.mainstay.cluster.nodes.upgrade.Reboots;
 import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -116,14 +117,22 @@ record ObserveCluster(
     }
     warnings.addAll(unreachableRemovals(facts));
     Reboots reboots = Reboots.of(spec, facts, options.rebooted(), options.rebootsRequired());
-    reboots.warning().ifPresent(warnings::add);
+    Set<NodeName> osUpdated =
+        OsUpdates.nodes(spec, facts, options.osUpdated(), options.updatesEveryOs());
+    reboots
+        .warning()
+        .filter(_ -> !osUpdated.containsAll(reboots.waiting()))
+        .ifPresent(warnings::add);
     return new Result(
         new ClusterState(file, spec, facts),
         facts.clusterId().orElse(newId),
         NodeCertificates.of(spec, facts, certificates, observe.clock().instant()),
         // An upgrade across several versions reboots only once.
         new NodeRequests(
-            options.drainTimeout(), isLastVersion ? reboots.nodes() : Set.of(), rebuild),
+            options.drainTimeout(),
+            isLastVersion ? reboots.nodes() : Set.of(),
+            isLastVersion ? osUpdated : Set.of(),
+            rebuild),
         warnings);
   }
 

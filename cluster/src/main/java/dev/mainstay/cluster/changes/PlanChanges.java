@@ -47,6 +47,8 @@ public final class PlanChanges {
    * @param backup the backup to rebuild the cluster from if all masters are lost
    * @param inspectsAddons if false, Helm releases stay as they are, and a chart that is broken or
    *     unavailable does not fail the plan
+   * @param osUpdated the nodes that get operating system updates
+   * @param updatesEveryOs whether all provisioned nodes get them
    */
   public record Wishes(
       Set<NodeName> replaced,
@@ -54,7 +56,9 @@ public final class PlanChanges {
       Set<NodeName> rebooted,
       boolean rebootsRequired,
       Optional<ClusterBackup> backup,
-      boolean inspectsAddons) {
+      boolean inspectsAddons,
+      Set<NodeName> osUpdated,
+      boolean updatesEveryOs) {
     /** Replaces and reboots no node, and gives a drain five minutes. */
     public static final Wishes NONE = new Wishes(Set.of(), Duration.ofMinutes(5), Set.of());
 
@@ -67,18 +71,95 @@ public final class PlanChanges {
       this(replaced, drainTimeout, rebooted, rebootsRequired, backup, true);
     }
 
+    public Wishes(
+        Set<NodeName> replaced,
+        Duration drainTimeout,
+        Set<NodeName> rebooted,
+        boolean rebootsRequired,
+        Optional<ClusterBackup> backup,
+        boolean inspectsAddons) {
+      this(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspectsAddons,
+          Set.of(),
+          false);
+    }
+
     public Wishes(Set<NodeName> replaced, Duration drainTimeout, Set<NodeName> rebooted) {
       this(replaced, drainTimeout, rebooted, false, Optional.empty());
     }
 
     /** The same, with another value of {@link #rebootsRequired}. */
     public Wishes rebooting(boolean required) {
-      return new Wishes(replaced, drainTimeout, rebooted, required, backup, inspectsAddons);
+      return new Wishes(
+          replaced,
+          drainTimeout,
+          rebooted,
+          required,
+          backup,
+          inspectsAddons,
+          osUpdated,
+          updatesEveryOs);
     }
 
     /** The same, with another value of {@link #inspectsAddons}. */
     public Wishes inspectingAddons(boolean inspects) {
-      return new Wishes(replaced, drainTimeout, rebooted, rebootsRequired, backup, inspects);
+      return new Wishes(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspects,
+          osUpdated,
+          updatesEveryOs);
+    }
+
+    /** The same, with another value of {@link #osUpdated}. */
+    public Wishes updatingOs(Set<NodeName> nodes) {
+      return new Wishes(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspectsAddons,
+          nodes,
+          updatesEveryOs);
+    }
+
+    /** The same, with another value of {@link #updatesEveryOs}. */
+    public Wishes updatingEveryOs(boolean every) {
+      return new Wishes(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspectsAddons,
+          osUpdated,
+          every);
+    }
+
+    /** The options of a later plan of the same run, with the nodes that are still to be done. */
+    public Wishes remaining(Set<NodeName> toReplace, Set<NodeName> toReboot) {
+      return new Wishes(
+          toReplace,
+          drainTimeout,
+          toReboot,
+          rebootsRequired,
+          Optional.empty(),
+          inspectsAddons,
+          osUpdated,
+          updatesEveryOs);
+    }
+
+    boolean updatesAnyOs() {
+      return updatesEveryOs || !osUpdated.isEmpty();
     }
 
     /** The options that rebuild the cluster from {@code backup}. */
@@ -89,22 +170,17 @@ public final class PlanChanges {
     public Wishes {
       replaced = Set.copyOf(replaced);
       rebooted = Set.copyOf(rebooted);
+      osUpdated = Set.copyOf(osUpdated);
     }
 
     /**
      * Checks the node names without contacting a host.
      *
-     * @throws Failure.Usage if a name to replace or to reboot is not in the file
+     * @throws Failure.Usage if a name to replace, reboot or update is not in the file
      */
     public void ensureKnown(ClusterSpec spec) {
-      for (NodeName name : rebooted) {
-        if (spec.node(name).isEmpty()) {
-          throw new Failure.Usage(
-              ChangeError.NODE_NOT_IN_FILE,
-              "--reboot " + name + ": the cluster file has no such node",
-              "");
-        }
-      }
+      rebooted.forEach(name -> ensureKnown(spec, "--reboot", name));
+      osUpdated.forEach(name -> ensureKnown(spec, "--update-os", name));
       for (NodeName name : replaced) {
         if (spec.node(name).isEmpty()) {
           throw new Failure.Usage(
@@ -113,6 +189,15 @@ public final class PlanChanges {
               "To remove a node, delete it from the cluster file and pass `--remove %s`."
                   .formatted(name));
         }
+      }
+    }
+
+    private static void ensureKnown(ClusterSpec spec, String option, NodeName name) {
+      if (spec.node(name).isEmpty()) {
+        throw new Failure.Usage(
+            ChangeError.NODE_NOT_IN_FILE,
+            option + " " + name + ": the cluster file has no such node",
+            "");
       }
     }
   }
@@ -126,6 +211,11 @@ public final class PlanChanges {
     /** The files of add-ons. By default they come from the user's cache, or else from upstream. */
     default AddonSupply addons() {
       return CachedAddons.ofUser(System.getenv());
+    }
+
+    /** The newest available patch release of the minor version of {@code current}; never older. */
+    default KubernetesVersion newestPatch(KubernetesVersion current) throws InterruptedException {
+      return current;
     }
 
     /** One for each architecture that {@code hosts} have. */

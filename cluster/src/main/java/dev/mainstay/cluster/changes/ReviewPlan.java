@@ -90,7 +90,10 @@ final class ReviewPlan {
 
   private void refuseWithoutNetwork() {
     if (MissingNetwork.isAbsent(spec, facts)
-        && (has(PlanUpgrade.MASTERS) || has("workers/upgrade") || has("nodes/reboot"))) {
+        && (has(PlanUpgrade.MASTERS)
+            || has("workers/upgrade")
+            || has("nodes/reboot")
+            || has(PlanUpgrade.OS_UPDATES))) {
       throw new Failure.Refused(
           ObservationError.POD_NETWORK_MISSING,
           "an upgrade or a reboot requires Ready nodes, but no pod network is installed",

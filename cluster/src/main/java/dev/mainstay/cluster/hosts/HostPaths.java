@@ -35,6 +35,9 @@ public final class HostPaths {
   /** Tells the scripts on a node that Nodes are named without the domain. */
   public static final String SHORT_NAMES = "/etc/mainstay/short-names";
 
+  /** The {@link NodeIdentity} of a spare. It is deleted when the spare joins. */
+  public static final String SPARE = "/etc/mainstay/spare.json";
+
   /** Every path that a node of any role may have, so that an observation can ask for all. */
   public static final List<String> ALL =
       Stream.concat(

@@ -21,5 +21,9 @@ public enum Section {
   WORKLOADS,
   /** Needs pods, which may not be able to run before the add-ons are installed. */
   AFTER_ADDONS,
-  VERIFICATION
+  /** Needs a healthy cluster, and therefore follows all repairs. */
+  MAINTENANCE,
+  VERIFICATION,
+  /** Nothing in the cluster waits for these steps. */
+  SPARES
 }

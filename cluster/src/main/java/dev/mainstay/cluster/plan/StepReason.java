@@ -30,6 +30,10 @@ public enum StepReason implements Reason {
   VERSION_DIFFERS,
   /** The user wants a host rebooted. */
   REBOOT_ASKED,
+  /** The user or a maintenance window requests operating system updates. */
+  OS_UPDATE_ASKED,
+  /** A spare does not have the current artifacts. */
+  SPARE_NOT_PREPARED,
   /** Pods have no network, or another one than the file says. */
   NETWORK_DIFFERS,
   /** NetworkPolicies are not enforced as the file specifies. */

@@ -95,6 +95,11 @@ public enum ScriptError implements ErrorCode {
       Message.of(
           "Repair the admission webhook or policy that rejects the pod, or exempt the"
               + " kube-system namespace from it. Then run the same command again.")),
+  OS_UPDATE_FAILED(node ->
+      Message.of(
+          "Read /var/lib/mainstay/log/os-update.log on %s, and repair the repositories or packages."
+              + " Then run the same command again.",
+          node)),
   OTHER_RESTORE_UNFINISHED(_ ->
       Message.of(
           "Finish that restore or recovery first. To do so, repeat the command that started"

@@ -21,8 +21,10 @@ public record ClusterStatus(
     Etcd etcd,
     List<NodeStatus> nodes,
     List<Problem> problems,
-    List<ApiAddress> addresses) {
+    List<ApiAddress> addresses,
+    List<SpareStatus> spares) {
   public ClusterStatus {
+    spares = List.copyOf(spares);
     addresses = List.copyOf(addresses);
     nodes = List.copyOf(nodes);
     problems = List.copyOf(problems);
@@ -34,9 +36,28 @@ public record ClusterStatus(
     this(spec, state, etcd, nodes, problems, List.of());
   }
 
-  ClusterStatus with(List<ApiAddress> probed) {
-    return new ClusterStatus(spec, state, etcd, nodes, problems, probed);
+  /** A cluster without spares. */
+  public ClusterStatus(
+      ClusterSpec spec,
+      State state,
+      Etcd etcd,
+      List<NodeStatus> nodes,
+      List<Problem> problems,
+      List<ApiAddress> addresses) {
+    this(spec, state, etcd, nodes, problems, addresses, List.of());
   }
+
+  ClusterStatus with(List<ApiAddress> probed, List<SpareStatus> inspected) {
+    return new ClusterStatus(spec, state, etcd, nodes, problems, probed, inspected);
+  }
+
+  /**
+   * One spare.
+   *
+   * @param state {@code ready}, {@code unprepared}, {@code unfit}, {@code in-use} or {@code
+   *     unreachable}
+   */
+  public record SpareStatus(String name, String address, String state) {}
 
   /**
    * An API address for people.

@@ -12,6 +12,8 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.cluster.spares.InspectSpares;
+import dev.mainstay.cluster.spares.Spare;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -57,6 +59,7 @@ public final class ShowStatus {
   private final Observe observe;
   private final SingleFlight<NodeName, Seen> looks = new SingleFlight<>();
   private final SingleFlight<NodeName, Optional<ClusterApi>> questions = new SingleFlight<>();
+  private final SingleFlight<NodeName, Spare> spareInspections = new SingleFlight<>();
   private final Map<NodeName, Duration> responseTimes = new ConcurrentHashMap<>();
 
   /** Shows nothing yet. What {@code hosts} are not logged in to counts into the patience. */
@@ -101,6 +104,9 @@ public final class ShowStatus {
   public Look look(ClusterSpec file, Duration patience) throws InterruptedException {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
+    for (NodeSpec spare : InspectSpares.machines(file)) {
+      spareInspections.begin(spare.name(), () -> new InspectSpares(hosts, clock).one(file, spare));
+    }
     ClusterFacts facts = observe(file, patience, healths, certificates);
     facts.requireManaged(file);
     ClusterSpec spec = EffectiveSpec.of(file, facts);
@@ -111,11 +117,23 @@ public final class ShowStatus {
     }
     facts.pendingAdoption(file).ifPresent(probes::add);
     List<ClusterStatus.ApiAddress> addresses = new ProbeAddresses(hosts).check(spec, facts, probes);
+    List<ClusterStatus.SpareStatus> spares = new ArrayList<>();
+    for (NodeSpec machine : InspectSpares.machines(file)) {
+      Spare spare =
+          spareInspections
+              .take(machine.name(), patience)
+              .orElseGet(() -> Spare.unreachable(machine, late(machine, patience)))
+              .checked(file, facts);
+      probes.addAll(spare.warnings());
+      spares.add(
+          new ClusterStatus.SpareStatus(
+              machine.name().value(), machine.address().value(), spare.state().word()));
+    }
     return new Look(
         facts,
         AssessStatus.status(
                 cluster, Features.files(spec), healths, certificates, clock.instant(), probes)
-            .with(addresses));
+            .with(addresses, spares));
   }
 
   private ClusterFacts observe(

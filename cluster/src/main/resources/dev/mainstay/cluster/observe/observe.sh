@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state private-files hosts/containerd/drop-ins encryption/keys
+# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state private-files reboot-required hosts/containerd/drop-ins encryption/keys
 set +e
 stop_on_failed_reads
 patience=$1
@@ -211,14 +211,6 @@ systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.servic
 report_preparation
 report_shutdown
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
-# Debian and Ubuntu say so by the first file, SUSE by the second. Red Hat and its kin do not: dnf needs-restarting, which takes seconds,
-# looks whether one of these was installed since the boot
-wants_reboot() {
-  [ ! -e /run/reboot-required ] && [ ! -e /run/reboot-needed ] || return 0
-  [ -d /etc/dnf ] || return 1
-  timeout 5 rpm -q --qf '%{INSTALLTIME}\n' kernel{,-core,-rt} glibc linux-firmware systemd dbus{,-broker,-daemon} microcode_ctl 2> /dev/null |
-    awk -v boot="$(sed -n 's/^btime //p' /proc/stat)" '/^[0-9]+$/ && $0 > boot + 0 {found = 1} END {exit !found}'
-}
 wants_reboot && say wants-reboot 1
 
 # what Mainstay put here and is still as it was put

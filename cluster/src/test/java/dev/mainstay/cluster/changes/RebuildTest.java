@@ -58,7 +58,7 @@ final class RebuildTest extends PlannerCase {
     Plan<Action> plan =
         Planner.plan(
             Plans.input(SPEC, Rebuild.founderOf(SPEC, seen), bundle)
-                .with(new NodeRequests(Duration.ZERO, Set.of(), Optional.of(rebuild))));
+                .with(new NodeRequests(Duration.ZERO, Set.of(), Set.of(), Optional.of(rebuild))));
     assertThat(changes(plan).only(List.of("hosts", "masters/init")).plan().steps())
         .extracting(step -> step.id())
         .containsExactly(

@@ -25,9 +25,13 @@ public record StatusJson(
     String state,
     Etcd etcd,
     List<NodeJson> nodes,
+    @Nullable List<SpareJson> spares,
     List<ProblemJson> problems) {
   /** An external API address. */
   public record AddressJson(String key, String url, boolean responds, List<String> holders) {}
+
+  /** The state of a spare. */
+  public record SpareJson(String name, String address, String state) {}
 
   /** The health of etcd. */
   public record Etcd(int members, int healthy, String leader, int canLose) {}
@@ -92,6 +96,11 @@ public record StatusJson(
         status.state().word(),
         new Etcd(etcd.members(), etcd.healthy(), etcd.leader(), etcd.canLose()),
         status.nodes().stream().map(node -> node(node, pools.get(node.name()), now)).toList(),
+        status.spares().isEmpty()
+            ? null
+            : status.spares().stream()
+                .map(one -> new SpareJson(one.name(), one.address(), one.state()))
+                .toList(),
         ProblemJson.of(status.problems()));
   }
 

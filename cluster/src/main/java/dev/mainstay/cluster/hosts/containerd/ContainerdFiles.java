@@ -44,6 +44,12 @@ public final class ContainerdFiles {
     return files;
   }
 
+  /** The files that containerd needs to start and to import images. They contain no credentials. */
+  public static List<HostFile> withoutRegistries(
+      ContainerdSettings settings, HostFacts facts, String pauseImage) {
+    return List.of(configuration(settings, facts, pauseImage), unit());
+  }
+
   private static HostFile configuration(
       ContainerdSettings settings, HostFacts facts, String pauseImage) {
     return new HostFile(

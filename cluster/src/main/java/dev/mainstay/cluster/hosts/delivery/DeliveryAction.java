@@ -45,6 +45,10 @@ public sealed interface DeliveryAction extends RunnableAction {
   record RestoreImages(NodeSpec node, Map<Bundle, List<Artifact>> images)
       implements DeliveryAction {}
 
+  /** Like {@link Deliver}, for a host that takes no part in the relay between nodes. */
+  record DeliverDirectly(NodeSpec node, List<Artifact> artifacts, boolean binariesWait)
+      implements DeliveryAction {}
+
   /** Imports staged images into containerd. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements DeliveryAction {}
 
@@ -55,6 +59,9 @@ public sealed interface DeliveryAction extends RunnableAction {
           context
               .shared(DeliverArtifacts.class, () -> delivery(context, context.bundle()))
               .run(deliver, progress);
+      case DeliverDirectly(NodeSpec node, List<Artifact> artifacts, boolean binariesWait) ->
+          delivery(context, context.bundle())
+              .run(new Deliver(node, artifacts, binariesWait, 1, Map.of()), progress);
       case RestoreImages restore -> restoreImages(context, restore, progress);
       case ImportImages(NodeSpec node, List<Artifact> images) ->
           importImages(context, node, images);

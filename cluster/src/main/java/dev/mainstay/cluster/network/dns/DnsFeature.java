@@ -20,7 +20,8 @@ public final class DnsFeature implements Feature {
         PlanTask.throughApi(
             Section.CLUSTER_SETTINGS, plan -> new PlanDns(plan).configureAndSpread()),
         new PlanTask(Section.AFTER_ADDONS, plan -> new PlanDns(plan).spreadAfterAddons())
-            .phase(PlanDns.AFTER_ADDONS, "spread the CoreDNS pods"));
+            .phase(PlanDns.AFTER_ADDONS, "spread the CoreDNS pods"),
+        new PlanTask(Section.MAINTENANCE, plan -> new PlanDns(plan).spreadAfterOsUpdates()));
   }
 
   @Override

@@ -7,6 +7,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.SECOND_NODE_JOINED;
 import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.health.NodeStartup;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
+import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Planning;
@@ -146,6 +147,23 @@ final class PlanDns {
                   SPREAD,
                   all,
                   new SpreadDns(NETWORK_START)));
+    }
+  }
+
+  /** While one of two nodes is drained, all pods move to the other. */
+  void spreadAfterOsUpdates() {
+    String phase = PlanUpgrade.OS_UPDATES;
+    if (!staysInPlace()
+        && plan.draft().steps(phase).stream().anyMatch(step -> step.action().drains().isPresent())
+        && facts.api().filter(api -> api.dns().candidates().size() == 2).isPresent()) {
+      plan.addLast(
+          phase,
+          Steps.onCluster(
+              AFTER_ADDONS + "/spread-after-updates",
+              StepReason.DNS_ON_ONE_NODE,
+              SPREAD,
+              Set.of(),
+              new SpreadDns(NETWORK_START)));
     }
   }
 

@@ -327,6 +327,10 @@ public final class NodeLifecycle {
     }
   }
 
+  void updateOs() {
+    upgrade.updateOs(requests.osUpdated(), draft.ids());
+  }
+
   void verifyCluster() {
     Set<String> all = draft.ids();
     List<String> lacks =

@@ -12,4 +12,7 @@ import java.util.Set;
  * @param rebuild the backup that a new cluster starts from
  */
 public record NodeRequests(
-    Duration drainTimeout, Set<NodeName> rebooted, Optional<Rebuild> rebuild) {}
+    Duration drainTimeout,
+    Set<NodeName> rebooted,
+    Set<NodeName> osUpdated,
+    Optional<Rebuild> rebuild) {}

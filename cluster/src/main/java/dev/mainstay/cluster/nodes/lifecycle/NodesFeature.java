@@ -111,6 +111,11 @@ public final class NodesFeature implements Feature {
         task(Section.POD_NETWORK, NodeLifecycle::finishNodes)
             .phase(PlanJoins.REGISTER, "register missing nodes again")
             .phase(PlanPermissions.PHASE, "restrict file permissions"),
+        task(Section.MAINTENANCE, NodeLifecycle::updateOs)
+            .phase(
+                PlanUpgrade.OS_UPDATES,
+                "update operating systems, one node at a time and only while the cluster is"
+                    + " healthy"),
         task(Section.VERIFICATION, NodeLifecycle::verifyCluster)
             .phase(VerifyCluster.ID, VerifyCluster.TITLE));
   }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes.lifecycle;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
@@ -126,7 +128,10 @@ public final class PlanHosts {
 
   private void prepare(
       NodeSpec node, HostFacts host, String phase, Set<String> start, Set<String> after) {
-    boolean fresh = host.stage() == Stage.EMPTY && host.installed().artifacts().isEmpty();
+    boolean fresh =
+        host.stage() == Stage.EMPTY
+            && (host.installed().artifacts().isEmpty()
+                || host.installed().hasFile(HostPaths.SPARE));
     List<Artifact> lacking = lacking(node, host);
     Set<String> before = new HashSet<>(start);
     // etcd waits for its disk: never on all masters at once

@@ -11,6 +11,8 @@ import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.spares.InspectSpares;
+import dev.mainstay.cluster.spares.Spare;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
@@ -56,10 +58,15 @@ public record ResetCluster(Hosts hosts, Clock clock) {
    *     is another node
    */
   public Reset plan(ClusterSpec spec) throws InterruptedException {
-    return plan(spec, new Observe(hosts, clock).all(spec));
+    return plan(
+        spec, new Observe(hosts, clock).all(spec), new InspectSpares(hosts, clock).all(spec));
   }
 
   static Reset plan(ClusterSpec spec, ClusterFacts facts) {
+    return plan(spec, facts, List.of());
+  }
+
+  static Reset plan(ClusterSpec spec, ClusterFacts facts, List<Spare> spares) {
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       Optional<HostFacts> host = facts.host(node.name());
@@ -85,9 +92,30 @@ public record ResetCluster(Hosts hosts, Clock clock) {
               RemovalAction.Reset.of(node, host.get())));
     }
     refuseTwoClusters(facts);
+    List<Failure> unreachable = new ArrayList<>(facts.unreachable().values());
+    for (Spare spare : spares) {
+      if (spare.belongsTo(facts.clusterId())) {
+        steps.add(
+            Steps.onNode(
+                "hosts/reset",
+                spare.node(),
+                StepReason.RESET_ASKED,
+                "remove everything that Mainstay installed on the spare",
+                Disruption.NONE,
+                Set.of(),
+                RemovalAction.Reset.of(spare.node(), spare.host().orElseThrow())));
+      } else if (spare.host().isEmpty()) {
+        spare
+            .problems()
+            .forEach(why ->
+                unreachable.add(
+                    new Failure.Unreachable(
+                        why.code(), why.where(), why.what(), why.remedy(), true)));
+      }
+    }
     return new Reset(
         new Plan<>(List.of(new Phase<>("hosts/reset", "reset the hosts", steps))),
-        List.copyOf(facts.unreachable().values()));
+        List.copyOf(unreachable));
   }
 
   /** What the reset of one host does. */

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Plans rolling upgrades, reboots and kubelet reconfiguration of running nodes. A pure function of
@@ -52,6 +53,7 @@ public final class PlanUpgrade {
   public static final String WORKERS = "workers/upgrade";
   public static final String KUBELETS = "nodes/kubelet";
   public static final String REBOOTS = "nodes/reboot";
+  public static final String OS_UPDATES = "nodes/update-os";
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -289,6 +291,33 @@ public final class PlanUpgrade {
         disruption(node),
         after,
         new UpgradeAction.Reboot(node, drains.patience(node)));
+  }
+
+  /** Adds steps that update the operating systems of {@code names} in sequence, masters first. */
+  public void updateOs(Set<NodeName> names, Set<String> ready) {
+    Set<String> previous = ready;
+    for (NodeSpec node :
+        Stream.concat(
+                spec.masters().stream().sorted(facts.restartOrder(spec)), spec.workers().stream())
+            .toList()) {
+      if (names.contains(node.name())) {
+        previous =
+            Set.of(
+                draft.add(
+                    OS_UPDATES,
+                    node,
+                    StepReason.OS_UPDATE_ASKED,
+                    "refresh the package lists; only if updates or a reboot are pending: "
+                        + around(node, "install the updates, reboot if needed")
+                        + "; wait until the cluster is healthy"
+                        + (drains.patience(node).isPresent()
+                            ? " and the evicted pods are ready"
+                            : ""),
+                    disruption(node),
+                    previous,
+                    new UpgradeAction.UpdateOs(node, drains.patience(node))));
+      }
+    }
   }
 
   private Disruption disruption(NodeSpec restarted) {

@@ -55,6 +55,13 @@ sealed interface UpgradeAction extends RunnableAction {
    */
   record Reboot(NodeSpec node, Optional<Duration> patience) implements UpgradeAction {}
 
+  /**
+   * Installs operating system updates, and reboots the host if it needs that.
+   *
+   * @param patience the drain timeout; empty if the node is not drained
+   */
+  record UpdateOs(NodeSpec node, Optional<Duration> patience) implements UpgradeAction {}
+
   /** Restarts a node's kubelet with the settings of the cluster file. */
   record ConfigureKubelet(NodeSpec node) implements UpgradeAction {}
 

@@ -8,11 +8,13 @@ import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.lock.Relock;
 import dev.mainstay.cluster.nodes.OtherMasters;
 import dev.mainstay.cluster.nodes.drain.DrainNode;
+import dev.mainstay.cluster.nodes.drain.KeepServing;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -46,6 +48,7 @@ final class UpgradeSteps {
   private final OtherMasters others;
   private final DrainNode drainNode;
   private final Relock lock;
+  private final VerifyCluster health;
   private final AtomicReference<Optional<String>> failed = new AtomicReference<>(Optional.empty());
 
   UpgradeSteps(StepContext context) {
@@ -57,6 +60,7 @@ final class UpgradeSteps {
     this.others = new OtherMasters(context.spec(), context.facts(), context.remote());
     this.drainNode = new DrainNode(context.spec(), context.remote(), context.controlPlane());
     this.lock = context.lock();
+    this.health = new VerifyCluster(spec, context.facts(), remote, controlPlane, context.observe());
   }
 
   /** Carries {@code upgrade} out; false where its effect held already. */
@@ -76,6 +80,9 @@ final class UpgradeSteps {
         case UpgradeAction.UpgradeWorker worker -> upgradeWorker(worker, progress);
         case UpgradeAction.ConfigureKubelet(NodeSpec node) -> configureKubelet(node);
         case UpgradeAction.Reboot reboot -> reboot(reboot, progress);
+        case UpgradeAction.UpdateOs update -> {
+          return updateOs(update, progress);
+        }
       }
       return true;
     } catch (Failure failure) {
@@ -195,11 +202,18 @@ final class UpgradeSteps {
    */
   private void whileEmpty(NodeSpec node, Optional<Duration> patience, Progress progress, Work work)
       throws InterruptedException {
+    whileEmpty(node, patience, progress, () -> {}, work);
+  }
+
+  private void whileEmpty(
+      NodeSpec node, Optional<Duration> patience, Progress progress, Work beforeDrain, Work work)
+      throws InterruptedException {
     if (patience.isEmpty()) {
       work.run();
       return;
     }
     try {
+      beforeDrain.run();
       drainNode.drain(
           node,
           patience.get(),
@@ -234,12 +248,48 @@ final class UpgradeSteps {
         reboot.patience(),
         progress,
         () -> {
-          if (node.isMaster()) {
-            progress.at("waiting for the other masters to be healthy");
-            others.await(node, true);
-          }
+          awaitOtherMasters(node, progress);
           restartUnfenced(node, progress);
         });
+  }
+
+  private void awaitOtherMasters(NodeSpec node, Progress progress) throws InterruptedException {
+    if (node.isMaster()) {
+      progress.at("waiting for the other masters to be healthy");
+      others.await(node, true);
+    }
+  }
+
+  private boolean updateOs(UpgradeAction.UpdateOs update, Progress progress)
+      throws InterruptedException {
+    NodeSpec node = update.node();
+    OsPackages packages = new OsPackages(remote, node);
+    if (!packages.needMaintenance(progress)) {
+      return false;
+    }
+    health.await(progress);
+    KeepServing workloads =
+        new KeepServing(
+            remote,
+            controlPlane,
+            spec.kubernetesName(node),
+            update.patience().orElse(Duration.ZERO));
+    whileEmpty(
+        node,
+        update.patience(),
+        progress,
+        () -> workloads.beforeDrain(progress),
+        () -> {
+          awaitOtherMasters(node, progress);
+          if (packages.install(progress)) {
+            // The installation may have taken long enough for another master to fail.
+            awaitOtherMasters(node, progress);
+            restartUnfenced(node, progress);
+          }
+        });
+    health.await(progress);
+    workloads.awaitRecovery(progress);
+    return true;
   }
 
   private void restartUnfenced(NodeSpec node, Progress progress) throws InterruptedException {

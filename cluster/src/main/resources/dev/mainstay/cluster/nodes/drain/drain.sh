@@ -1,15 +1,8 @@
 # Empties a node, as PodDisruptionBudgets allow. $1: its full name. $2: seconds that it may take. Exit status 76 and the
 # pods that stay, one a line, where they do not go in time.
-# Needs: clients
+# Needs: clients nodes/drain/mark
 node=$1 patience=$2
-found=$(kubectl_here --request-timeout 20s get node "$node" -o 'jsonpath={.spec.unschedulable}|{.metadata.annotations.mainstay\.dev/leaving}' 2>&1) || case $found in
-  *NotFound*) exit 0 ;;
-  *) die "$found" 75 ;;
-esac
-# what is being emptied can be told from what somebody else cordoned, which stays cordoned afterwards
-leaving=true
-case $found in 'true|') leaving=cordoned ;; *'|') ;; *) leaving=${found#*|} ;; esac
-kubectl_here --request-timeout 20s annotate node "$node" "mainstay.dev/leaving=$leaving" --overwrite > /dev/null
+mark_as_drained "$node"
 mkdir -p /var/lib/mainstay/log
 log=$(mktemp /var/lib/mainstay/log/drain.XXXXXX)
 trap 'rm -f "$log"' EXIT

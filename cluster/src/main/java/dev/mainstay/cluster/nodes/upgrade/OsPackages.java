@@ -1,0 +1,54 @@
+package dev.mainstay.cluster.nodes.upgrade;
+
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.List;
+
+/** The package manager of one host. */
+record OsPackages(RemoteScripts remote, NodeSpec node) {
+  private static final Duration REFRESHING = Duration.ofMinutes(30);
+  private static final Duration INSTALLING = Duration.ofHours(2);
+  private static final Duration RECONNECT = Duration.ofSeconds(10);
+  private static final int ATTEMPTS = 6;
+
+  /** Refreshes the package lists, and returns whether updates or a reboot are pending. */
+  boolean needMaintenance(Progress progress) throws InterruptedException {
+    progress.at("refreshing the package lists");
+    return !remote
+        .run(
+            node,
+            "checking for operating system updates",
+            "nodes/upgrade/find-os-updates",
+            List.of(),
+            REFRESHING)
+        .isBlank();
+  }
+
+  /** Installs the pending updates, and returns whether the host needs a reboot. */
+  boolean install(Progress progress) throws InterruptedException {
+    for (int attempt = 1; true; attempt++) {
+      progress.at("installing updates");
+      try {
+        return remote
+            .run(
+                node,
+                "installing operating system updates",
+                "nodes/upgrade/install-os-updates",
+                List.of(),
+                INSTALLING)
+            .lines()
+            .anyMatch("reboot"::equals);
+      } catch (Failure.Unreachable lost) {
+        // An update can restart the network. The installation continues, and a retry waits for it.
+        if (attempt == ATTEMPTS || !lost.isRetryable() || remote.endsWaits()) {
+          throw lost;
+        }
+        progress.at("reconnecting to the host");
+        Thread.sleep(RECONNECT);
+      }
+    }
+  }
+}
