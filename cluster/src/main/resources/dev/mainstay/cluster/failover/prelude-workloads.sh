@@ -51,7 +51,7 @@ remove_api_endpoint() {
     change_all "$(format_request PATCH $slice json-patch+json \
       '[{"op":"test","path":"/endpoints/'$index'/addresses/0","value":"'$1'"},{"op":"remove","path":"/endpoints/'$index'"}]')"
 }
-# Prints "NAMESPACE POD UID" for each pod to evict after $1 seconds. Standard input has the lines that evict_pods requests.
+# Prints "NAMESPACE POD UID" for each pod to evict after $1 seconds. Standard input has the lines of list_pods.
 # The API server gives a pod without tolerations of its own the two of 300 seconds, in this order.
 evictable_pods() {
   awk -F'|' -v after="$1" '$2 == "" && $3 !~ /^(StatefulSet|DaemonSet|Node)?$/ && $4 == "" {
@@ -59,14 +59,19 @@ evictable_pods() {
     if (index($5, " /not-ready=300 /unreachable=300 ") || (match($5, / \/unreachable=[0-9]+/) && substr($5, RSTART + 14, RLENGTH - 14) + 0 <= after)) print $1
   }'
 }
-# Evicts the stateless pods that a controller replaces. $1: evictAfter in seconds.
-evict_pods() {
-  local pods status space pod uid line='{.metadata.namespace} {.metadata.name} {.metadata.uid}|{.metadata.deletionTimestamp}'
+# Prints "NAMESPACE POD UID|DELETED|OWNER|VOLUMES|TOLERATIONS" for each unfinished pod of the node.
+list_pods() {
+  local line='{.metadata.namespace} {.metadata.name} {.metadata.uid}|{.metadata.deletionTimestamp}'
   line+='|{.metadata.ownerReferences[?(@.controller==true)].kind}|{.spec.volumes[*].persistentVolumeClaim.claimName}'
   line+='{.spec.volumes[*].iscsi.lun}{.spec.volumes[*].fc.lun}{.spec.volumes[*].fc.wwids}{.spec.volumes[*].nfs.server}'
   line+='| {range .spec.tolerations[*]}{.key}={.tolerationSeconds} {end}'
-  pods=$(kubectl_here --request-timeout 5s get pods -A --field-selector "spec.nodeName=$node,status.phase!=Succeeded,status.phase!=Failed" \
-    -o "jsonpath={range .items[*]}$line{'\n'}{end}") || return
+  kubectl_here --request-timeout 5s get pods -A --field-selector "spec.nodeName=$node,status.phase!=Succeeded,status.phase!=Failed" \
+    -o "jsonpath={range .items[*]}$line{'\n'}{end}"
+}
+# Evicts the stateless pods that a controller replaces. $1: evictAfter in seconds.
+evict_pods() {
+  local pods status space pod uid
+  pods=$(list_pods) || return
   pods=$(evictable_pods "$1" <<< "$pods")
   [ -n "$pods" ] || return 0
   status=$(condition_json DisruptionTarget True NodeDeclaredDead)

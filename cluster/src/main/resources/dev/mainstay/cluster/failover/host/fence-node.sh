@@ -1,9 +1,12 @@
 # Runs the user's fence script. mainstay-node-failover starts this under a lock in etcd, so only one node is fenced at a time.
 # Arguments: the Kubernetes name of the node, its address, the number of masters, and the deadline.
+# With the fifth argument "overdue", a node that has announced its shutdown is also fenced.
 # Needs: failover/decision failover/fencing node
 node=$1 own=$(identity node) log=/var/lib/mainstay/log/fence.log
 # The wait for the lock may have been long.
-read_lease && may_fence && [[ " ${voters[*]} " = *" $own "* ]] && is_majority ${#voters[@]} "$3" || exit 0
+read_lease || exit 0
+[ "$state ${5:-}" != 'shutdown overdue' ] || state=dead
+may_fence && [[ " ${voters[*]} " = *" $own "* ]] && is_majority ${#voters[@]} "$3" || exit 0
 last_renewal=$renewed status=0 interpreter=(bash)
 give_up() {
   record_event Warning FencingFailed "$1" || true

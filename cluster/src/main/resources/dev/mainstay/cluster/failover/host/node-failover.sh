@@ -8,8 +8,8 @@ suffix=$(own_name)
 suffix=${suffix#"$own"}
 labels="cluster=\"$(identity cluster)\",node=\"$own\""
 # All of these are indexed by the name of a Node.
-declare -A silence=() address=() round_trip=() due=() last_renewal=() quiet_since=() renewing=() states=() finished=() fenced_at=()
-masters=() verdicts=0 fence_job='' published='' next_listing=0
+declare -A silence=() address=() round_trip=() due=() last_renewal=() quiet_since=() renewing=() states=() finished=() fenced_at=() confirmed=()
+masters=() verdicts=0 fence_job='' published='' dead_nodes=unknown next_listing=0
 # This service may restart during a mass failure.
 mass_failure=/run/mainstay-mass-failure
 failed_together=$(cat $mass_failure 2> /dev/null)
@@ -96,6 +96,7 @@ start_fencing() {
 }
 review_node() {
   local vote=vote.$prefix/$own
+  unset "confirmed[$node]"
   read_lease || { read_uptime; quiet_since[$node]=$now; return 1; }
   choose_action
   case $action in
@@ -114,6 +115,7 @@ review_node() {
     isolate | replace) once_per_verdict leave_services ;;
   esac
   states[$node]=$state
+  if [[ $action = @(isolate|replace) ]] && is_unexplained; then confirmed[$node]="${quiet_since[$node]} $now"; fi
   # The master that changed the state may have missed the response.
   case $state in
     dead | shutdown) once_per_verdict record_event Warning NodeDeclaredDead "A majority of the masters cannot reach the node. Its pods leave their Services." ;;
@@ -152,6 +154,13 @@ review_due_nodes() {
   done
   for left in "${due[@]}"; do pause=$((left - now < pause ? left - now : pause)); done
 }
+# Writes "NODE SINCE CHECKED" in milliseconds for dead-for.sh.
+publish_dead_nodes() {
+  local text=''
+  for node in "${!confirmed[@]}"; do [ -z "${silence[$node]:-}" ] || text+="$node ${confirmed[$node]}"$'\n'; done
+  [ "$text" = "$dead_nodes" ] || { printf %s "$text" > /run/mainstay-dead-nodes.new && mv -f /run/mainstay-dead-nodes{.new,}; }
+  dead_nodes=$text
+}
 update_metrics() {
   local text="# HELP mainstay_failover_verdicts_total How often this master has cast the deciding vote that a node is dead.
 # TYPE mainstay_failover_verdicts_total counter
@@ -171,6 +180,7 @@ while :; do
   read_uptime
   find_suspects
   review_due_nodes
+  publish_dead_nodes
   report_new_address
   # Finds the verdicts of other masters, and those from before a restart.
   if [ "$now" -ge $next_listing ] && [ -e /etc/kubernetes/admin.conf ]; then
