@@ -1,6 +1,7 @@
 package dev.mainstay.cluster;
 
 import dev.mainstay.cluster.addons.AddonsFeature;
+import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.certificates.CertificatesFeature;
 import dev.mainstay.cluster.certificates.serving.ServingFeature;
 import dev.mainstay.cluster.encryption.EncryptionFeature;
@@ -36,6 +37,7 @@ public final class Features {
           new PreparationFeature(),
           new VirtualIpFeature(),
           new StoredFeature(),
+          new AutopilotFeature(),
           new DnsFeature(),
           new PodNetworkFeature(),
           new LabelsFeature(),

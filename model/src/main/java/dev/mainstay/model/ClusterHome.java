@@ -53,6 +53,11 @@ public record ClusterHome(Path directory) {
     return directory.resolve("logins.json");
   }
 
+  /** A copy of autopilot's logbook, for finding masters that have moved. */
+  public Path autopilot() {
+    return directory.resolve("autopilot.json");
+  }
+
   /** Backups of etcd, unless another folder is named; they are not remade when they are lost. */
   public Path etcdBackups() {
     return directory.resolve("etcd");

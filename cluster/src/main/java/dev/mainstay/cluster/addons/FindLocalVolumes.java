@@ -25,20 +25,24 @@ public record FindLocalVolumes(Hosts hosts) {
     if (facts.removals().isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    Queries queries = new Queries(hosts);
-    Map<String, List<String>> byNode =
-        KeyedLines.parse(
-            queries.require(
-                masters,
-                "the volumes on the nodes to be removed",
-                "addons/local-volumes",
-                List.of(),
-                DEADLINE));
+    Map<String, List<String>> byNode = byNode(masters);
     return facts.removals().stream()
         .flatMap(removal ->
             Stream.ofNullable(byNode.get(spec.kubernetesName(removal.node()).value()))
                 .map(volumes -> warning(removal, volumes)))
         .toList();
+  }
+
+  /** The volumes by the name of their Node. Throws if none of {@code masters} can list them. */
+  public Map<String, List<String>> byNode(List<NodeSpec> masters) {
+    return KeyedLines.parse(
+        new Queries(hosts)
+            .require(
+                masters,
+                "the volumes on the nodes to be removed",
+                "addons/local-volumes",
+                List.of(),
+                DEADLINE));
   }
 
   private static Problem warning(NodeRemoval removal, List<String> volumes) {

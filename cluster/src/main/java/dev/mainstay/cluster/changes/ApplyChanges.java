@@ -4,6 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
+import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
@@ -112,6 +114,7 @@ public final class ApplyChanges {
   /** Plans without taking the lock, for a caller that only shows the plan. */
   public Changes plan(ClusterSpec spec, PlanChanges.BundleSource bundle, Request request)
       throws InterruptedException {
+    OutdatedFile.refuseIfLost(hosts, spec, home);
     boolean includesAddons =
         request.only().isEmpty()
             || request.only().stream()
@@ -145,6 +148,7 @@ public final class ApplyChanges {
             "Delete the node from the cluster file first.");
       }
     }
+    OutdatedFile.refuseIfLost(hosts, spec, home);
     ClusterLock lock = ClusterLock.take(spec, hosts, owner, clock);
     try {
       KnownLogins logins = new KnownLogins(home.logins());
@@ -165,6 +169,11 @@ public final class ApplyChanges {
       lock.close();
       throw refused;
     }
+  }
+
+  /** A run under a lock that the caller took before planning, and releases itself. */
+  public Run under(ClusterLock lock, Changes changes, Request request) {
+    return new Run(changes, request, lock, new KnownLogins(home.logins()));
   }
 
   /** Reboots come last, and a part of a plan does not go on with the next version. */
@@ -300,6 +309,7 @@ public final class ApplyChanges {
           && results.values().stream().allMatch(StepResult::isDone)) {
         logins.remember(changes.spec(), Set.of());
       }
+      new LogbookCache(home).refresh(hosts, changes.spec());
       return new Result(results, new ProveCertificates(hosts).prove(changes));
     }
 

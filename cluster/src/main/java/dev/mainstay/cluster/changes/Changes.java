@@ -87,6 +87,11 @@ public final class Changes {
     return new Changes(input.spec(), input.facts(), input.bundle(), inputs, plan, warnings);
   }
 
+  /** The same with steps added or left out. */
+  public Changes with(Plan<Action> other) {
+    return new Changes(spec, facts, bundle, inputs, other, problems, limit);
+  }
+
   /** Marks a plan that contains only {@code part}, and leaves the rest to another plan. */
   Changes limitedTo(String part) {
     return new Changes(spec, facts, bundle, inputs, plan, problems, Optional.of(part));

@@ -4,6 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.autopilot.AutopilotFeature;
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.NodeCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
@@ -55,12 +57,14 @@ record ObserveCluster(
       String clusterId,
       NodeCertificates certificates,
       NodeRequests requests,
+      Logbook logbook,
       List<Problem> warnings) {
     /** Adds {@code bundle}, and reads the local files that the cluster file refers to. */
     PlanInput input(Bundle bundle) {
       ClusterSpec spec = cluster.spec();
       return new PlanInput(cluster, bundle, clusterId, Features.files(spec), Map.of())
           .with(requests)
+          .with(logbook)
           .with(certificates)
           .with(PlanRenewal.ofDue(spec, certificates.byNode(), certificates.time()))
           .with(new ClusterDescription(cluster.file(), NetworkManifests.of(spec, bundle)));
@@ -77,6 +81,7 @@ record ObserveCluster(
   /** Adds the certificates, and the nodes that leave the cluster. */
   Result complete(ClusterSpec wanted, ClusterFacts all, PlanChanges.Wishes options)
       throws InterruptedException {
+    Logbook logbook = AutopilotFeature.logbookFor(hosts, wanted, all);
     Optional<ClusterBackup> backup = options.backup();
     Optional<Rebuild> rebuild =
         backup.map(from -> Rebuild.of(readingSecretsOf(from, wanted), all, from));
@@ -94,7 +99,8 @@ record ObserveCluster(
     ClusterSpec file =
         wanted.with(UpgradePath.next(wanted, reachable, Bundle.versions(), options.replaced()));
     FindRemovals.Found removals =
-        new FindRemovals(observe, logins).find(file, reachable, options.replaced());
+        new FindRemovals(observe, logins, logbook.retired())
+            .find(file, reachable, options.replaced());
     ClusterFacts facts = removals.facts();
     String newId = backup.map(ClusterBackup::clusterId).orElseGet(freshId);
     ClusterSpec spec =
@@ -133,6 +139,7 @@ record ObserveCluster(
             isLastVersion ? reboots.nodes() : Set.of(),
             isLastVersion ? osUpdated : Set.of(),
             rebuild),
+        logbook,
         warnings);
   }
 

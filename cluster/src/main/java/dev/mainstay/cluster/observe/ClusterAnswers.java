@@ -39,6 +39,11 @@ public final class ClusterAnswers {
           "policies",
           "runtimes");
 
+  /**
+   * Such a Node only holds the stateful pods of a replaced machine. It is no node of the cluster.
+   */
+  private static final String RETIRED = "node-restriction.kubernetes.io/mainstay-retired";
+
   private final Map<String, String> texts = new HashMap<>();
 
   private ClusterAnswers(String output) {
@@ -100,7 +105,10 @@ public final class ClusterAnswers {
     String description = stored.data().getOrDefault("cluster.json", "");
     return Optional.of(
         new ClusterApi(
-            nodes.stream().map(ClusterAnswers::node).toList(),
+            nodes.stream()
+                .filter(node -> node.label(RETIRED).isEmpty())
+                .map(ClusterAnswers::node)
+                .toList(),
             Stream.of(object("daemonsets"), deployments, object("network"))
                 .flatMap(ClusterAnswers::workloads)
                 .map(workload -> limitedToReadyPods(workload, dnsPods))

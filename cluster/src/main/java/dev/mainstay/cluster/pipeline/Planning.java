@@ -118,7 +118,7 @@ public final class Planning {
   }
 
   /** Whether the objects in the API were observed, or the cluster is new. */
-  boolean knowsApi() {
+  public boolean knowsApi() {
     return (facts().api().isPresent() || !facts().anyHost(HostFacts::isProvisioned))
         && await(Milestone.API_RESTORED).isEmpty();
   }

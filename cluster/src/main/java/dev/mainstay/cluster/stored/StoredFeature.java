@@ -57,16 +57,25 @@ public final class StoredFeature implements Feature {
     ClusterDescription description = plan.input().get(ClusterDescription.class);
     String id = plan.input().clusterId();
     if (plan.facts().api().filter(api -> description.isStoredIn(api.description(), id)).isEmpty()) {
-      Set<String> after =
-          plan.after(
-              SETTINGS_STORED,
-              NODES_UPDATED,
-              MASTERS_JOINED,
-              NODES_REMOVED,
-              NETWORK_APPLIED,
-              API_CONFIGURED);
-      add(plan, "description", "the cluster configuration", after, description.manifest(id));
+
+      add(
+          plan,
+          "description",
+          "the cluster configuration",
+          prerequisites(plan),
+          description.manifest(id));
     }
+  }
+
+  /** The steps after which the cluster file counts as applied. */
+  public static Set<String> prerequisites(Planning plan) {
+    return plan.after(
+        SETTINGS_STORED,
+        NODES_UPDATED,
+        MASTERS_JOINED,
+        NODES_REMOVED,
+        NETWORK_APPLIED,
+        API_CONFIGURED);
   }
 
   private static String add(

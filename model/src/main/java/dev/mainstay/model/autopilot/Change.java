@@ -23,7 +23,7 @@ public record Change(Kind kind, String node, String from, String to) {
   public enum Kind {
     /** From one address to another. */
     MOVE,
-    /** A node that was off learns the current nodes and addresses. */
+    /** A node that was off gets the generation {@code to} of the block in /etc/hosts. */
     CATCH_UP,
     /** From the address of the dead node to the name of the spare. */
     REPLACE,
@@ -36,8 +36,8 @@ public record Change(Kind kind, String node, String from, String to) {
     return new Change(Kind.MOVE, machine.name().value(), machine.address().value(), to.value());
   }
 
-  public static Change catchUp(NodeName node) {
-    return new Change(Kind.CATCH_UP, node.value(), "", "");
+  public static Change catchUp(NodeName node, int generation) {
+    return new Change(Kind.CATCH_UP, node.value(), "", String.valueOf(generation));
   }
 
   public static Change replace(NodeSpec dead, NodeName spare) {
@@ -50,6 +50,11 @@ public record Change(Kind kind, String node, String from, String to) {
 
   public static Change updateOs(NodeName node) {
     return new Change(Kind.UPDATE_OS, node.value(), "", "");
+  }
+
+  /** The first of {@code changes} that has one of these kinds. */
+  public static Optional<Change> find(List<Change> changes, Kind... kinds) {
+    return changes.stream().filter(change -> List.of(kinds).contains(change.kind)).findFirst();
   }
 
   public NodeName nodeName() {

@@ -168,8 +168,13 @@ public final class ClusterReader {
 
   /** Reads a stored configuration, and drops its invalid kubelet and kube-proxy fields. */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
+    return decodeStored(text, file, References.local(file, home));
+  }
+
+  /** The same with other files and secrets than those of this machine. */
+  public static Optional<ClusterSpec> decodeStored(String text, Path file, References references) {
     YamlFile components = new YamlFile(file.toString());
-    Source source = new Source(text, file, References.local(file, home), false);
+    Source source = new Source(text, file, references, false);
     return new ClusterReader(
             new YamlFile(file.toString()), components, source, NamedAddresses.UNRESOLVED)
         .decode()

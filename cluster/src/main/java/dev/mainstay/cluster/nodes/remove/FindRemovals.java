@@ -47,6 +47,7 @@ public final class FindRemovals {
   public record Found(ClusterFacts facts, List<Problem> notes) {}
 
   private final Observe observe;
+  private final Set<String> retired;
   private final Map<NodeName, SshSpec> logins;
 
   /**
@@ -54,8 +55,11 @@ public final class FindRemovals {
    *
    * @param logins the SSH logins of nodes that the file may no longer have; for others that of the
    *     first master is tried
+   * @param retired the nodes that autopilot has replaced; their hosts and Node objects are left
+   *     alone
    */
-  public FindRemovals(Observe observe, Map<NodeName, SshSpec> logins) {
+  public FindRemovals(Observe observe, Map<NodeName, SshSpec> logins, Set<String> retired) {
+    this.retired = Set.copyOf(retired);
     this.observe = observe;
     this.logins = Map.copyOf(logins);
   }
@@ -76,13 +80,22 @@ public final class FindRemovals {
     List<NodeRemoval> looked =
         FanOut.map(
             ExpectedRemovals.of(spec, facts, replaced, new ArrayList<>()),
-            one -> look(spec, facts, one));
+            one -> isRetired(one) ? one : look(spec, facts, one));
     // a host that was in the middle of a step may have become a member meanwhile
     List<Problem> notes = new ArrayList<>();
     ClusterFacts now = looked.isEmpty() ? facts : askedAgain(spec, facts);
     List<NodeRemoval> removals = new ArrayList<>();
     for (NodeRemoval known : ExpectedRemovals.of(spec, now, replaced, notes)) {
-      NodeRemoval removal = known.withHostOf(looked);
+      NodeRemoval removal =
+          isRetired(known)
+              ? new NodeRemoval(
+                  known.node(),
+                  known.cause(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  false,
+                  known.memberIds())
+              : known.withHostOf(looked);
       refuseTheLiving(spec, now, removal);
       if (!removal.isForgotten()) {
         removals.add(removal);
@@ -199,6 +212,10 @@ public final class FindRemovals {
               mainstay("apply --remove " + name)),
           false);
     }
+  }
+
+  private boolean isRetired(NodeRemoval removal) {
+    return removal.cause() == Cause.REMOVED && retired.contains(removal.node().name().value());
   }
 
   private NodeSpec reachedAsBefore(NodeSpec node) {

@@ -1,0 +1,199 @@
+package dev.mainstay.cluster.autopilot;
+
+import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.Milestone;
+import dev.mainstay.cluster.pipeline.Observation;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.cluster.stored.StoredFeature;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.Setting;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.file.AutopilotKeys;
+import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Keeps the logbook current, and replaced machines out of the cluster. */
+public final class AutopilotFeature implements Feature {
+  private static final String PHASE = "cluster/autopilot";
+
+  private record OwnChanges(String name, Optional<List<Change>> absent)
+      implements Setting<Optional<List<Change>>> {}
+
+  /** Is present in the configuration of a plan that autopilot makes. No file can set it. */
+  public static final Setting<Optional<List<Change>>> OWN_CHANGES =
+      new OwnChanges("changes of autopilot", Optional.empty());
+
+  /** The logbook as a plan for {@code wanted} must see it. Refuses an outdated cluster file. */
+  public static Logbook logbookFor(Hosts hosts, ClusterSpec wanted, ClusterFacts facts)
+      throws InterruptedException {
+    Logbook logbook = new LogbookStore(hosts).read(wanted, facts).logbook();
+    if (wanted.get(OWN_CHANGES).isEmpty()) {
+      OutdatedFile.refuse(hosts, wanted, logbook);
+    }
+    return wanted
+        .get(OWN_CHANGES)
+        .flatMap(changes -> Change.find(changes, Change.Kind.REPLACE))
+        .map(change -> logbook.retire(change.nodeName()))
+        .orElse(logbook);
+  }
+
+  @Override
+  public List<String> paths() {
+    return List.of(LogbookStore.PATH);
+  }
+
+  @Override
+  public void observe(Observation observation) {
+    PlanInput input = observation.input();
+    Logbook logbook = logbook(input);
+    if (logbook.exists() || !input.spec().get(AutopilotKeys.AUTOPILOT).isOff()) {
+      observation.record(AppliedSpec.of(input.cluster().file()));
+    }
+    RetiredNodes.query(observation.hosts(), input.cluster(), logbook)
+        .ifPresent(observation::record);
+  }
+
+  private static Logbook logbook(PlanInput input) {
+    return input.find(Logbook.class).orElse(Logbook.NONE);
+  }
+
+  @Override
+  public List<Problem> warnings(PlanInput input) {
+    if (input.spec().get(OWN_CHANGES).isPresent()) {
+      return List.of();
+    }
+    return Stream.of(
+            assess(input.cluster()).stream(),
+            logbook(input).failure().stream(),
+            logbook(input).progress().stream())
+        .flatMap(problems -> problems)
+        .toList();
+  }
+
+  @Override
+  public List<Problem> assess(ClusterState cluster) {
+    ClusterSpec spec = cluster.spec();
+    if (spec.get(AutopilotKeys.AUTOPILOT).replace().isEmpty()
+        || cluster.facts().hosts().isEmpty()) {
+      return List.of();
+    }
+    if (!spec.get(FailoverKeys.FAILOVER).isFast() || spec.masters().size() < 2) {
+      return List.of(
+          Problem.warning(
+              AutopilotError.AUTOPILOT_CANNOT_REPLACE,
+              "autopilot.replace",
+              "has no effect, because no node can be declared dead",
+              "Set `failover.fast` to true, and use three masters."));
+    }
+    return spec.spares().isEmpty()
+        ? List.of(
+            Problem.warning(
+                AutopilotError.AUTOPILOT_CANNOT_REPLACE,
+                "autopilot.replace",
+                "has no effect, because the cluster has no spare",
+                "Add a machine under `spares`."))
+        : List.of();
+  }
+
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(
+        new PlanTask(
+                Section.START,
+                plan -> plan.input().find(RetiredNodes.class).ifPresent(nodes -> nodes.plan(plan)))
+            .phase(
+                RetiredNodes.PHASE,
+                "keep replaced machines out of the cluster",
+                Milestone.SETTINGS_STORED),
+        new PlanTask(Section.WORKLOADS, AutopilotFeature::store)
+            .when(Planning::knowsApi)
+            .phase(PHASE, "record the configuration for autopilot"));
+  }
+
+  private static void store(Planning plan) {
+    Logbook logbook = logbook(plan.input());
+    plan.input()
+        .find(Logbook.Applied.class)
+        .map(StoreApplied::new)
+        .ifPresent(action -> {
+          boolean isOnAll =
+              plan.facts()
+                  .hostsOf(plan.spec().masters())
+                  .allMatch(host -> host.isNode() && host.installed().hasFile(LogbookStore.PATH));
+          if (!isOnAll || !action.applyTo(logbook, plan.spec()).equals(logbook)) {
+            plan.draft()
+                .add(
+                    PHASE,
+                    Steps.onCluster(
+                        PHASE,
+                        AutopilotReason.LOGBOOK_DIFFERS,
+                        "store the cluster configuration in autopilot's logbook on the masters",
+                        StoredFeature.prerequisites(plan),
+                        action));
+          }
+        });
+  }
+
+  private record StoreApplied(Logbook.Applied applied) implements RunnableAction {
+    Logbook applyTo(Logbook logbook, ClusterSpec spec) {
+      Logbook next = logbook.storing(applied, name -> spec.node(new NodeName(name)).isPresent());
+      return spec.get(OWN_CHANGES).isPresent() || next.equals(logbook) ? next : next.takenOver();
+    }
+
+    @Override
+    public boolean run(StepContext context, Progress progress) throws InterruptedException {
+      LogbookStore store = new LogbookStore(context.remote());
+      List<NodeSpec> masters = context.facts().reachable(context.spec().masters());
+      LogbookStore.Reading reading =
+          store.read(masters).requireMajorityOf(context.spec().withNodes(masters));
+      store.write(
+          reading,
+          applyTo(reading.logbook(), context.spec()),
+          masters.size(),
+          context.observe().clock().instant());
+      return true;
+    }
+  }
+
+  @Override
+  public List<Problem> probe(Hosts hosts, ClusterState cluster) throws InterruptedException {
+    try {
+      LogbookStore.Reading reading = new LogbookStore(hosts).read(cluster.spec(), cluster.facts());
+      Logbook logbook = reading.logbook();
+      List<Problem> problems = new ArrayList<>();
+      Stream.of(
+              OutdatedFile.problem(cluster.file(), logbook, cluster.facts().hosts()::containsKey),
+              reading.pause().problem(),
+              logbook.failure(),
+              logbook.progress())
+          .flatMap(Optional::stream)
+          .forEach(problems::add);
+      RetiredNodes.query(hosts, cluster, logbook)
+          .ifPresent(nodes -> problems.addAll(nodes.problems()));
+      return problems;
+    } catch (Failure unknown) {
+      return List.of(unknown.asProblem().asWarning());
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package dev.mainstay.cluster.autopilot;
+
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.steps.ApiScript;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The nodes that autopilot has replaced. Their machines keep their data and their credentials, so
+ * an admission policy rejects the writes of their kubelets. All names are those of Node objects.
+ *
+ * @param blocked the names in the current policy
+ * @param kept the Nodes that remain, because deleting them would start their stateful pods a second
+ *     time
+ */
+record RetiredNodes(List<String> retired, List<String> blocked, List<String> kept) {
+  static final String PHASE = "nodes/retire";
+
+  /** Empty if no node is retired or the API is down. */
+  static Optional<RetiredNodes> query(Hosts hosts, ClusterState cluster, Logbook logbook) {
+    if (logbook.retired().isEmpty() || cluster.facts().api().isEmpty()) {
+      return Optional.empty();
+    }
+    ClusterSpec spec = cluster.spec();
+    Map<String, List<String>> lines =
+        KeyedLines.parse(
+            new Queries(hosts)
+                .require(
+                    Observe.ready(spec, cluster.facts().hosts()),
+                    "the replaced nodes",
+                    "autopilot/retired",
+                    List.of(),
+                    Duration.ofSeconds(30)));
+    return Optional.of(
+        new RetiredNodes(
+            logbook.retired().stream()
+                .map(NodeName::new)
+                .filter(name -> spec.node(name).isEmpty())
+                .map(name -> name + spec.nodeNames().suffix(spec.domain()))
+                .sorted()
+                .toList(),
+            lines.getOrDefault("blocked", List.of()),
+            lines.getOrDefault("kept", List.of())));
+  }
+
+  List<Problem> problems() {
+    return kept.stream().map(RetiredNodes::problem).toList();
+  }
+
+  private static Problem problem(String node) {
+    return Problem.warning(
+        AutopilotError.REPLACED_NODE_KEPT,
+        node,
+        "was replaced without fencing, so its stateful pods cannot move",
+        "Make sure that its machine is off, then run `kubectl delete node %s`.".formatted(node));
+  }
+
+  void plan(Planning plan) {
+    kept.stream()
+        .filter(node -> !retired.contains(node))
+        .findFirst()
+        .map(RetiredNodes::problem)
+        .ifPresent(reused -> {
+          throw new Failure.Refused(reused.code(), reused.where(), reused.what(), reused.remedy());
+        });
+    if (!blocked.equals(retired)) {
+      plan.draft()
+          .add(
+              PHASE,
+              Steps.onCluster(
+                  PHASE,
+                  AutopilotReason.NODE_RETIRED,
+                  retired.isEmpty()
+                      ? "remove the admission policy for replaced nodes"
+                      : "reject writes from the kubelets of " + String.join(", ", retired),
+                  Set.of(),
+                  new ApiScript(
+                      "changing the admission policy for replaced nodes",
+                      "autopilot/block",
+                      retired)));
+    }
+    Set<String> policy = plan.draft().ids(PHASE);
+    for (String node : retired) {
+      if (plan.facts().api().flatMap(api -> api.node(new KubernetesName(node))).isPresent()) {
+        String name = plan.spec().nodeNameOf(node).orElseThrow().value();
+        plan.draft()
+            .add(
+                PHASE,
+                new Step<>(
+                    PHASE + "/" + name,
+                    name,
+                    AutopilotReason.NODE_RETIRED,
+                    "delete the Node object, unless it has stateful pods and is not fenced; the"
+                        + " host is not reset",
+                    Disruption.NODE,
+                    policy,
+                    new ApiScript("retiring " + name, "autopilot/retire", List.of(node))));
+      }
+    }
+  }
+}

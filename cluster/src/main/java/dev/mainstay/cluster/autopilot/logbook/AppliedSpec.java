@@ -1,0 +1,238 @@
+package dev.mainstay.cluster.autopilot.logbook;
+
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.ComponentSettings;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.References;
+import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.SshSpec;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.file.ClusterFileText;
+import dev.mainstay.model.file.ClusterReader;
+import dev.mainstay.model.storage.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Builds the configuration that autopilot plans with. The values come from the logbook. The cluster
+ * file only supplies what the cluster does not store: SSH logins, local files and secrets.
+ *
+ * @param file the cluster file, which may be outdated or have pending edits
+ */
+public record AppliedSpec(Logbook logbook, ClusterSpec file) {
+  /** What the logbook stores for {@code spec}. This reads the local files that it refers to. */
+  public static Logbook.Applied of(ClusterSpec spec) {
+    return new Logbook.Applied(ClusterFileText.of(spec), inputs(spec));
+  }
+
+  private static String inputs(ClusterSpec spec) {
+    Stream<Path> ofHosts =
+        spec.nodes().stream()
+            .map(node -> spec.settingsOf(node).host())
+            .distinct()
+            .flatMap(host ->
+                Stream.concat(
+                    host.prepare().stream(),
+                    host.files().values().stream().map(file -> file.source())));
+    return HostFile.sha256(
+        Stream.concat(
+                spec.settings().apiServerFiles().values().stream(),
+                Stream.concat(ofHosts, spec.network().manifests().stream())
+                    .distinct()
+                    .map(AppliedSpec::content))
+            .map(content -> HostFile.sha256(content))
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining()));
+  }
+
+  private static String content(Path file) {
+    try {
+      return HostFile.sha256(Files.readAllBytes(file));
+    } catch (IOException unreadable) {
+      throw new Failure.InvalidFile(
+          ClusterFileError.REFERENCED_FILE_UNUSABLE,
+          file + " cannot be read: " + FileErrors.reason(unreadable),
+          "Check the path and the permissions of the file.");
+    }
+  }
+
+  static ClusterSpec decode(Logbook logbook) {
+    return decode(logbook.applied().file(), "");
+  }
+
+  private static ClusterSpec decode(String text, String variant) {
+    return ClusterReader.decodeStored(text, Path.of("logbook"), new Unresolved(variant))
+        .orElseThrow(() ->
+            new Failure.Failed(
+                LogbookError.AUTOPILOT_LOGBOOK_DAMAGED,
+                "this version of Mainstay cannot read the configuration in autopilot's logbook",
+                "Use the version of Mainstay that last changed the cluster."));
+  }
+
+  /** A master must not be able to name a file or a secret of the control machine. */
+  private record Unresolved(String variant) implements References {
+    @Override
+    public Path file(String path) {
+      return Path.of("/dev/null/stored" + variant, Path.of("/", path).normalize().toString());
+    }
+
+    @Override
+    public Path sshKey(String path) {
+      return file(path);
+    }
+
+    @Override
+    public SecretSource secretFile(String path) {
+      return new SecretSource.FromFile(file(path));
+    }
+
+    @Override
+    public SecretSource secretVariable(String name) {
+      return new SecretSource.Supplied(
+          new SecretSource.FromEnvironment(name), name + variant, Optional.empty());
+    }
+  }
+
+  /**
+   * The applied configuration after {@code changes}, with working logins but without local files.
+   */
+  public ClusterSpec toObserve(List<Change> changes) {
+    return withLogins(Change.apply(changes, decode(logbook)));
+  }
+
+  /**
+   * The same with its local files. Throws {@link Failure.Refused} if a pending edit has made one
+   * unavailable.
+   */
+  public ClusterSpec toPlan(List<Change> changes) {
+    ClusterSpec local = Change.apply(OutdatedFile.missing(file, logbook.takenOver()), file);
+    ClusterSpec applied =
+        new Merge(
+                decode(logbook),
+                decode(logbook.applied().file(), "-other"),
+                local,
+                decode(ClusterFileText.of(local), ""))
+            .cluster();
+    if (!inputs(applied).equals(logbook.applied().inputs())) {
+      throw pendingEdit("a file of `apiServer`, `host` or `network`");
+    }
+    return withLogins(Change.apply(changes, applied));
+  }
+
+  private ClusterSpec withLogins(ClusterSpec spec) {
+    return spec.withNodes(spec.nodes().stream().map(this::withLogin).toList())
+        .withSpares(spec.spares().stream().map(this::withLogin).toList());
+  }
+
+  /**
+   * The name and the SSH address in the file apply only if it has the machine at the same address.
+   */
+  private NodeSpec withLogin(NodeSpec machine) {
+    Optional<NodeSpec> local = file.machine(machine.name());
+    SshSpec login = local.orElse(file.masters().getFirst()).ssh();
+    if (local.filter(own -> own.address().equals(machine.address())).isEmpty()) {
+      boolean isNamed = local.flatMap(own -> own.ssh().name()).isPresent();
+      login = login.ofAnotherHost().withAddress(machine.ssh().address().filter(_ -> !isNamed));
+    }
+    return machine.at(machine.address(), login.withHostKey(machine.ssh().hostKey()));
+  }
+
+  private static Failure pendingEdit(String what) {
+    return new Failure.Refused(
+        LogbookError.AUTOPILOT_PENDING_EDIT,
+        what + " differs from what was applied, and the cluster has no copy of its local files",
+        "Autopilot cannot repair the cluster now. Apply or revert the edit. If autopilot has its"
+            + " own copy of the files, update that copy.");
+  }
+
+  /**
+   * Chooses the source of each part.
+   *
+   * @param otherStored differs from {@code stored} only in its references to files and secrets
+   * @param localAsStored what {@code stored} would be after an apply of {@code local}
+   */
+  private record Merge(
+      ClusterSpec stored, ClusterSpec otherStored, ClusterSpec local, ClusterSpec localAsStored) {
+    private <T> T part(String key, Function<ClusterSpec, T> part) {
+      if (part.apply(stored).equals(part.apply(localAsStored))) {
+        return part.apply(local);
+      }
+      if (!part.apply(stored).equals(part.apply(otherStored))) {
+        throw pendingEdit("the key `" + key + "`");
+      }
+      return part.apply(stored);
+    }
+
+    private <T> Map<String, T> entries(String prefix, Function<ClusterSpec, Map<String, T>> map) {
+      return map.apply(stored).keySet().stream()
+          .collect(
+              Collectors.toMap(
+                  name -> name,
+                  name ->
+                      part(prefix + name, spec -> Optional.ofNullable(map.apply(spec).get(name)))
+                          .orElseThrow()));
+    }
+
+    ClusterSpec cluster() {
+      ComponentSettings settings = stored.settings();
+      return new ClusterSpec(
+          stored.name(),
+          stored.domain(),
+          stored.kubernetes(),
+          stored.nodes().stream().map(this::node).toList(),
+          part("network", ClusterSpec::network),
+          new ComponentSettings(
+              part("kubelet", spec -> spec.settings().kubelet()),
+              settings.apiServer(),
+              local.settings().apiServerFiles(),
+              part("kubeProxy", spec -> spec.settings().kubeProxy()),
+              part("containerd", spec -> spec.settings().containerd()),
+              settings.etcd(),
+              settings.controllers(),
+              settings.apiServerVolumes(),
+              settings.staticPods()),
+          stored.certificates(),
+          part("etcd.backup", ClusterSpec::etcdBackup),
+          stored.upgrade(),
+          part("upstream", ClusterSpec::delivery),
+          stored.security(),
+          stored.addons().stream().map(this::addon).toList(),
+          part("host", ClusterSpec::host),
+          entries("pools.", ClusterSpec::pools),
+          stored.endpoints(),
+          stored.nodeNames(),
+          Optional.empty(),
+          entries("", ClusterSpec::features));
+    }
+
+    /** Autopilot changes no add-on, so it does not need the files of an edited one. */
+    private AddonSpec addon(AddonSpec addon) {
+      int index = localAsStored.addons().indexOf(addon);
+      return index < 0 ? addon : local.addons().get(index);
+    }
+
+    private NodeSpec node(NodeSpec node) {
+      return new NodeSpec(
+          node.name(),
+          node.role(),
+          node.address(),
+          node.ssh(),
+          node.marks(),
+          node.pool(),
+          part(node.name().value(), spec -> spec.node(node.name()).map(NodeSpec::settings))
+              .orElseThrow());
+    }
+  }
+}

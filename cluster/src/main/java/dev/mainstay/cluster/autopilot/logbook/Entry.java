@@ -1,0 +1,40 @@
+package dev.mainstay.cluster.autopilot.logbook;
+
+import dev.mainstay.model.autopilot.Change;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One action of autopilot.
+ *
+ * @param at when it first started
+ * @param attempts how often it has started without finishing
+ * @param detail why it failed, was canceled or is waiting; otherwise empty
+ */
+public record Entry(
+    Instant at, List<Change> changes, Outcome outcome, int attempts, String detail) {
+  /** An unfinished action is running, or will resume. */
+  public enum Outcome {
+    UNFINISHED,
+    DONE,
+    FAILED,
+    CANCELED;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Entry {
+    changes = List.copyOf(changes);
+  }
+
+  public boolean has(Change.Kind... kinds) {
+    return Change.find(changes, kinds).isPresent();
+  }
+
+  Entry with(Outcome other, String why) {
+    return new Entry(at, changes, other, 0, why);
+  }
+}

@@ -1,0 +1,241 @@
+package dev.mainstay.cluster.autopilot.logbook;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.autopilot.logbook.Entry.Outcome;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.autopilot.Change.Kind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Autopilot's state. Each master has a copy on its disk, so it is available while the API is down.
+ * Only the holder of the cluster lock changes it.
+ *
+ * @param sequence the copy with the highest one is current
+ * @param entries the history, oldest first; only the last one can be unfinished
+ * @param retired the names of replaced nodes, whose machines must stay out of the cluster
+ * @param updated when each node last got operating system updates
+ */
+public record Logbook(
+    long sequence,
+    Applied applied,
+    List<Entry> entries,
+    Set<String> retired,
+    Map<String, Instant> updated,
+    Halt halt) {
+  public static final Logbook NONE =
+      new Logbook(0, new Applied("", ""), List.of(), Set.of(), Map.of(), Halt.NONE);
+
+  /** How often one action may start. */
+  public static final int ATTEMPTS = 3;
+
+  /** For each kind of action, so that frequent ones do not displace a replacement. */
+  private static final int KEPT = 120;
+
+  /**
+   * The configuration that was applied last.
+   *
+   * @param file its text, as in the stored configuration
+   * @param inputs the digest of the local files that it refers to
+   */
+  public record Applied(String file, String inputs) {}
+
+  /** What stays off after a failure, until a person resumes it. */
+  public enum Halt {
+    NONE,
+    MAINTENANCE,
+    ALL
+  }
+
+  public Logbook {
+    entries = List.copyOf(entries);
+    retired = Set.copyOf(retired);
+    updated = Map.copyOf(updated);
+  }
+
+  public boolean exists() {
+    return !applied.file().isEmpty();
+  }
+
+  public Optional<Entry> unfinished() {
+    return last(Outcome.UNFINISHED);
+  }
+
+  /**
+   * The changes to resume. A replacement that has not retired its node is decided again instead.
+   */
+  public List<Change> pending() {
+    return unfinished().stream()
+        .flatMap(entry -> entry.changes().stream())
+        .filter(change -> change.kind() != Kind.REPLACE || retired.contains(change.node()))
+        .toList();
+  }
+
+  /** How many actions of these kinds have started after {@code time}. */
+  public long startedSince(Instant time, Kind... kinds) {
+    return entries.stream().filter(entry -> entry.has(kinds) && entry.at().isAfter(time)).count();
+  }
+
+  /** Records the start of an action, or another attempt of the unfinished one. */
+  public Logbook start(List<Change> changes, Instant now) {
+    Optional<Entry> resumed =
+        unfinished().filter(entry -> !pending().isEmpty() || entry.changes().equals(changes));
+    if (resumed.isPresent()) {
+      return withLast(
+          new Entry(
+              pending().isEmpty() ? now : resumed.get().at(),
+              changes,
+              Outcome.UNFINISHED,
+              resumed.get().attempts() + 1,
+              ""),
+          halt);
+    }
+    List<Entry> all = new ArrayList<>(withdraw().entries);
+    List<Entry> alike =
+        all.stream()
+            .filter(entry -> entry.changes().getFirst().kind() == changes.getFirst().kind())
+            .toList();
+    if (alike.size() >= KEPT) {
+      all.remove(alike.getFirst());
+    }
+    all.add(new Entry(now, changes, Outcome.UNFINISHED, 1, ""));
+    return new Logbook(sequence, applied, all, retired, updated, halt);
+  }
+
+  /**
+   * Forgets an unfinished action that has changed no node, so that it does not count toward a
+   * limit.
+   */
+  public Logbook withdraw() {
+    return unfinished().isEmpty()
+        ? this
+        : new Logbook(
+            sequence, applied, entries.subList(0, entries.size() - 1), retired, updated, halt);
+  }
+
+  /** From now on, the replacement of {@code node} is finished even if its machine returns. */
+  public Logbook retire(NodeName node) {
+    Set<String> all = new HashSet<>(retired);
+    all.add(node.value());
+    return new Logbook(sequence, applied, entries, all, updated, halt);
+  }
+
+  public Logbook finish() {
+    Entry entry = entries.getLast();
+    Map<String, Instant> times = new HashMap<>(updated);
+    Change.find(entry.changes(), Kind.UPDATE_OS)
+        .ifPresent(change -> times.put(change.node(), entry.at()));
+    return new Logbook(sequence, applied, entries, retired, times, halt)
+        .withLast(entry.with(Outcome.DONE, ""), halt);
+  }
+
+  /** The action resumes later, and this attempt does not count. */
+  public Logbook suspend(String why) {
+    return withLast(entries.getLast().with(Outcome.UNFINISHED, why), halt);
+  }
+
+  /**
+   * Only address changes are tried again, because hosts that are still booting can make them fail.
+   */
+  public Logbook fail(String why) {
+    Entry entry = entries.getLast();
+    if (!entry.has(Kind.REPLACE, Kind.UPGRADE, Kind.UPDATE_OS) && entry.attempts() < ATTEMPTS) {
+      return this;
+    }
+    return withLast(
+        entry.with(Outcome.FAILED, why), entry.has(Kind.UPDATE_OS) ? Halt.MAINTENANCE : Halt.ALL);
+  }
+
+  /** Ends a halt. A failed repair or upgrade continues where it stopped. */
+  public Logbook resume() {
+    return last(Outcome.FAILED)
+        .filter(_ -> halt == Halt.ALL)
+        .map(failed -> withLast(failed.with(Outcome.UNFINISHED, ""), Halt.NONE))
+        .orElseGet(() -> new Logbook(sequence, applied, entries, retired, updated, Halt.NONE));
+  }
+
+  /** Records an applied configuration. A name that is a node again is no longer retired. */
+  public Logbook storing(Applied configuration, Predicate<String> isNode) {
+    Map<String, Instant> times = new HashMap<>(updated);
+    times.keySet().removeIf(isNode.negate());
+    return new Logbook(
+        sequence,
+        configuration,
+        entries,
+        retired.stream().filter(isNode.negate()).collect(Collectors.toSet()),
+        times,
+        halt);
+  }
+
+  /** A person has applied another configuration, which an earlier action must not override. */
+  public Logbook takenOver() {
+    return unfinished()
+        .or(() -> last(Outcome.FAILED).filter(_ -> halt == Halt.ALL))
+        .map(entry -> withLast(entry.with(Outcome.CANCELED, entry.detail()), halt))
+        .orElse(this);
+  }
+
+  /** The alert for a halt. */
+  public Optional<Problem> failure() {
+    if (halt == Halt.NONE) {
+      return Optional.empty();
+    }
+    String cause =
+        entries.reversed().stream()
+            .filter(entry -> entry.outcome() != Outcome.UNFINISHED && !entry.detail().isEmpty())
+            .findFirst()
+            .map(
+                entry -> "it could not " + Change.describe(entry.changes()) + ": " + entry.detail())
+            .orElse("an action has failed");
+    return Optional.of(
+        Problem.warning(
+            LogbookError.AUTOPILOT_STOPPED,
+            "autopilot",
+            "has stopped %s, because %s"
+                .formatted(halt == Halt.ALL ? "all actions" : "maintenance", cause),
+            Message.of("Fix the cause, then run %s.", mainstay("autopilot resume"))));
+  }
+
+  /** The warning for an action that is running or will resume. */
+  public Optional<Problem> progress() {
+    return unfinished()
+        .filter(_ -> !pending().isEmpty())
+        .map(entry ->
+            Problem.warning(
+                LogbookError.AUTOPILOT_UNFINISHED,
+                "autopilot",
+                "has started to %s, and has not finished%s"
+                    .formatted(
+                        Change.describe(entry.changes()),
+                        entry.detail().isEmpty() ? "" : ": " + entry.detail()),
+                Message.of(
+                    "Let autopilot continue. To finish it yourself, run %s and then %s.",
+                    mainstay("autopilot update-file"), mainstay("apply"))));
+  }
+
+  Logbook numbered(long other) {
+    return new Logbook(other, applied, entries, retired, updated, halt);
+  }
+
+  private Optional<Entry> last(Outcome outcome) {
+    return entries.reversed().stream().findFirst().filter(entry -> entry.outcome() == outcome);
+  }
+
+  private Logbook withLast(Entry entry, Halt other) {
+    List<Entry> all = new ArrayList<>(entries);
+    all.set(all.size() - 1, entry);
+    return new Logbook(sequence, applied, all, retired, updated, other);
+  }
+}

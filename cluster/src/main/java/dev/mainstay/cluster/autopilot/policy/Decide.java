@@ -1,0 +1,221 @@
+package dev.mainstay.cluster.autopilot.policy;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.autopilot.AutopilotError;
+import dev.mainstay.cluster.autopilot.logbook.Entry;
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.discovery.FindNodes;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.autopilot.AutopilotSpec;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.autopilot.Change.Kind;
+import dev.mainstay.model.file.AutopilotKeys;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Mutable: chooses at most one action. An unfinished one comes first, then addresses, a replacement
+ * and maintenance.
+ */
+public final class Decide {
+  static final int MOVES_PER_HOUR = 12;
+
+  private final ClusterSpec spec;
+  private final AutopilotSpec allowed;
+  private final Logbook logbook;
+  private final Observations seen;
+  private final Instant now;
+  private final Set<Problem> alerts = new LinkedHashSet<>();
+
+  private Decide(ClusterSpec spec, Logbook logbook, Observations seen, Instant now) {
+    this.spec = spec;
+    this.allowed = spec.get(AutopilotKeys.AUTOPILOT);
+    this.logbook = logbook;
+    this.seen = seen;
+    this.now = now;
+  }
+
+  /** {@code spec} is the applied configuration with the logbook's pending changes. */
+  public static Decision next(ClusterSpec spec, Logbook logbook, Observations seen, Instant now)
+      throws InterruptedException {
+    Decide decide = new Decide(spec, logbook, seen, now);
+    logbook.failure().ifPresent(decide.alerts::add);
+    List<Change> changes = logbook.halt() == Logbook.Halt.ALL ? List.of() : decide.action();
+    return new Decision(changes, List.copyOf(decide.alerts));
+  }
+
+  private List<Change> action() throws InterruptedException {
+    seen.presence()
+        .unknown()
+        .values()
+        .forEach(failure -> alerts.add(failure.asProblem().asWarning()));
+    List<NodeSpec> missing =
+        spec.nodes().stream()
+            .filter(node -> seen.presence().missing().contains(node.name()))
+            .toList();
+    Replacements replacements = new Replacements(spec, logbook, seen, alerts::add);
+    List<NodeSpec> dead = replacements.dead(missing);
+    Optional<Change> replacement =
+        logbook.pending().isEmpty() ? replacements.choose(dead, now) : Optional.empty();
+    // A node that has moved looks dead.
+    FindNodes.Found found = seen.search(replacement.isPresent());
+    found.inconclusive().values().forEach(problem -> alerts.add(problem.asWarning()));
+    List<Change> moves = allowed.addresses().isPresent() ? moves(found) : List.of();
+    missing.stream()
+        .filter(node -> moves.isEmpty() && !dead.contains(node))
+        .forEach(node ->
+            alerts.add(
+                Problem.warning(
+                    AutopilotError.AUTOPILOT_NODE_MISSING,
+                    node.label(),
+                    "does not respond at this address",
+                    "Check its power and its network. Autopilot keeps watching it.")));
+    if (!logbook.pending().isEmpty()) {
+      return resume(moves);
+    }
+    if (!moves.isEmpty()) {
+      return limited(moves);
+    }
+    if (replacement
+        .map(Change::nodeName)
+        .filter(
+            name -> !found.addresses().containsKey(name) && !found.inconclusive().containsKey(name))
+        .isPresent()) {
+      return List.of(replacement.orElseThrow());
+    }
+    List<Change> behind = behind();
+    return behind.isEmpty() ? maintenance() : limited(behind);
+  }
+
+  /** A machine that is still missing gets a vacated address if another one has taken its own. */
+  private List<Change> moves(FindNodes.Found found) {
+    Set<Address> taken = Set.copyOf(found.addresses().values());
+    Iterator<Address> vacated =
+        spec.machines().stream()
+            .filter(machine -> found.addresses().containsKey(machine.name()))
+            .map(NodeSpec::address)
+            .filter(address -> !taken.contains(address))
+            .iterator();
+    List<Change> moves = new ArrayList<>();
+    for (NodeSpec machine : spec.machines()) {
+      Address address =
+          Optional.ofNullable(found.addresses().get(machine.name()))
+              .orElseGet(
+                  () -> taken.contains(machine.address()) ? vacated.next() : machine.address());
+      if (!address.equals(machine.address())) {
+        moves.add(Change.move(machine, address));
+      }
+    }
+    return moves;
+  }
+
+  /** The nodes that were off during a repair. */
+  private List<Change> behind() {
+    Map<NodeName, Integer> generations = seen.presence().present();
+    List<NodeName> nodes =
+        spec.nodes().stream()
+            .map(NodeSpec::name)
+            .filter(name -> generations.getOrDefault(name, 0) > 0)
+            .toList();
+    int newest = nodes.stream().mapToInt(name -> generations.getOrDefault(name, 0)).max().orElse(0);
+    return nodes.stream()
+        .filter(_ -> allowed.addresses().isPresent() || allowed.replace().isPresent())
+        .filter(name -> generations.getOrDefault(name, 0) < newest)
+        .map(name -> Change.catchUp(name, newest))
+        // An older block can have the current content, and then keeps its generation.
+        .filter(change ->
+            logbook.entries().stream().noneMatch(entry -> entry.changes().contains(change)))
+        .toList();
+  }
+
+  private List<Change> limited(List<Change> changes) {
+    if (logbook.startedSince(now.minus(Duration.ofHours(1)), Kind.MOVE, Kind.CATCH_UP)
+        < MOVES_PER_HOUR) {
+      return changes;
+    }
+    alerts.add(
+        Problem.warning(
+            AutopilotError.AUTOPILOT_LIMIT_REACHED,
+            "autopilot.addresses",
+            "has already changed addresses %d times in the last hour".formatted(MOVES_PER_HOUR),
+            Message.of(
+                "Find out why the addresses keep changing. To follow them now, run %s.",
+                mainstay("apply --search CIDR"))));
+    return List.of();
+  }
+
+  private List<Change> resume(List<Change> moves) throws InterruptedException {
+    Entry entry = logbook.unfinished().orElseThrow();
+    boolean waits =
+        entry.has(Kind.UPGRADE)
+            ? window().isEmpty() || isHeldBy(seen.whyIncomplete())
+            : entry.has(Kind.UPDATE_OS)
+                && moves.isEmpty()
+                && !isOverdue(entry, now)
+                && seen.whyIncomplete().isPresent();
+    if (waits) {
+      logbook.progress().ifPresent(alerts::add);
+      return List.of();
+    }
+    return Stream.concat(logbook.pending().stream(), moves.stream()).toList();
+  }
+
+  /** An interrupted update of a node that never returns must not hold up the repairs. */
+  private static boolean isOverdue(Entry update, Instant now) {
+    return now.isAfter(update.at().plus(Duration.ofHours(1)));
+  }
+
+  private Optional<Instant> window() {
+    return allowed.maintenance().flatMap(maintenance -> maintenance.window().openSince(now));
+  }
+
+  private List<Change> maintenance() throws InterruptedException {
+    if (window().isEmpty() || logbook.halt() != Logbook.Halt.NONE) {
+      return List.of();
+    }
+    AutopilotSpec.Maintenance wanted = allowed.maintenance().orElseThrow();
+    KubernetesVersion newest = wanted.patchesKubernetes() ? seen.newestPatch() : spec.kubernetes();
+    Function<NodeName, Instant> updated =
+        name -> logbook.updated().getOrDefault(name.value(), Instant.EPOCH);
+    // The upgrade comes first, so that it has the whole window. Nodes that the last window did not
+    // reach are next.
+    Optional<Change> due =
+        !newest.equals(spec.kubernetes())
+            ? Optional.of(Change.upgrade(spec.kubernetes(), newest))
+            : spec.nodes().stream()
+                .map(NodeSpec::name)
+                .min(Comparator.comparing(updated))
+                .filter(name ->
+                    wanted.osUpdates() && updated.apply(name).isBefore(window().orElseThrow()))
+                .map(Change::updateOs);
+    return due.isEmpty() || isHeldBy(seen.whyDegraded()) ? List.of() : List.of(due.get());
+  }
+
+  private boolean isHeldBy(Optional<String> problem) {
+    problem.ifPresent(why ->
+        alerts.add(
+            Problem.warning(
+                AutopilotError.AUTOPILOT_MAINTENANCE_WAITING,
+                "autopilot.maintenance",
+                "waits, because the cluster is degraded: " + why,
+                Message.of("Run %s, and fix the errors that it reports.", mainstay("status")))));
+    return problem.isPresent();
+  }
+}

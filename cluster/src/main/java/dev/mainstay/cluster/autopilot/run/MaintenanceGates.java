@@ -1,0 +1,113 @@
+package dev.mainstay.cluster.autopilot.run;
+
+import dev.mainstay.cluster.autopilot.AutopilotReason;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.autopilot.Window;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Lets maintenance change one node at a time, each after a check of the window, the pause and the
+ * cluster's health.
+ *
+ * @param suspend stops the run for a reason
+ */
+public record MaintenanceGates(Window window, Consumer<String> suspend) {
+  /** The previous node may need this long to become Ready. */
+  private static final Duration SETTLE = Duration.ofMinutes(2);
+
+  /** Whether {@code step} starts maintenance on a node. */
+  public static boolean guards(Step<Action> step) {
+    return step.disrupts() != Disruption.NONE
+        && (step.reason() == StepReason.VERSION_DIFFERS
+            || step.reason() == StepReason.OS_UPDATE_ASKED);
+  }
+
+  public Plan<Action> addTo(Plan<Action> plan) {
+    List<Phase<Action>> phases = new ArrayList<>();
+    Set<String> previous = Set.of();
+    for (Phase<Action> phase : plan.phases()) {
+      List<Step<Action>> steps = new ArrayList<>();
+      for (Step<Action> step : phase.steps()) {
+        if (guards(step)) {
+          Step<Action> gate =
+              new Step<>(
+                  step.id() + "/window",
+                  step.node(),
+                  AutopilotReason.MAINTENANCE_DUE,
+                  "check that the maintenance window is open and that all nodes are healthy",
+                  Disruption.NONE,
+                  step.after(),
+                  (RunnableAction) this::check);
+          steps.add(gate.alsoAfter(previous));
+          steps.add(step.alsoAfter(Set.of(gate.id())));
+          previous = Set.of(step.id());
+        } else {
+          steps.add(step);
+        }
+      }
+      phases.add(new Phase<>(phase.path(), phase.title(), steps));
+    }
+    return new Plan<>(phases);
+  }
+
+  private boolean check(StepContext context, Progress progress) throws InterruptedException {
+    long giveUp = System.nanoTime() + SETTLE.toNanos();
+    Optional<String> problem = whyIncomplete(context.observe(), context.spec());
+    while (problem.isPresent() && System.nanoTime() < giveUp && !context.remote().endsWaits()) {
+      progress.at(problem.get());
+      Thread.sleep(Duration.ofSeconds(2));
+      problem = whyIncomplete(context.observe(), context.spec());
+    }
+    LogbookStore.Reading reading =
+        new LogbookStore(context.remote()).read(context.spec().masters());
+    if (reading.pause().paused()) {
+      suspend.accept("autopilot was paused");
+    } else if (window.openSince(context.observe().clock().instant()).isEmpty()) {
+      suspend.accept("the maintenance window has ended");
+    } else {
+      problem
+          .or(() -> reading.failures().stream().map(Failure::text).findFirst())
+          .ifPresent(suspend);
+    }
+    return false;
+  }
+
+  static Optional<String> whyIncomplete(Observe observe, ClusterSpec spec)
+      throws InterruptedException {
+    Optional<ClusterApi> api = Observe.askAny(spec.masters(), Duration.ZERO, observe::ask);
+    if (api.isEmpty()) {
+      return Optional.of("no API server responds");
+    }
+    return Stream.concat(
+            api.get().members().stream()
+                .filter(member -> !member.healthy() || member.learner())
+                .map(member -> "the etcd member " + member.name() + " is not a healthy voter"),
+            spec.nodes().stream()
+                .filter(node ->
+                    api.get()
+                        .node(spec.kubernetesName(node))
+                        .filter(seen -> seen.ready() && !seen.isDeclaredDead())
+                        .isEmpty())
+                .map(node -> node.name() + " is not Ready"))
+        .findFirst();
+  }
+}

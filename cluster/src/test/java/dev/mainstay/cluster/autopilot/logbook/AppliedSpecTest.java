@@ -1,0 +1,149 @@
+package dev.mainstay.cluster.autopilot.logbook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.autopilot.Change;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The applied configuration, against cluster files that are older or have pending edits. */
+final class AppliedSpecTest {
+  private static final String FILE =
+      """
+      name: demo
+      kubernetes: 1.36.3
+      ssh: {key: key}
+      masters: {m1: 192.0.2.1}
+      workers:
+        w1: {address: 192.0.2.2, pool: big, host: {prepare: script}}
+      spares: {s1: 192.0.2.3, s2: 192.0.2.4}
+      pools: {big: {kubelet: {maxPods: 200}}}
+      apiServer: {audit-policy-file: policy.yaml}
+      failover: {fence: {script: script, env: {A: {env: A}, B: literal}}}
+      addons: {metrics-server: {}, web: {manifests: [policy.yaml]}}
+      autopilot: {addresses: {}, replace: {}}
+      """;
+
+  @TempDir Path folder = Path.of("");
+
+  @BeforeEach
+  void writeFiles() throws IOException {
+    Files.writeString(folder.resolve("script"), "true\n");
+    Files.writeString(
+        folder.resolve("policy.yaml"),
+        "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n");
+  }
+
+  private ClusterSpec read(String text) throws IOException {
+    ClusterFile.Decoded decoded =
+        ClusterFile.read(Files.writeString(folder.resolve("cluster.yaml"), text), folder);
+    return decoded.spec().orElseThrow(() -> new AssertionError(decoded.problems()));
+  }
+
+  private Logbook after(Change... changes) throws IOException {
+    Logbook logbook = Logbook.NONE;
+    for (Change change : changes) {
+      logbook = logbook.start(List.of(change), Instant.EPOCH).finish();
+    }
+    return logbook.storing(AppliedSpec.of(Change.apply(List.of(changes), read(FILE))), _ -> true);
+  }
+
+  private static Change replace(String node, String spare) {
+    return new Change(Change.Kind.REPLACE, node, "", spare);
+  }
+
+  private static Change move(String node, int from, int to) {
+    return new Change(Change.Kind.MOVE, node, "192.0.2." + from, "192.0.2." + to);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "demo | demo",
+        "1.36.3 | 1.37.2",
+        "200 | 100",
+        "192.0.2.1 | 192.0.2.9",
+        "m1: 192.0.2.1 | m1: 192.0.2.1, m2: 192.0.2.8",
+        "metrics-server | local-storage",
+        "addresses: {} | addresses: {search: [192.0.2.0/24]}",
+        "s2: | s3:"
+      })
+  void aPendingEditIsIgnored(String from, String to) throws IOException {
+    assertThat(new AppliedSpec(after(), read(FILE.replace(from, to))).toPlan(List.of()))
+        .isEqualTo(read(FILE));
+  }
+
+  @Test
+  void aRemovedAddonStaysInTheStoredConfiguration() throws IOException {
+    assertThat(
+            AppliedSpec.of(
+                new AppliedSpec(after(), read(FILE.replaceFirst("addons:.*", "")))
+                    .toPlan(List.of())))
+        .isEqualTo(after().applied());
+  }
+
+  @Test
+  void aMasterCannotChooseASecretOfTheControlMachine() throws IOException {
+    AppliedSpec applied = new AppliedSpec(after(), read(FILE.replace("env: A", "env: OTHER")));
+    assertThatThrownBy(() -> applied.toPlan(List.of())).hasMessageContaining("`failover` differs");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"script", "policy.yaml"})
+  void anEditedLocalFileIsRefused(String name) throws IOException {
+    Logbook logbook = after();
+    Files.writeString(folder.resolve(name), "# edited\n", StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> new AppliedSpec(logbook, read(FILE)).toPlan(List.of()))
+        .hasMessageContaining("differs from what was applied");
+  }
+
+  @Test
+  void aFileOfAnyAgeCatchesUp() throws IOException {
+    List<Change> history =
+        List.of(
+            move("s1", 3, 30),
+            replace("w1", "s1"),
+            move("m1", 1, 10),
+            move("s2", 4, 1),
+            replace("s1", "s2"),
+            move("m1", 10, 11),
+            new Change(Change.Kind.UPGRADE, "", "1.36.3", "1.36.8"));
+    Logbook logbook = after(history.toArray(Change[]::new));
+    ClusterSpec current = Change.apply(history, read(FILE));
+    for (int age = 0; age <= history.size(); age++) {
+      ClusterSpec file = Change.apply(history.subList(0, age), read(FILE));
+      assertThat(Change.apply(OutdatedFile.missing(file, logbook), file)).isEqualTo(current);
+      assertThat(new AppliedSpec(logbook, file).toPlan(List.of())).isEqualTo(current);
+      assertThat(OutdatedFile.problem(file, logbook, _ -> false).isPresent())
+          .isEqualTo(age < history.size());
+    }
+  }
+
+  @Test
+  void laterEditsOfTheUserAreNotOutdated() throws IOException {
+    Logbook logbook = after(replace("w1", "s1"), move("m1", 1, 10));
+    String readded =
+        FILE.replace("s1: 192.0.2.3, ", "").replace("workers:\n", "workers:\n  s1: 192.0.2.3\n");
+    assertThat(
+            OutdatedFile.problem(
+                read(readded.replace("192.0.2.1}", "192.0.2.77}")), logbook, _ -> false))
+        .isEmpty();
+    assertThat(OutdatedFile.problem(read(readded), logbook, _ -> true))
+        .as("m1 has moved back")
+        .isEmpty();
+  }
+}

@@ -1,0 +1,49 @@
+package dev.mainstay.cluster.autopilot.logbook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.ScriptSandbox;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+final class AutopilotScriptsIT extends ScriptSandbox {
+  private String write(long sequence, boolean paused) throws IOException {
+    return fed(
+            "autopilot/logbook/write",
+            JsonMapper.shared().writeValueAsString(new Pause(sequence, paused, "$(reboot)")),
+            "pause")
+        + "\n";
+  }
+
+  @Test
+  void aLateWriteDoesNotUndoAPause() throws Exception {
+    Result result =
+        sandbox(
+            "mkdir -p /etc/kubernetes; touch /etc/kubernetes/admin.conf\n"
+                + write(9, false)
+                + write(11, true)
+                + write(10, false)
+                + script("autopilot/logbook/read")
+                + " | cut -d' ' -f2 | base64 -d");
+    assertThat(LogbookStore.parse(result.out(), Pause.class))
+        .as(result.err())
+        .contains(new Pause(11, true, "$(reboot)"));
+  }
+
+  @Test
+  void aStoppedFailoverServiceCastsNoVote() throws Exception {
+    assertThat(
+            sandbox(
+                    """
+                    now=$(cut -d. -f1 /proc/uptime)000
+                    DEAD w1
+                    printf 'w1 %s %s\\nw2 %s %s\\n' $((now - 900000)) $now $((now - 900000)) $((now - 20000)) > /run/mainstay-dead-nodes
+                    for node in w1 w2 w; do DEAD $node; done
+                    """
+                        .replace("DEAD", script("failover/dead-for")))
+                .out()
+                .lines())
+        .containsExactly("0", "900", "0", "0");
+  }
+}

@@ -1,0 +1,78 @@
+package dev.mainstay.cluster.autopilot.logbook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.autopilot.Change;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+final class LogbookTest {
+  private static final NodeName NODE = new NodeName("w1");
+  private static final List<Change> REPLACE =
+      List.of(new Change(Change.Kind.REPLACE, "w1", "192.0.2.2", "s1"));
+  private static final Logbook REPLACING = Logbook.NONE.start(REPLACE, Instant.EPOCH).retire(NODE);
+
+  @Test
+  void aFailedRepairWaitsForAPerson() {
+    Logbook failed = REPLACING.fail("no disk");
+    assertThat(failed.pending()).isEmpty();
+    assertThat(failed.failure().orElseThrow().what()).contains("all actions", "no disk");
+    assertThat(failed.resume().pending()).isEqualTo(REPLACE);
+    assertThat(failed.takenOver().resume().pending()).isEmpty();
+  }
+
+  @Test
+  void aFailedUpdateStopsOnlyMaintenance() {
+    assertThat(
+            Logbook.NONE
+                .start(List.of(Change.updateOs(NODE)), Instant.EPOCH)
+                .fail("no mirror")
+                .halt())
+        .isEqualTo(Logbook.Halt.MAINTENANCE);
+  }
+
+  @Test
+  void anAddressChangeGetsThreeAttempts() {
+    assertThat(
+            Stream.iterate(
+                    Logbook.NONE,
+                    logbook ->
+                        logbook
+                            .start(List.of(Change.catchUp(NODE, 2)), Instant.EPOCH)
+                            .fail("booting"))
+                .limit(4)
+                .map(logbook -> logbook.failure().isPresent()))
+        .containsExactly(false, false, false, true);
+  }
+
+  @Test
+  void updatesDoNotDisplaceAReplacement() {
+    Logbook logbook =
+        Stream.iterate(
+                REPLACING.finish(),
+                last -> last.start(List.of(Change.updateOs(NODE)), Instant.EPOCH).finish())
+            .skip(300)
+            .findFirst()
+            .orElseThrow();
+    assertThat(logbook.entries()).hasSize(121);
+    assertThat(logbook.entries().getFirst().changes()).isEqualTo(REPLACE);
+  }
+
+  @Test
+  void theStoredFormatIsStableAndADamagedCopyIsNoEmptyOne() {
+    String json =
+        """
+        {"sequence":0,"applied":{"file":"","inputs":""},"entries":[{"at":"1970-01-01T00:00:00Z",\
+        "changes":[{"kind":"REPLACE","node":"w1","from":"192.0.2.2","to":"s1"}],"outcome":"UNFINISHED","attempts":1,"detail":""}],\
+        "retired":["w1"],"updated":{},"halt":"NONE"}\
+        """;
+    assertThat(JsonMapper.shared().writeValueAsString(REPLACING)).isEqualTo(json);
+    assertThat(LogbookStore.parse(json, Logbook.class)).contains(REPLACING);
+    assertThat(List.of("", "{}", "null", json.substring(0, 80)))
+        .allMatch(text -> LogbookStore.parse(text, Logbook.class).isEmpty());
+  }
+}

@@ -1,0 +1,110 @@
+package dev.mainstay.cluster.autopilot.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.autopilot.run.MaintenanceGates;
+import dev.mainstay.cluster.fixture.FakeHost;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Role;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.autopilot.Window;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StepPolicyTest {
+  private static final ClusterSpec APPLIED =
+      Fixture.spec(3, 3).withSpares(List.of(Fixture.node("s1", Role.WORKER, "10.77.0.31")));
+  private static final Change MOVE =
+      Change.move(Fixture.node(APPLIED, "m2"), new Address("10.77.0.99"));
+  private static final Change UPGRADE =
+      Change.upgrade(APPLIED.kubernetes(), new KubernetesVersion(1, 36, 8));
+
+  @TempDir Path folder = Path.of("");
+
+  private Plan<Action> plan(ClusterSpec wanted) {
+    Bundle bundle = Fixture.bundle(folder);
+    List<HostFacts> hosts =
+        wanted.nodes().stream()
+            .map(node ->
+                APPLIED
+                    .node(node.name())
+                    .map(old -> new FakeHost(old).at(Stage.PROVISIONED, APPLIED, bundle))
+                    .orElseGet(() -> new FakeHost(node))
+                    .facts())
+            .toList();
+    return Plans.of(
+        wanted, Fixture.facts(hosts, Optional.of(Fixture.api(APPLIED, bundle))), bundle);
+  }
+
+  @Test
+  void eachChangeAllowsItsOwnPlanAndNoOther() {
+    List<Change> changes =
+        List.of(MOVE, UPGRADE, Change.replace(Fixture.node(APPLIED, "w1"), new NodeName("s1")));
+    for (Change planned : changes) {
+      ClusterSpec wanted = Change.apply(List.of(planned), APPLIED);
+      Plan<Action> plan = plan(wanted);
+      assertThat(new StepPolicy(wanted, List.of(planned)).check(plan)).isEqualTo(plan);
+      StepPolicy others =
+          new StepPolicy(wanted, changes.stream().filter(other -> !other.equals(planned)).toList());
+      assertThatThrownBy(() -> others.check(plan)).hasMessageContaining("need a person");
+    }
+  }
+
+  @Test
+  void aMoveBringsNoOtherSettings() {
+    ClusterSpec wanted =
+        Change.apply(
+            List.of(MOVE), APPLIED.with(Fixture.withScheduler(Map.of("v", "4")).settings()));
+    assertThatThrownBy(() -> new StepPolicy(wanted, List.of(MOVE)).check(plan(wanted)))
+        .hasMessageContaining("cluster/settings");
+  }
+
+  @Test
+  void aFenceScriptThatTheMastersDoNotHaveIsNotInstalled() throws IOException {
+    FailoverSpec.Fence fence =
+        new FailoverSpec.Fence(Files.writeString(folder.resolve("fence.sh"), "true"), Map.of());
+    ClusterSpec wanted =
+        APPLIED.with(
+            FailoverKeys.FAILOVER,
+            new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
+    assertThatThrownBy(() -> new StepPolicy(wanted, List.of(UPGRADE)).check(plan(wanted)))
+        .hasMessageContaining("fence/script");
+  }
+
+  @Test
+  void anUpgradeTakesABackupAndThenChecksTheWindowBeforeEachNode() {
+    Plan<Action> plan =
+        new MaintenanceGates(Window.parse("01:00-02:00 UTC").orElseThrow(), _ -> {})
+            .addTo(plan(Change.apply(List.of(UPGRADE), APPLIED)));
+    List<String> nodes =
+        plan.steps().stream().filter(MaintenanceGates::guards).map(Step::id).toList();
+    assertThat(nodes).hasSize(6);
+    String previous = "masters/upgrade/snapshot/m1";
+    for (String node : nodes) {
+      assertThat(Plans.waits(plan, node + "/window", previous)).isTrue();
+      assertThat(Plans.waits(plan, node, node + "/window")).isTrue();
+      previous = node;
+    }
+  }
+}
