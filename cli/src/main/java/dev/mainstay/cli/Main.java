@@ -18,6 +18,7 @@ import dev.mainstay.cli.commands.RunsCommand;
 import dev.mainstay.cli.commands.SchemaCommand;
 import dev.mainstay.cli.commands.SecretsCommand;
 import dev.mainstay.cli.commands.StatusCommand;
+import dev.mainstay.cli.commands.autopilot.AutopilotCommand;
 import dev.mainstay.cli.commands.etcd.EtcdCommand;
 import dev.mainstay.cli.commands.playground.PlaygroundCommand;
 import dev.mainstay.cli.commands.serve.ServeCommand;
@@ -228,6 +229,7 @@ public final class Main {
     all.put("connect", () -> new ConnectCommand(session));
     all.put("drill", () -> new DrillCommand(session));
     all.put("fence", () -> new FenceCommand(session));
+    all.put("autopilot", () -> AutopilotCommand.commands(session));
     all.put("certs", () -> CertsCommand.commands(session));
     all.put("etcd", () -> EtcdCommand.commands(session));
     all.put("secrets", () -> SecretsCommand.commands(session));

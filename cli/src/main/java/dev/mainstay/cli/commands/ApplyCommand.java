@@ -33,7 +33,8 @@ public final class ApplyCommand extends ClusterCommand {
   @Override
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(remove);
-    AddressSearch found = search.run(session, options.cluster(session), request);
+    AddressSearch found =
+        search.run(session, options.cluster(session, options.spec(session)), request);
     return options.run(session, found.cluster(), found.apply(request));
   }
 }

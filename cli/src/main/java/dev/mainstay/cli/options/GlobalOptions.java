@@ -14,6 +14,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.operations.BundleSupply;
+import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.playground.Playground;
@@ -168,9 +169,16 @@ public final class GlobalOptions {
                 .resolve(cluster, queries));
   }
 
-  /** The cluster that the cluster file describes; throws as {@link #spec} does. */
+  /**
+   * The cluster that the cluster file describes, with a warning if that is outdated; throws as
+   * {@link #spec} does.
+   */
   public ManagedCluster cluster(Session session) {
-    return cluster(session, spec(session));
+    ManagedCluster cluster = cluster(session, spec(session));
+    new AutopilotControl(cluster)
+        .outdatedFile()
+        .ifPresent(warning -> session.terminal().tell(warning.report()));
+    return cluster;
   }
 
   public ManagedCluster cluster(Session session, ClusterSpec spec) {

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * Mutable: the progress of a run. A terminal gets one line per phase, which is redrawn in place.
  * Other output gets plain lines; see {@link Style}.
  */
-final class RunProgress implements RunListener<Action> {
+public final class RunProgress implements RunListener<Action> {
   private static final int WIDTH = 100;
   // so often a step that goes on says where it is, or that it goes on
   private static final Duration EVERY = Duration.ofSeconds(10);
@@ -61,7 +61,7 @@ final class RunProgress implements RunListener<Action> {
   }
 
   /** As the options want it: {@code -v} has lines that stay, of all that happens. */
-  static RunProgress of(Terminal terminal, OutputMode mode, Plan<Action> plan) {
+  public static RunProgress of(Terminal terminal, OutputMode mode, Plan<Action> plan) {
     boolean live = mode.live() && !mode.verbose();
     RunProgress progress =
         new RunProgress(

@@ -20,6 +20,7 @@ public record SuggestedCommands(String program, String file) {
   private static final Set<String> READ_CLUSTER_FILE =
       Set.of(
           "apply",
+          "autopilot",
           "certs",
           "check",
           "connect",

@@ -1,7 +1,10 @@
 package dev.mainstay.operations.run;
 
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.ssh.Hosts;
 
 /**
@@ -32,6 +35,12 @@ public record LockedPlan(PreparedPlan prepared, StopSignal stop, Runnable unlock
       throws InterruptedException {
     ClusterLock lock = cluster.lock(hosts);
     try {
+      if (!cluster.spec().get(AutopilotKeys.AUTOPILOT).isOff()) {
+        OutdatedFile.refuse(
+            hosts,
+            cluster.spec(),
+            new LogbookStore(hosts).read(cluster.spec().masters()).logbook());
+      }
       // Planning changes nothing, and its refusals are more specific.
       PreparedPlan prepared = planning.prepare();
       if (needsMajority) {

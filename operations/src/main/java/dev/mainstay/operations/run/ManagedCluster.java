@@ -1,5 +1,6 @@
 package dev.mainstay.operations.run;
 
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.engine.Runs;
@@ -38,6 +39,7 @@ public record ManagedCluster(
 
   /** Takes the cluster lock for this process. The caller closes it. */
   public ClusterLock lock(Hosts hosts) throws InterruptedException {
+    OutdatedFile.refuseIfLost(hosts, spec, home());
     return ClusterLock.take(spec, hosts, Owner.thisProcess(clock), clock);
   }
 

@@ -1,0 +1,130 @@
+package dev.mainstay.cli.commands.autopilot;
+
+import dev.mainstay.cli.options.ClusterCommand;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.model.autopilot.ClusterFileEdits;
+import dev.mainstay.operations.autopilot.AutopilotControl;
+import dev.mainstay.operations.json.AutopilotJson;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The subcommands of {@code autopilot}. */
+final class ControlCommands {
+  private ControlCommands() {}
+
+  static List<ClusterCommand> all(Session session) {
+    return List.of(
+        new Status(session), new Pause(session), new Resume(session), new UpdateFile(session));
+  }
+
+  private abstract static class Control extends ClusterCommand {
+    @CommandLine.Spec
+    CommandLine.Model.CommandSpec command = CommandLine.Model.CommandSpec.create();
+
+    Control(Session session) {
+      super(session);
+    }
+
+    abstract int run(AutopilotControl control) throws InterruptedException;
+
+    @Override
+    public Integer call() throws InterruptedException {
+      // Otherwise, "autopilot -f other.yaml pause" would pause the wrong cluster.
+      if (!command.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
+        throw Usage.error(
+            "options must follow `autopilot " + command.name() + "`",
+            "Move them to the end of the command.");
+      }
+      return run(new AutopilotControl(options.cluster(session, options.spec(session))));
+    }
+
+    int show(AutopilotControl control) throws InterruptedException {
+      new AutopilotView(session, options.mode(session)).status(control.status());
+      return ExitCode.DONE;
+    }
+
+    String user() {
+      return System.getProperty("user.name")
+          + " at "
+          + session.clock().instant().truncatedTo(ChronoUnit.SECONDS);
+    }
+  }
+
+  @Command(name = "status", description = "Show whether autopilot may act, and what it has done.")
+  static final class Status extends Control {
+    Status(Session session) {
+      super(session);
+    }
+
+    @Override
+    int run(AutopilotControl control) throws InterruptedException {
+      return show(control);
+    }
+  }
+
+  @Command(
+      name = "pause",
+      description =
+          "Pause all instances of autopilot. A running repair finishes, and maintenance stops"
+              + " before the next node.")
+  static final class Pause extends Control {
+    Pause(Session session) {
+      super(session);
+    }
+
+    @Override
+    int run(AutopilotControl control) throws InterruptedException {
+      control.pause(user());
+      return show(control);
+    }
+  }
+
+  @Command(name = "resume", description = "Let autopilot act again after a pause or a failure.")
+  static final class Resume extends Control {
+    Resume(Session session) {
+      super(session);
+    }
+
+    @Override
+    int run(AutopilotControl control) throws InterruptedException {
+      control.resume(user());
+      return show(control);
+    }
+  }
+
+  @Command(
+      name = "update-file",
+      description =
+          "Add the changes of autopilot to the cluster file, and keep its comments. Exits with 10"
+              + " if you must make a change yourself.")
+  static final class UpdateFile extends Control {
+    UpdateFile(Session session) {
+      super(session);
+    }
+
+    @Override
+    int run(AutopilotControl control) throws InterruptedException {
+      ClusterFileEdits.Result result = control.updateFile();
+      Terminal terminal = session.terminal();
+      if (options.json()) {
+        terminal.showJson(AutopilotJson.FileJson.of(result));
+      } else if (result.done().isEmpty() && result.manual().isEmpty()) {
+        terminal.show("The cluster file has all changes of autopilot.");
+      } else {
+        result.done().forEach(change -> terminal.show("Written: " + change.describe() + "."));
+      }
+      result
+          .manual()
+          .forEach((change, why) ->
+              terminal.tell(
+                  "Not written: %s (%s). Make this change yourself."
+                      .formatted(change.describe(), why)));
+      return result.manual().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES_PENDING;
+    }
+  }
+}

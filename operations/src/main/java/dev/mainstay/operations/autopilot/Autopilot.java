@@ -1,0 +1,165 @@
+package dev.mainstay.operations.autopilot;
+
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.policy.Decide;
+import dev.mainstay.cluster.autopilot.policy.Decision;
+import dev.mainstay.cluster.autopilot.run.LiveObservations;
+import dev.mainstay.cluster.autopilot.run.LocatedCluster;
+import dev.mainstay.cluster.autopilot.run.Searches;
+import dev.mainstay.model.Cidr;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.ClusterFileText;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Mutable: watches one cluster. It only remembers when to repeat expensive checks, so a restart
+ * loses nothing.
+ */
+public final class Autopilot {
+  private static final Duration RETRY = Duration.ofSeconds(30);
+  private static final Duration RARELY = Duration.ofHours(1);
+
+  private final Searches searches;
+  private Optional<Memo<Problem>> refusal = Optional.empty();
+  private Optional<Memo<Optional<Problem>>> readiness = Optional.empty();
+  private Optional<Memo<KubernetesVersion>> patch = Optional.empty();
+
+  /** A result that holds for one subject until a time. */
+  private record Memo<T>(Object subject, T value, Instant until) {
+    boolean holds(Object other, Instant now) {
+      return subject.equals(other) && now.isBefore(until);
+    }
+  }
+
+  /** {@code mayBeSearched} further limits the ranges in the applied configuration. */
+  public Autopilot(Predicate<Cidr> mayBeSearched) {
+    this.searches = new Searches(mayBeSearched);
+  }
+
+  /**
+   * Observes the cluster and decides. It changes no host.
+   *
+   * @throws Failure if a majority of the masters cannot be found
+   */
+  public synchronized Round inspect(ManagedCluster cluster, Hosts hosts)
+      throws InterruptedException {
+    LocatedCluster located =
+        LocatedCluster.locate(
+            hosts, cluster.spec(), cluster.home(), searches, cluster.clock().instant());
+    Round round = Round.of(located, cluster.spec());
+    if (!round.state().equals(Round.WATCHING)) {
+      return round;
+    }
+    Logbook logbook = located.reading().logbook();
+    List<Problem> alerts = new ArrayList<>(round.alerts());
+    searches.refusal(located.spec()).ifPresent(alerts::add);
+    LiveObservations seen =
+        new LiveObservations(
+            hosts,
+            located,
+            cluster.spec(),
+            searches,
+            version -> newestPatch(cluster, version),
+            cluster.clock());
+    try {
+      Decision decision = Decide.next(located.spec(), logbook, seen, cluster.clock().instant());
+      alerts.addAll(decision.alerts());
+      Task task =
+          new Task(
+              decision.changes(),
+              logbook.sequence(),
+              seen.absent().stream().map(NodeName::value).collect(Collectors.toSet()),
+              cluster.clock().instant());
+      if (task.changes().isEmpty()) {
+        if (alerts.isEmpty()) {
+          checkReadiness(cluster, logbook, task).ifPresent(alerts::add);
+        }
+        return round.with(Optional.empty(), alerts);
+      }
+      // The alert stays during the next attempt, so that it is reported only once.
+      refusal
+          .filter(memo -> memo.subject().equals(subject(task)))
+          .ifPresent(memo -> alerts.add(memo.value()));
+      return round.with(
+          Optional.of(task)
+              .filter(_ -> refusal.filter(memo -> memo.holds(subject(task), task.at())).isEmpty()),
+          alerts);
+    } catch (Failure unknown) {
+      alerts.add(alert(unknown));
+      return round.with(Optional.empty(), alerts);
+    }
+  }
+
+  /**
+   * Turns the refusal of a task into an alert, and delays its next attempt. A repeated refusal
+   * delays it for longer.
+   */
+  public synchronized void refused(Task task, Failure why) {
+    boolean isRepeated = refusal.filter(memo -> memo.subject().equals(subject(task))).isPresent();
+    refusal =
+        Optional.of(
+            new Memo<>(
+                subject(task),
+                alert(why),
+                task.at().plus(RETRY.multipliedBy(isRepeated ? 10 : 1))));
+  }
+
+  private static Object subject(Task task) {
+    return List.of(task.changes(), task.sequence(), task.absent());
+  }
+
+  static Problem alert(Failure failure) {
+    return Problem.warning(
+        failure.code(),
+        failure.host().isEmpty() ? "autopilot" : failure.host(),
+        failure.what(),
+        failure.remedy());
+  }
+
+  /**
+   * Plans without a change, to report what would block a repair before one is needed. This also
+   * caches the bundle.
+   */
+  private Optional<Problem> checkReadiness(ManagedCluster cluster, Logbook logbook, Task nothing)
+      throws InterruptedException {
+    Object subject = List.of(logbook.applied(), ClusterFileText.of(cluster.spec()));
+    if (readiness.filter(memo -> memo.holds(subject, nothing.at())).isEmpty()) {
+      try {
+        new AutopilotOperation(cluster, nothing).plan();
+        readiness = Optional.of(new Memo<>(subject, Optional.empty(), nothing.at().plus(RARELY)));
+      } catch (Failure.Locked busy) {
+        return Optional.empty();
+      } catch (Failure blocked) {
+        readiness =
+            Optional.of(
+                new Memo<>(
+                    subject,
+                    Optional.of(alert(blocked)),
+                    nothing.at().plus(RETRY.multipliedBy(10))));
+      }
+    }
+    return readiness.flatMap(Memo::value);
+  }
+
+  private KubernetesVersion newestPatch(ManagedCluster cluster, KubernetesVersion current)
+      throws InterruptedException {
+    Instant now = cluster.clock().instant();
+    if (patch.filter(memo -> memo.holds(current, now)).isEmpty()) {
+      patch =
+          Optional.of(
+              new Memo<>(current, cluster.bundles().newestPatch(current), now.plus(RARELY)));
+    }
+    return patch.orElseThrow().value();
+  }
+}

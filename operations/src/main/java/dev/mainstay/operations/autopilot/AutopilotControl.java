@@ -1,0 +1,98 @@
+package dev.mainstay.operations.autopilot;
+
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
+import dev.mainstay.cluster.autopilot.run.KnownAbsent;
+import dev.mainstay.cluster.autopilot.run.LocatedCluster;
+import dev.mainstay.cluster.autopilot.run.Searches;
+import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.autopilot.ClusterFileEdits;
+import dev.mainstay.model.file.AutopilotKeys;
+import dev.mainstay.operations.UpdateClusterFile;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Owner;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What a person does with autopilot. All of it works while the API is down, and with an outdated
+ * cluster file.
+ */
+public record AutopilotControl(ManagedCluster cluster) {
+  /** The state and the history, without a decision. */
+  public Round status() throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return Round.of(locate(hosts), cluster.spec());
+    }
+  }
+
+  /** A running repair finishes, and maintenance stops before the next node. */
+  public void pause(String by) throws InterruptedException {
+    setPause(true, by);
+  }
+
+  /** Ends a pause, and also the halt after a failure. */
+  public void resume(String by) throws InterruptedException {
+    setPause(false, by);
+  }
+
+  /** Adds the changes of autopilot to the cluster file, including those of an unfinished action. */
+  public ClusterFileEdits.Result updateFile() throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return UpdateClusterFile.apply(
+          cluster.file(), OutdatedFile.missing(cluster.spec(), locate(hosts).reading().logbook()));
+    }
+  }
+
+  /** A warning if this machine knows that the cluster file is outdated. It contacts no host. */
+  public Optional<Problem> outdatedFile() {
+    return OutdatedFile.problem(
+        cluster.spec(), new LogbookCache(cluster.home()).read().logbook(), _ -> false);
+  }
+
+  private void setPause(boolean paused, String by) throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      LocatedCluster located = locate(hosts);
+      if (!located.reading().logbook().exists()) {
+        Problem off = Round.off();
+        throw new Failure.Failed(off.code(), off.where(), off.what(), off.remedy());
+      }
+      Clock clock = cluster.clock();
+      ClusterSpec spec = located.masters();
+      Hosts present =
+          new KnownAbsent(
+              hosts,
+              spec.masters().stream()
+                  .filter(master -> !located.reading().masters().contains(master))
+                  .map(NodeSpec::name)
+                  .collect(Collectors.toSet()));
+      LogbookStore store = new LogbookStore(present);
+      if (!paused && located.reading().logbook().halt() != Logbook.Halt.NONE) {
+        try (ClusterLock lock = ClusterLock.take(spec, present, Owner.thisProcess(clock), clock)) {
+          lock.requireMajority();
+          store.update(spec, Logbook::resume, clock.instant());
+        }
+      }
+      store.setPause(spec, located.reading(), paused, by, clock.instant());
+      new LogbookCache(cluster.home()).refresh(present, spec);
+    }
+  }
+
+  /** It searches only those applied ranges that the cluster file also lists. */
+  private LocatedCluster locate(Hosts hosts) throws InterruptedException {
+    return LocatedCluster.locate(
+        hosts,
+        cluster.spec(),
+        cluster.home(),
+        new Searches(cluster.spec().get(AutopilotKeys.AUTOPILOT).ranges()::contains),
+        cluster.clock().instant());
+  }
+}

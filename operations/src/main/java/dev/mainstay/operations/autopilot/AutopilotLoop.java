@@ -1,0 +1,59 @@
+package dev.mainstay.operations.autopilot;
+
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.Failure;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.SshError;
+import java.util.Optional;
+
+/**
+ * Mutable: the rounds of a process that watches one cluster. It keeps its connections while all is
+ * well.
+ */
+public final class AutopilotLoop implements AutoCloseable {
+  private final Autopilot autopilot = new Autopilot(_ -> true);
+  private Optional<Hosts> hosts = Optional.empty();
+
+  /** Throws as {@link Autopilot#inspect} does. */
+  public Round inspect(ManagedCluster cluster) throws InterruptedException {
+    if (hosts.isEmpty()) {
+      hosts = Optional.of(cluster.connect());
+    }
+    boolean isQuiet = false;
+    try {
+      Round round = autopilot.inspect(cluster, hosts.get());
+      isQuiet =
+          round.task().isEmpty()
+              && round.alerts().stream().noneMatch(alert -> alert.code() instanceof SshError);
+      return round;
+    } finally {
+      // A connection to a host that has lost power looks open for some time.
+      if (!isQuiet) {
+        close();
+      }
+    }
+  }
+
+  /** Throws as {@link AutopilotOperation#run} does. */
+  public RunResult run(ManagedCluster cluster, Task task, RunObserver observer, StopSignal stop)
+      throws InterruptedException {
+    try {
+      return new AutopilotOperation(cluster, task).run(Approval.AUTOMATIC, observer, stop);
+    } catch (Failure failure) {
+      if (!(failure instanceof Failure.Locked)) {
+        autopilot.refused(task, failure);
+      }
+      throw failure;
+    }
+  }
+
+  @Override
+  public void close() {
+    hosts.ifPresent(Hosts::close);
+    hosts = Optional.empty();
+  }
+}

@@ -1,0 +1,73 @@
+package dev.mainstay.operations.autopilot;
+
+import dev.mainstay.cluster.autopilot.AutopilotFeature;
+import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
+import dev.mainstay.cluster.autopilot.run.KnownAbsent;
+import dev.mainstay.cluster.autopilot.run.LocatedCluster;
+import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.ssh.Hosts;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Carries out one {@link Task} with ordinary plans. It holds the cluster lock until the result is
+ * in the logbook, so only one instance acts.
+ *
+ * <p>{@link #run} throws {@link Failure.Locked} if another run was faster. Maintenance that stops
+ * at the end of its window counts as interrupted.
+ */
+public record AutopilotOperation(ManagedCluster cluster, Task task) implements Operation {
+  @Override
+  public Proposal plan() throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      TaskPlans plans = plans(hosts);
+      return plans.proposal(plans.next(_ -> {}));
+    }
+  }
+
+  @Override
+  public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
+      throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      TaskPlans plans = plans(hosts);
+      try (ClusterLock lock = plans.target().lock(plans.hosts())) {
+        lock.requireMajority();
+        RunResult result = new TaskRun(plans, lock, observer, stop).run(approval);
+        new LogbookCache(cluster.home()).refresh(plans.hosts(), plans.target().spec());
+        return result;
+      }
+    }
+  }
+
+  private TaskPlans plans(Hosts hosts) {
+    Logbook logbook = new LogbookCache(cluster.home()).read().logbook();
+    if (logbook.sequence() != task.sequence() || task.hasExpired(cluster.clock().instant())) {
+      throw LocatedCluster.outdated();
+    }
+    AppliedSpec applied = new AppliedSpec(logbook, cluster.spec());
+    Hosts present =
+        new KnownAbsent(
+            hosts, task.absent().stream().map(NodeName::new).collect(Collectors.toSet()));
+    ClusterSpec target =
+        applied
+            .toPlan(task.changes())
+            .with(AutopilotFeature.OWN_CHANGES, Optional.of(task.changes()));
+    return new TaskPlans(
+        new ManagedCluster(
+            cluster.file(), target, _ -> present, cluster.bundles(), cluster.clock()),
+        present,
+        applied,
+        task);
+  }
+}

@@ -1,0 +1,70 @@
+package dev.mainstay.operations.autopilot;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.autopilot.AutopilotError;
+import dev.mainstay.cluster.autopilot.logbook.Entry;
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
+import dev.mainstay.cluster.autopilot.run.LocatedCluster;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.autopilot.Change;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The result of one inspection.
+ *
+ * @param state {@code off}, {@code paused}, {@code stopped}, {@code busy} while another run holds
+ *     the lock, or {@code watching}
+ * @param missingFromFile the changes of autopilot that the cluster file does not have
+ * @param history oldest first
+ */
+public record Round(
+    String state,
+    Optional<Task> task,
+    List<Problem> alerts,
+    List<Change> missingFromFile,
+    List<Entry> history) {
+  public static final String WATCHING = "watching";
+
+  /** The state of {@code cluster}, without a decision. */
+  static Round of(LocatedCluster cluster, ClusterSpec file) {
+    LogbookStore.Reading reading = cluster.reading();
+    Logbook logbook = reading.logbook();
+    String state =
+        cluster.isOff()
+            ? "off"
+            : reading.pause().paused()
+                ? "paused"
+                : logbook.halt() == Logbook.Halt.ALL
+                    ? "stopped"
+                    : reading.isLocked() ? "busy" : WATCHING;
+    Stream<Optional<Problem>> alerts =
+        cluster.isOff()
+            ? Stream.of(Optional.of(off()))
+            : Stream.of(reading.pause().problem(), logbook.failure());
+    return new Round(
+        state,
+        Optional.empty(),
+        alerts.flatMap(Optional::stream).toList(),
+        OutdatedFile.missing(file, logbook.takenOver()),
+        logbook.entries());
+  }
+
+  static Problem off() {
+    return Problem.warning(
+        AutopilotError.AUTOPILOT_OFF,
+        "autopilot",
+        "is not enabled in the applied configuration",
+        Message.of("Add the key `autopilot` to the cluster file, then run %s.", mainstay("apply")));
+  }
+
+  Round with(Optional<Task> next, List<Problem> problems) {
+    return new Round(state, next, problems.stream().distinct().toList(), missingFromFile, history);
+  }
+}

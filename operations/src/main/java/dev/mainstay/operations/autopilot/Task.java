@@ -1,0 +1,25 @@
+package dev.mainstay.operations.autopilot;
+
+import dev.mainstay.model.autopilot.Change;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One action that autopilot has decided on. It expires after two minutes, or when the logbook
+ * changes.
+ *
+ * @param sequence identifies the logbook that the decision is based on
+ * @param absent the names of the machines that were not found
+ */
+public record Task(List<Change> changes, long sequence, Set<String> absent, Instant at) {
+  public Task {
+    changes = List.copyOf(changes);
+    absent = Set.copyOf(absent);
+  }
+
+  boolean hasExpired(Instant now) {
+    return now.isAfter(at.plus(Duration.ofMinutes(2)));
+  }
+}

@@ -1,0 +1,111 @@
+package dev.mainstay.operations.autopilot;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.policy.StepPolicy;
+import dev.mainstay.cluster.autopilot.run.MaintenanceGates;
+import dev.mainstay.cluster.autopilot.run.RetireDeadNode;
+import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.autopilot.AutopilotSpec;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.autopilot.Change.Kind;
+import dev.mainstay.model.autopilot.Window;
+import dev.mainstay.model.file.AutopilotKeys;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Owner;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.ssh.Hosts;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Makes the plans of one task.
+ *
+ * @param target the cluster with the applied configuration after the task
+ */
+record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task task) {
+  ApplyChanges apply() {
+    return new ApplyChanges(
+        hosts, target.home(), Owner.thisProcess(target.clock()), target.clock());
+  }
+
+  /**
+   * After its window, or together with a move, an interrupted update only returns its node to
+   * service.
+   */
+  ApplyChanges.Request request() {
+    boolean mayUpdate =
+        applied.logbook().pending().isEmpty()
+            || (task.changes().size() == 1
+                && window().flatMap(window -> window.openSince(task.at())).isPresent());
+    Set<NodeName> updated =
+        Change.find(task.changes(), Kind.UPDATE_OS)
+            .filter(_ -> mayUpdate)
+            .map(change -> Set.of(change.nodeName()))
+            .orElse(Set.of());
+    return new ApplyChanges.Request(
+        PlanChanges.Wishes.NONE.inspectingAddons(false).updatingOs(updated),
+        Set.of(),
+        false,
+        List.of());
+  }
+
+  private Optional<Window> window() {
+    return target
+        .spec()
+        .get(AutopilotKeys.AUTOPILOT)
+        .maintenance()
+        .map(AutopilotSpec.Maintenance::window);
+  }
+
+  /** The next plan, which the policy allows. Its checks call {@code suspend} to stop the run. */
+  Changes next(Consumer<String> suspend) throws InterruptedException {
+    Changes changes = apply().plan(target.spec(), target.bundles(), request());
+    Plan<Action> plan = new StepPolicy(target.spec(), task.changes()).check(changes.plan());
+    if (window().isPresent()) {
+      plan = new MaintenanceGates(window().orElseThrow(), suspend).addTo(plan);
+    }
+    Optional<Change> replacement = Change.find(task.changes(), Kind.REPLACE);
+    if (replacement.isPresent()
+        && !new LogbookStore(hosts)
+            .read(target.spec().masters())
+            .requireMajorityOf(target.spec())
+            .logbook()
+            .retired()
+            .contains(replacement.get().node())) {
+      ClusterSpec before = applied.toObserve(List.of());
+      plan =
+          new RetireDeadNode(
+                  before, before.node(replacement.get().nodeName()).orElseThrow(), suspend)
+              .addTo(plan);
+    }
+    return changes.with(plan);
+  }
+
+  Proposal proposal(Changes changes) {
+    return new Proposal(
+        changes.spec(),
+        changes.plan(),
+        changes.warnings(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        new Proposal.Wording(
+            Message.from(
+                changes.isPartial()
+                    ? "Planning the remaining changes."
+                    : "Autopilot has finished this action."),
+            mainstay("autopilot --once")));
+  }
+}

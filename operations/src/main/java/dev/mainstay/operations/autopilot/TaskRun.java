@@ -1,0 +1,171 @@
+package dev.mainstay.operations.autopilot;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.autopilot.logbook.Entry;
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.run.LocatedCluster;
+import dev.mainstay.cluster.autopilot.run.MaintenanceGates;
+import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.engine.StepResult;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.autopilot.Change.Kind;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.LockedPlan;
+import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.PlanRunner;
+import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.operations.run.RunError;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.run.RunResult;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Mutable: runs the plans of one task under the cluster lock, and records its start and its result
+ * in the logbook.
+ */
+final class TaskRun {
+  private static final int MAX_PLANS = 6;
+
+  private final TaskPlans plans;
+  private final ClusterSpec spec;
+  private final ClusterLock lock;
+  private final RunObserver observer;
+  private final StopSignal stop = new StopSignal();
+  private volatile Optional<String> suspension = Optional.empty();
+  private boolean hasStarted;
+  private boolean isPartial;
+
+  TaskRun(TaskPlans plans, ClusterLock lock, RunObserver observer, StopSignal outer) {
+    this.plans = plans;
+    this.spec = plans.target().spec();
+    this.lock = lock;
+    this.observer = observer;
+    outer.forwardTo(stop);
+  }
+
+  RunResult run(Approval approval) throws InterruptedException {
+    requireCurrent();
+    Optional<String> hopeless = plans.applied().logbook().unfinished().flatMap(this::whyHopeless);
+    if (hopeless.isPresent()) {
+      Problem halt = update(logbook -> logbook.fail(hopeless.get())).failure().orElseThrow();
+      throw new Failure.Failed(halt.code(), halt.where(), halt.what(), halt.remedy());
+    }
+    PlanRunner runner = new PlanRunner(plans.target(), approval, observer, stop);
+    try {
+      PlanResult last;
+      do {
+        last = runner.run("autopilot", Set.of(), _ -> nextPlan());
+      } while (last.isDone() && isPartial && runner.result().plans().size() < MAX_PLANS);
+      if (last.isDone() && isPartial) {
+        throw new Failure.Failed(
+            RunError.REPAIRS_DO_NOT_HOLD,
+            "the cluster still needs repairs, or its API is still down",
+            Message.of("Run %s to find the cause.", mainstay("status")));
+      }
+    } catch (Failure failure) {
+      if (hasStarted && !isInterrupted()) {
+        update(logbook -> logbook.fail(String.valueOf(failure.getMessage())));
+      }
+      throw failure;
+    }
+    record(runner.result().plans().getLast());
+    return runner.result();
+  }
+
+  private void requireCurrent() throws InterruptedException {
+    LogbookStore.Reading reading =
+        new LogbookStore(plans.hosts()).read(spec.masters()).requireMajorityOf(spec);
+    if (reading.logbook().sequence() != plans.task().sequence() || reading.pause().paused()) {
+      throw LocatedCluster.outdated();
+    }
+  }
+
+  private Optional<String> whyHopeless(Entry entry) {
+    if (entry.attempts() >= Logbook.ATTEMPTS) {
+      return Optional.of("it was interrupted " + entry.attempts() + " times");
+    }
+    return spec.nodes().stream()
+        .map(node -> node.name().value())
+        .filter(name -> entry.has(Kind.UPDATE_OS) && plans.task().absent().contains(name))
+        .findFirst()
+        .map(name -> name + " has not come back");
+  }
+
+  private LockedPlan nextPlan() throws InterruptedException {
+    Changes changes =
+        plans.next(why -> {
+          suspension = Optional.of(why);
+          stop.request();
+        });
+    isPartial = changes.isPartial();
+    ApplyChanges.Run run = plans.apply().under(lock, changes, plans.request());
+    return new LockedPlan(
+        new PreparedPlan(
+            plans.proposal(changes),
+            Map.of(),
+            (listeners, _) -> {
+              start();
+              return run.carryOut(listeners);
+            }),
+        run.stop(),
+        () -> {});
+  }
+
+  private void start() throws InterruptedException {
+    if (!hasStarted) {
+      // Planning can take minutes if it downloads a bundle.
+      requireCurrent();
+      update(logbook -> logbook.start(plans.task().changes(), plans.target().clock().instant()));
+      hasStarted = true;
+    }
+  }
+
+  /**
+   * After a signal or the loss of the lock, the action stays unfinished and any instance resumes
+   * it.
+   */
+  private void record(PlanResult result) throws InterruptedException {
+    Optional<String> failure =
+        result.steps().values().stream()
+            .filter(step -> step.outcome() == StepResult.Outcome.FAILED)
+            .flatMap(step -> step.failure().stream())
+            .map(cause -> String.valueOf(cause.getMessage()))
+            .findFirst();
+    if (result.isDone()) {
+      start();
+      update(Logbook::finish);
+    } else if (suspension.isPresent() && failure.isEmpty()) {
+      String why = suspension.orElseThrow();
+      observer.note(Message.of("Autopilot has postponed the remaining steps, because %s.", why));
+      boolean isHalfUpgraded =
+          Change.find(plans.applied().logbook().pending(), Kind.UPGRADE).isPresent()
+              || result.steps().entrySet().stream()
+                  .anyMatch(
+                      step -> MaintenanceGates.guards(step.getKey()) && step.getValue().isDone());
+      update(logbook -> isHalfUpgraded ? logbook.suspend(why) : logbook.withdraw());
+    } else if (hasStarted && !isInterrupted()) {
+      update(logbook -> logbook.fail(failure.orElse("its run has failed")));
+    }
+  }
+
+  private boolean isInterrupted() throws InterruptedException {
+    return (stop.isRequested() && suspension.isEmpty()) || lock.lost().isPresent();
+  }
+
+  private Logbook update(UnaryOperator<Logbook> change) throws InterruptedException {
+    lock.ensureHeld();
+    return new LogbookStore(plans.hosts()).update(spec, change, plans.target().clock().instant());
+  }
+}

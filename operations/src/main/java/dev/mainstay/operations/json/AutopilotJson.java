@@ -1,0 +1,66 @@
+package dev.mainstay.operations.json;
+
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.autopilot.ClusterFileEdits;
+import dev.mainstay.operations.autopilot.Round;
+import dev.mainstay.operations.autopilot.Task;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The state of autopilot.
+ *
+ * @param due the next action; empty if there is none
+ * @param plans those that ran, or that would run
+ */
+public record AutopilotJson(
+    String state,
+    List<ChangeJson> due,
+    List<PlanJson> plans,
+    List<ProblemJson> problems,
+    List<ChangeJson> missingFromFile,
+    List<EntryJson> history) {
+  /** {@code from} and {@code to} depend on the kind. */
+  public record ChangeJson(String kind, String node, String from, String to, String what) {
+    static List<ChangeJson> of(Collection<Change> changes) {
+      return changes.stream()
+          .map(change ->
+              new ChangeJson(
+                  change.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                  change.node(),
+                  change.from(),
+                  change.to(),
+                  change.describe()))
+          .toList();
+    }
+  }
+
+  /** One action. */
+  public record EntryJson(String at, String outcome, List<ChangeJson> changes, String detail) {}
+
+  /** The changes that were written to the cluster file, and those that are left for a person. */
+  public record FileJson(List<ChangeJson> written, List<ChangeJson> manual) {
+    public static FileJson of(ClusterFileEdits.Result result) {
+      return new FileJson(ChangeJson.of(result.done()), ChangeJson.of(result.manual().keySet()));
+    }
+  }
+
+  public static AutopilotJson of(Round round, List<PlanJson> plans) {
+    return new AutopilotJson(
+        round.state(),
+        ChangeJson.of(round.task().map(Task::changes).orElse(List.of())),
+        plans,
+        ProblemJson.of(round.alerts()),
+        ChangeJson.of(round.missingFromFile()),
+        round.history().stream()
+            .map(entry ->
+                new EntryJson(
+                    entry.at().truncatedTo(ChronoUnit.SECONDS).toString(),
+                    entry.outcome().word(),
+                    ChangeJson.of(entry.changes()),
+                    entry.detail()))
+            .toList());
+  }
+}
