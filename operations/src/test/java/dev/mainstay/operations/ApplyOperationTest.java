@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,6 +199,18 @@ final class ApplyOperationTest extends OperationCase {
         .hasToString(
             "mainstay apply --reboot w1 --reboot w2 --reboot-required --only hosts --drain-timeout"
                 + " 7s");
+  }
+
+  @Test
+  void theJournalAndLaterPlansKeepOperatingSystemUpdates() {
+    PlanChanges.Wishes none = PlanChanges.Wishes.NONE;
+    Map.of("", none.updatingEveryOs(true), " w1", none.updatingOs(nodes("w1")))
+        .forEach((name, options) -> {
+          ApplyRequest request = new ApplyRequest(options, nodes(), List.of());
+          assertThat(ApplyRequest.fromJournal(request.toJournal())).contains(request);
+          assertThat(request.afterReplacements().command())
+              .hasToString("mainstay apply --update-os" + name);
+        });
   }
 
   private void setVersion(String tag) {

@@ -1,0 +1,134 @@
+package dev.mainstay.cluster.nodes.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.changes.Planner;
+import dev.mainstay.cluster.fixture.FakeError;
+import dev.mainstay.cluster.fixture.FakeHost;
+import dev.mainstay.cluster.fixture.FakeHosts;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.nodes.drain.KeepServing;
+import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.ssh.Output;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class OsUpdatesTest {
+  private static final ClusterSpec SPEC = Fixture.spec(3, 3);
+  private static final String BOTH_ON_W1 =
+      """
+      desired a/ReplicaSet/web 2
+      ready a/ReplicaSet/web w1.demo.internal a/web-1
+      ready a/ReplicaSet/web w1.demo.internal a/web-2
+      desired a/ReplicaSet/broken 2
+      """;
+
+  private final Bundle bundle;
+  private final ClusterFacts facts;
+  private final FakeHosts hosts = new FakeHosts();
+  private final RemoteScripts remote = new RemoteScripts(hosts);
+
+  OsUpdatesTest(@TempDir Path directory) {
+    bundle = Fixture.bundle(directory);
+    facts =
+        Fixture.facts(
+            SPEC.nodes().stream()
+                .map(node -> new FakeHost(node).at(Stage.PROVISIONED, SPEC, bundle).facts())
+                .toList(),
+            Optional.of(Fixture.api(SPEC, bundle)));
+  }
+
+  private Plan<Action> plan() {
+    return Planner.plan(
+        Plans.input(SPEC, facts, bundle)
+            .with(
+                new NodeRequests(
+                    Duration.ZERO,
+                    Set.of(),
+                    OsUpdates.nodes(SPEC, facts, Set.of(), true),
+                    Optional.empty())));
+  }
+
+  @Test
+  void updatesOneNodeAtATimeAndMastersFirst() {
+    List<Step<Action>> steps = plan().steps();
+    assertThat(steps).map(Step::node).containsExactly("m2", "m3", "m1", "w1", "w2", "w3", "");
+    for (int i = 1; i < steps.size(); i++) {
+      assertThat(steps.get(i).after()).contains(steps.get(i - 1).id());
+    }
+  }
+
+  @Test
+  void refusesWhileAnotherHostIsUnreachable() {
+    ClusterFacts degraded =
+        facts.without(
+            Map.of(
+                new NodeName("w2"),
+                new Failure.Unreachable(FakeError.HOST_DOWN, "down", "", true)));
+    assertThatThrownBy(() -> OsUpdates.nodes(SPEC, degraded, Set.of(new NodeName("w1")), false))
+        .hasMessageContaining("w2 is unreachable");
+  }
+
+  @Test
+  void doesNotDrainANodeWithoutUpdates() throws InterruptedException {
+    StepContext context =
+        new StepContext(
+            SPEC,
+            facts,
+            bundle,
+            remote,
+            new Observe(hosts, Clock.systemUTC()),
+            _ -> {},
+            Duration.ZERO);
+    assertThat(context.run(Plans.step(plan(), "nodes/update-os/w1"), _ -> {})).isFalse();
+    assertThat(hosts.scripts()).containsExactly("w1 nodes/upgrade/find-os-updates");
+  }
+
+  @Test
+  void movesOneReplicaAheadOfTheDrainAndRequiresAllToReturn() throws InterruptedException {
+    KeepServing workloads =
+        new KeepServing(
+            remote,
+            new ControlPlane(SPEC, facts, remote),
+            SPEC.kubernetesName(Fixture.node(SPEC, "w1")),
+            Duration.ZERO);
+    List<String> reports = new ArrayList<>();
+    hosts.answer("nodes/drain/replicas", new Output(0, BOTH_ON_W1, ""));
+    workloads.beforeDrain(reports::add);
+    assertThat(hosts.ran)
+        .filteredOn(ran -> ran.script().endsWith("evict"))
+        .flatMap(FakeHosts.Ran::arguments)
+        .containsExactly("w1.demo.internal", "a/web-2");
+    assertThat(reports).singleElement().asString().endsWith("another node: a/ReplicaSet/web");
+
+    String moved = BOTH_ON_W1.replace("w1", "w2");
+    hosts.answer("nodes/drain/replicas", new Output(0, moved.replaceFirst("ready.*", ""), ""));
+    assertThatThrownBy(() -> workloads.awaitRecovery(_ -> {}))
+        .hasMessageEndingWith(": a/ReplicaSet/web");
+    hosts.answer("nodes/drain/replicas", new Output(0, moved, ""));
+    workloads.awaitRecovery(_ -> {});
+  }
+}
