@@ -19,7 +19,7 @@ public final class ApplyOptions {
       description =
           "Reinstall node NAME on the machine at its address in the cluster file. That machine can"
               + " be a new one or the node's current one. The old node is removed from the cluster"
-              + " first.")
+              + " first. Also confirms that NAME moves between masters and workers.")
   List<String> replace = List.of();
 
   @Option(

@@ -51,6 +51,7 @@ public record FindLocalVolumes(Hosts hosts) {
         removal.node().name().value(),
         "the data of these volumes exists only on this machine: " + String.join(", ", volumes),
         removal.cause() == NodeRemoval.Cause.REBUILT
+                || removal.cause() == NodeRemoval.Cause.ROLE_CHANGED
             ? "Their pods cannot run until the node is back. Mainstay does not delete the data."
             : "Copy the data that you need first. Mainstay does not move it, so pods that use these"
                 + " volumes will stay Pending or start with empty directories.");

@@ -28,6 +28,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.time.Clock;
@@ -155,6 +156,7 @@ public final class ApplyChanges {
       Changes changes = plan(spec, bundle, request);
       lock.requireMajority();
       refuseUnnamed(changes, request);
+      refuseUnnamedRoleChanges(changes, request);
       refuseEarlyReboot(spec, changes, request);
       if (request.only().isEmpty()) {
         // a way that is begun is to be gone to its end
@@ -219,6 +221,27 @@ public final class ApplyChanges {
               mainstay(
                   removed.stream()
                       .map(name -> "--remove " + name)
+                      .collect(Collectors.joining(" ", "apply ", " --yes")))));
+    }
+  }
+
+  static void refuseUnnamedRoleChanges(Changes changes, Request request) {
+    List<NodeName> names =
+        changes.spec().nodes().stream()
+            .filter(changes.facts()::changesRole)
+            .map(NodeSpec::name)
+            .toList();
+    if (!request.planIsShown() && !request.wishes().replaced().containsAll(names)) {
+      throw new Failure.Refused(
+          ChangeError.REMOVAL_NOT_CONFIRMED,
+          "a change of the role drains the node and resets its host: "
+              + names.stream().map(NodeName::value).collect(Collectors.joining(", ")),
+          Message.of(
+              "Nothing was changed. With `--yes` or without a terminal, Mainstay changes only the"
+                  + " roles of the nodes that you name. To confirm, run %s.",
+              mainstay(
+                  names.stream()
+                      .map(name -> "--replace " + name)
                       .collect(Collectors.joining(" ", "apply ", " --yes")))));
     }
   }

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.hosts.preflight.CheckDisks;
 import dev.mainstay.cluster.hosts.preflight.CheckMtu;
 import dev.mainstay.cluster.hosts.preflight.CheckPorts;
 import dev.mainstay.cluster.hosts.preflight.Preflight;
+import dev.mainstay.cluster.nodes.remove.RoleChanges;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
@@ -37,7 +38,8 @@ public record CheckHosts(Hosts hosts, Clock clock) {
    */
   public List<Problem> check(ClusterSpec spec) throws InterruptedException {
     RegistryCredentials.requireCertificates(spec);
-    ClusterFacts facts = new Observe(hosts, clock).including(Features.paths()).all(spec);
+    ClusterFacts seen = new Observe(hosts, clock).including(Features.paths()).all(spec);
+    ClusterFacts facts = seen.leaving(RoleChanges.hostsAfterReset(spec, seen), List.of());
     List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
     problems.addAll(new CheckPorts(hosts).check(spec, facts));
     problems.addAll(new CheckDisks(hosts).check(spec, facts));

@@ -161,7 +161,7 @@ public record HostFacts(
     private static final String DRILL = "/run/mainstay/drill";
     private static final String HOLD = "/var/lib/mainstay/etcd-restore/hold";
     private static final String RESTORE = "/var/lib/mainstay/etcd-restore/state";
-    private static final String ETCD_DATA = "/var/lib/etcd/member";
+    public static final String ETCD_DATA = "/var/lib/etcd/member";
 
     /** Whether an unfinished removal has stopped this master's static pods. */
     public boolean isRetired() {
@@ -309,6 +309,11 @@ public record HostFacts(
         && spec.adopt()
             .filter(ca -> ca.equals(bindings.fingerprints().get("/etc/kubernetes/pki/ca.crt")))
             .isPresent();
+  }
+
+  /** Whether the host was set up with another role than that of {@code wanted}. */
+  public boolean hasOtherRole(NodeSpec wanted) {
+    return identity.filter(its -> !its.role().equals(wanted.role().word())).isPresent();
   }
 
   public boolean isProvisioned() {

@@ -1,5 +1,10 @@
 package dev.mainstay.cluster.hosts;
 
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSettings;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.components.ApiServerFlags;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -95,5 +100,22 @@ public final class HostPaths {
   /** Where the mirrors of {@code registry} stand. */
   public static String registryMirrors(String registry) {
     return REGISTRIES + "/" + registry + "/hosts.toml";
+  }
+
+  /** The paths that the settings of {@code node} refer to, and that the user must provide. */
+  public static List<String> providedByUser(ClusterSpec spec, NodeSpec node) {
+    List<String> paths = new ArrayList<>();
+    NodeSettings settings = spec.settingsOf(node);
+    settings
+        .containerd()
+        .runtimes()
+        .values()
+        .forEach(runtime -> runtime.binary().ifPresent(paths::add));
+    settings.nameserverFile().filter(file -> file.startsWith("/")).ifPresent(paths::add);
+    if (node.isMaster()) {
+      paths.addAll(ApiServerFlags.onHosts(spec.settings().apiServer()).values());
+      spec.settings().apiServerVolumes().forEach(volume -> paths.add(volume.hostPath()));
+    }
+    return paths;
   }
 }

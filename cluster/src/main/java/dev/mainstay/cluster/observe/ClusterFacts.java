@@ -229,7 +229,10 @@ public record ClusterFacts(
             hostMatches(
                 master,
                 host ->
-                    host.isProvisioned() && !host.traces().isRetired() && !host.traces().isHeld()))
+                    host.isProvisioned()
+                        && !host.traces().isRetired()
+                        && !host.traces().isHeld()
+                        && !host.hasOtherRole(master)))
         .filter(master ->
             !members.contains(spec.kubernetesName(master).value())
                 || api.get().strangers().contains(spec.kubernetesName(master).value()))
@@ -282,6 +285,13 @@ public record ClusterFacts(
     return removals.stream()
         .anyMatch(
             one -> one.cause() == NodeRemoval.Cause.REBUILT && one.node().name().equals(name));
+  }
+
+  /** Whether the node leaves, and joins again with the other role. */
+  public boolean changesRole(NodeSpec node) {
+    return removals.stream()
+        .anyMatch(one ->
+            one.cause() == NodeRemoval.Cause.ROLE_CHANGED && one.node().name().equals(node.name()));
   }
 
   /** The stored configuration; empty if there is none or no API server responded. */

@@ -31,7 +31,9 @@ public record NodeRemoval(
     /** Another machine takes its name, and {@code --replace} says so. */
     REPLACED,
     /** The same machine is made a node anew, and {@code --replace} says so. */
-    REBUILT
+    REBUILT,
+    /** The machine is reset, and joins with the other role. The removal has its old role. */
+    ROLE_CHANGED
   }
 
   public NodeRemoval {

@@ -242,21 +242,13 @@ public final class Observe {
         .containerd()
         .registriesWithHostsFile()
         .forEach(registry -> arguments.add(HostPaths.registryMirrors(registry)));
-    settings
-        .containerd()
-        .runtimes()
-        .values()
-        .forEach(runtime -> runtime.binary().ifPresent(arguments::add));
+
     ProfileSettings.addedTo(spec, true)
         .settings()
         .apiServerFiles()
         .keySet()
         .forEach(flag -> arguments.add(ApiServerFlags.path(flag)));
-    settings.nameserverFile().filter(file -> file.startsWith("/")).ifPresent(arguments::add);
-    if (node.isMaster()) {
-      arguments.addAll(ApiServerFlags.onHosts(spec.settings().apiServer()).values());
-      spec.settings().apiServerVolumes().forEach(volume -> arguments.add(volume.hostPath()));
-    }
+    arguments.addAll(HostPaths.providedByUser(spec, node));
     spec.masters().stream()
         .filter(master -> !master.name().equals(node.name()))
         .forEach(master -> arguments.add(master.address().value()));

@@ -80,6 +80,8 @@ public enum StepReason implements Reason {
   NODE_UNWANTED,
   /** The user wants another machine, or the same one anew, under a node's name. */
   REPLACEMENT_ASKED,
+  /** The file has moved a node between masters and workers. */
+  ROLE_CHANGED,
   /** A node was to leave and the file has it again. */
   REMOVAL_ABANDONED,
   /** etcd has one copy, and a change of its members is ahead. */

@@ -15,6 +15,7 @@ import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.nodes.remove.ExpectedRemovals;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -145,6 +146,7 @@ public final class AssessStatus {
   private static List<Problem> missingFromFile(ClusterSpec spec, ClusterFacts facts) {
     List<Problem> problems = new ArrayList<>();
     ExpectedRemovals.of(spec, facts, Set.of(), problems).stream()
+        .filter(removal -> removal.cause() == NodeRemoval.Cause.REMOVED)
         .filter(removal -> removal.hasNode() || !removal.memberIds().isEmpty())
         .map(removal -> removal.node().name().value())
         .forEach(name ->

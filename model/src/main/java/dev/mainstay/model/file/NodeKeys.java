@@ -71,10 +71,9 @@ final class NodeKeys {
   private static final String JOIN_OR_LEAVE =
       "If you add a node to the file, it joins the cluster. If you delete a node from the file,"
           + " Mainstay removes it from the cluster after you confirm. If you change a node's"
-          + " address, Mainstay reconfigures the node for the new address. You cannot change the"
-          + " role (master or worker) of a node in place. To change the role, delete the node from"
-          + " the file and run `mainstay apply --remove NAME`. Then add the node again with the"
-          + " other role.";
+          + " address, Mainstay reconfigures the node for the new address. If you move a node"
+          + " between `masters` and `workers`, Mainstay drains it, resets its host and joins it"
+          + " with the other role after you confirm. With `--yes`, confirm with `--replace NAME`.";
 
   /** A taint is stored in its short form, so these keys are only read. */
   static final List<Key<String>> TAINT =

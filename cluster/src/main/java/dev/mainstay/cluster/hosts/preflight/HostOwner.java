@@ -31,8 +31,8 @@ final class HostOwner {
                 .formatted(identity.cluster(), identity.role(), identity.node()),
             identity.cluster().equals(spec.name().value())
                 ? Message.of(
-                    "Check the address in the cluster file. The name and role of a node are"
-                        + " immutable. To change them, delete %s from the file, run %s, then"
+                    "Check the address in the cluster file. The name of a node is"
+                        + " immutable. To change it, delete %s from the file, run %s, then"
                         + " add the new node.",
                     identity.node(), mainstay("apply --remove " + identity.node()))
                 : Message.of(

@@ -8,6 +8,8 @@ import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
+import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Observation;
@@ -45,6 +47,7 @@ public final class PreparationFeature implements Feature {
     return List.of(
         new PlanTask(Section.START, plan -> plan(plan, NEW_HOSTS))
             .phase(NEW_HOSTS, "prepare new hosts", NEW_HOSTS_PREPARED),
+        new PlanTask(Section.MASTER_RECONFIGURATION, plan -> plan(plan, PlanHosts.CHANGE_ROLE)),
         new PlanTask(Section.CONTROL_PLANE, plan -> plan(plan, NODES))
             .phase(
                 NODES,
@@ -55,12 +58,11 @@ public final class PreparationFeature implements Feature {
 
   private static void plan(Planning plan, String phase) {
     FindPreparation differences = plan.input().get(FindPreparation.class);
-    // A rebuilt host counts as new, but runs pods or etcd until the plan has removed its node.
     boolean isRunning = phase.equals(NODES);
     for (NodeSpec node : plan.spec().nodes()) {
       plan.facts()
           .host(node.name())
-          .filter(host -> (host.isNode() || plan.facts().isRebuilt(node.name())) == isRunning)
+          .filter(_ -> phaseOf(plan.facts(), node).equals(phase))
           .map(host -> differences.of(node, host))
           .filter(difference -> !difference.phrases().isEmpty())
           .ifPresent(difference ->
@@ -71,9 +73,21 @@ public final class PreparationFeature implements Feature {
                       isRunning ? StepReason.HOST_DIFFERS : StepReason.HOST_NOT_PREPARED,
                       String.join("; ", difference.phrases()),
                       isRunning && difference.isDisruptive() ? Disruption.NODE : Disruption.NONE,
-                      isRunning ? afterRepair(NodeLifecycle.of(plan), node) : Set.of(),
+                      isRunning
+                          ? afterRepair(NodeLifecycle.of(plan), node)
+                          : plan.facts().changesRole(node)
+                              ? plan.draft().ids(node.name())
+                              : Set.of(),
                       new PrepareHost(node, difference.files(), difference.script(), isRunning)));
     }
+  }
+
+  private static String phaseOf(ClusterFacts facts, NodeSpec node) {
+    if (facts.changesRole(node)) {
+      return PlanHosts.CHANGE_ROLE;
+    }
+    // A rebuilt host counts as new, but runs pods or etcd until the plan has removed its node.
+    return facts.isNode(node) || facts.isRebuilt(node.name()) ? NODES : NEW_HOSTS;
   }
 
   private static Set<String> afterRepair(NodeLifecycle nodes, NodeSpec node) {

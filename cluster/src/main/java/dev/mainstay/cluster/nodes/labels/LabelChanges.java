@@ -25,6 +25,8 @@ import java.util.TreeMap;
 public final class LabelChanges {
   private static final String MASTER = "node-role.kubernetes.io/control-plane";
   private static final String MASTER_TAINT = MASTER + ":NoSchedule";
+  private static final String OF_A_ROLE =
+      "node-role[.]kubernetes[.]io/(control-plane|master|worker)([=:].*)?";
 
   /** What kubelet, kubeadm and controllers put on each node themselves. */
   private static final Set<String> NOT_CARRIED =
@@ -48,7 +50,29 @@ public final class LabelChanges {
         .api()
         .flatMap(api ->
             Optional.ofNullable(api.deleted().get(name.value()))
-                .or(() -> api.node(name).filter(_ -> facts.isLeaving(node)).map(KubeNode::marks)));
+                .or(() -> api.node(name).filter(_ -> facts.isLeaving(node)).map(KubeNode::marks)))
+        .map(marks ->
+            facts
+                .recorded()
+                .flatMap(file -> file.node(node.name()))
+                .filter(before -> before.role() != node.role())
+                .map(before -> inOtherRole(before, marks))
+                .orElse(marks));
+  }
+
+  /** Replaces what {@code marks} have from the role and the file entry of {@code before}. */
+  private static NodeMarks inOtherRole(NodeSpec before, NodeMarks marks) {
+    Map<String, String> labels = new HashMap<>(marks.labels());
+    List<String> taints = new ArrayList<>(marks.taints().orElse(List.of()));
+    labels.keySet().removeAll(before.marks().labels().keySet());
+    taints.removeAll(before.marks().taints().orElse(List.of()));
+    labels.keySet().removeIf(key -> key.matches(OF_A_ROLE));
+    taints.removeIf(taint -> taint.matches(OF_A_ROLE));
+    if (!before.isMaster()) {
+      labels.put(MASTER, "");
+      taints.add(MASTER_TAINT);
+    }
+    return new NodeMarks(labels, marks.annotations(), Optional.of(taints));
   }
 
   /**
@@ -170,7 +194,7 @@ public final class LabelChanges {
   }
 
   /** What the file says of {@code node}, with what others than Mainstay put on its machine. */
-  private static NodeMarks withCarried(ClusterSpec spec, NodeSpec node, NodeMarks replaced) {
+  static NodeMarks withCarried(ClusterSpec spec, NodeSpec node, NodeMarks replaced) {
     NodeMarks wanted = node.marks();
     Map<String, String> labels = new HashMap<>();
     replaced

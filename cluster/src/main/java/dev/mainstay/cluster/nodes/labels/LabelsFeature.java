@@ -12,6 +12,7 @@ import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
@@ -24,6 +25,11 @@ import java.util.Set;
 
 /** The keys {@code labels}, {@code annotations} and {@code taints} of nodes. */
 public final class LabelsFeature implements Feature {
+  @Override
+  public List<String> paths() {
+    return List.of(SavedLabels.PATH);
+  }
+
   @Override
   public List<PlanTask> tasks() {
     return List.of(PlanTask.throughApi(Section.CLUSTER_SETTINGS, LabelsFeature::plan));
@@ -44,6 +50,7 @@ public final class LabelsFeature implements Feature {
     Set<String> all = plan.draft().ids();
     List<String> others = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
+      restoreSaved(plan, node);
       List<String> changes = LabelChanges.changes(spec, facts, node, facts.recorded());
       if (LabelChanges.former(spec, facts, node).isPresent() && !changes.isEmpty()) {
         Set<String> after = plan.after(API_AVAILABLE, SETTINGS_STORED);
@@ -55,6 +62,33 @@ public final class LabelsFeature implements Feature {
     }
     if (!others.isEmpty()) {
       add(plan, "", others, all);
+    }
+  }
+
+  private static void restoreSaved(Planning plan, NodeSpec node) {
+    ClusterFacts facts = plan.facts();
+    // A node must not be able to choose its own labels, so the file counts only during a role
+    // change.
+    boolean isResumed =
+        facts.hostMatches(node, host -> host.installed().hasFile(SavedLabels.PATH))
+            && facts
+                .recorded()
+                .flatMap(file -> file.node(node.name()))
+                .filter(before -> before.role() != node.role())
+                .isPresent();
+    if (facts.changesRole(node) || isResumed) {
+      Set<String> after = plan.after(API_AVAILABLE, SETTINGS_STORED);
+      after.addAll(plan.draft().ids(node.name()));
+      Step<Action> step =
+          Steps.onNode(
+              Planning.API_PHASE + "/saved-labels",
+              node,
+              StepReason.ROLE_CHANGED,
+              "restore the saved labels",
+              Disruption.NONE,
+              after,
+              new SavedLabels(node));
+      plan.reach(API_CONFIGURED, Set.of(plan.draft().add(Planning.API_PHASE, step)));
     }
   }
 

@@ -182,6 +182,9 @@ public final class NodeLifecycle {
    * @param others what its files wait for in any case
    */
   private void prepare(NodeSpec node, String phase, Set<String> departures, Set<String> others) {
+    if (facts.changesRole(node)) {
+      return;
+    }
     Set<String> after = new HashSet<>(others);
     after.addAll(removals.emptied(node.name()));
     if (facts.isNode(node)) {
@@ -203,6 +206,14 @@ public final class NodeLifecycle {
     return steps.isEmpty() || reconfiguration.quorumIsLost()
         ? draft.ids(PlanReconfiguration.MASTERS)
         : Set.of(steps.getLast().id());
+  }
+
+  /** These hosts get nothing before they have left the cluster and were reset. */
+  void prepareForOtherRoles() {
+    spec.nodes().stream()
+        .filter(facts::changesRole)
+        .forEach(
+            node -> hosts.prepare(node, PlanHosts.CHANGE_ROLE, draft.ids(node.name()), Set.of()));
   }
 
   void prepareWorkers() {

@@ -80,6 +80,8 @@ public final class NodesFeature implements Feature {
             .phase(PlanHosts.IMAGES, "import images into containerd"),
         task(Section.MASTER_RECONFIGURATION, NodeLifecycle::reconfigureMasters)
             .phase(PlanReconfiguration.MASTERS, "reconfigure masters", MASTERS_RECONFIGURED),
+        task(Section.CONTROL_PLANE, NodeLifecycle::prepareForOtherRoles)
+            .phase(PlanHosts.CHANGE_ROLE, "prepare hosts for their new roles"),
         task(Section.CONTROL_PLANE, NodeLifecycle::prepareWorkers)
             .phase(NodeLifecycle.FOLLOW, "configure the workers' hosts")
             .phase(PlanReconfiguration.WORKERS, "reconfigure workers"),

@@ -49,6 +49,9 @@ public final class PlanHosts {
   public static final String CONFIGURE = "hosts/configure";
   public static final String IMAGES = DeliveryAction.IMAGES;
 
+  /** Has the steps of the three phases above for the nodes that change their role. */
+  public static final String CHANGE_ROLE = "nodes/change-role";
+
   /**
    * Masters receive this much for add-ons in parallel. More could slow down etcd on all of them.
    */
@@ -164,7 +167,11 @@ public final class PlanHosts {
     first.addAll(after);
     Optional<String> configured = configure(node, host, fresh, phase, first);
     if (!images.isEmpty() && !imagesFirst) {
-      importImages(IMAGES, node, images, configured.map(Set::of).orElse(before));
+      importImages(
+          facts.changesRole(node) ? CHANGE_ROLE : IMAGES,
+          node,
+          images,
+          configured.map(Set::of).orElse(before));
     }
     addons
         .unpin(node, host, configured.map(Set::of).orElse(before))
@@ -235,13 +242,15 @@ public final class PlanHosts {
     boolean upgrades = upgraded.contains(node.name());
     boolean keepsRunning = upgrades || areAddons(host, lacking);
     return draft.add(
-        DELIVER,
-        node,
-        StepReason.ARTIFACTS_MISSING,
-        transfer(host, lacking) + (upgrades ? "" : " and install them"),
-        fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
-        after,
-        new DeliveryAction.Deliver(node, lacking, keepsRunning, lackingHosts, relayed));
+        facts.changesRole(node) ? CHANGE_ROLE : DELIVER,
+        Steps.onNode(
+            DELIVER,
+            node,
+            StepReason.ARTIFACTS_MISSING,
+            transfer(host, lacking) + (upgrades ? "" : " and install them"),
+            fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
+            after,
+            new DeliveryAction.Deliver(node, lacking, keepsRunning, lackingHosts, relayed)));
   }
 
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {

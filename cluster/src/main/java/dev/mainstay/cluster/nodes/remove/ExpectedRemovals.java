@@ -66,8 +66,13 @@ public final class ExpectedRemovals {
                     Optional.empty(),
                     api.node(spec.kubernetesName(last)).isPresent(),
                     members));
-          } else if (replaced.contains(name)) {
-            replacement(spec, facts, api, now.get(), last, notes).ifPresent(removals::add);
+          } else {
+            RoleChanges.removal(spec, facts, now.get(), last)
+                .or(() ->
+                    replaced.contains(name)
+                        ? replacement(spec, facts, api, now.get(), last, notes)
+                        : Optional.empty())
+                .ifPresent(removals::add);
           }
         });
     return removals;
@@ -147,6 +152,10 @@ public final class ExpectedRemovals {
     String suffix = spec.nodeNames().suffix(spec.domain());
     Set<String> members = new HashSet<>();
     api.members().forEach(member -> members.add(member.name()));
+    // a host that failed to join may be unknown to all others
+    spec.nodes().stream()
+        .filter(node -> RoleChanges.isPending(spec, facts, node))
+        .forEach(node -> known.put(node.name(), node));
     // newer blocks override older ones
     List<HostsFile> blocks = blocks(facts.hosts().values().stream().filter(HostFacts::isNode));
     blocks.forEach(block ->
@@ -205,7 +214,7 @@ public final class ExpectedRemovals {
   }
 
   /** The ids of the etcd members of a node; one that never started has no name, only an address. */
-  private static Set<String> membersOf(ClusterSpec spec, NodeSpec node, ClusterApi api) {
+  static Set<String> membersOf(ClusterSpec spec, NodeSpec node, ClusterApi api) {
     String name = spec.kubernetesName(node).value();
     String byAddress = "https://" + node.address().withPort(2380);
     boolean isItsAddress =

@@ -22,7 +22,6 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SshSpec;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +75,7 @@ public final class FindRemovals {
     for (NodeName name : replaced) {
       refuseSilent(facts, name);
     }
+    RoleChanges.refuseUnsafe(spec, facts);
     refuseWithoutApi(spec, facts, replaced);
     List<NodeRemoval> looked =
         FanOut.map(
@@ -103,7 +103,7 @@ public final class FindRemovals {
         unseen(removal).ifPresent(notes::add);
       }
     }
-    Map<NodeName, HostFacts> hosts = new HashMap<>(facts.hosts());
+    Map<NodeName, HostFacts> hosts = RoleChanges.hostsAfterReset(spec, facts);
     removals.stream()
         .filter(one -> one.cause() == Cause.REBUILT)
         .forEach(

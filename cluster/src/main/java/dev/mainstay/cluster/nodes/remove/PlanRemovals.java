@@ -8,6 +8,7 @@ import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.nodes.NodeError;
+import dev.mainstay.cluster.nodes.labels.SavedLabels;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Member;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -25,6 +26,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.file.FailoverKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +36,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Plans the removal of nodes. A pure function of the observed state.
@@ -89,9 +92,11 @@ public final class PlanRemovals {
 
   /** Why {@code removal} is in the plan. */
   private static StepReason why(NodeRemoval removal) {
-    return removal.cause() == Cause.REMOVED
-        ? StepReason.NODE_UNWANTED
-        : StepReason.REPLACEMENT_ASKED;
+    return switch (removal.cause()) {
+      case REMOVED -> StepReason.NODE_UNWANTED;
+      case REPLACED, REBUILT -> StepReason.REPLACEMENT_ASKED;
+      case ROLE_CHANGED -> StepReason.ROLE_CHANGED;
+    };
   }
 
   private Step<Action> step(
@@ -185,7 +190,10 @@ public final class PlanRemovals {
   /** Whether workers' proxies have to forget a living master before it stops. */
   public boolean workersGoFirst() {
     return removals.stream()
-        .anyMatch(one -> one.node().isMaster() && one.serves() && one.cause() == Cause.REMOVED);
+        .anyMatch(one ->
+            one.node().isMaster()
+                && one.serves()
+                && (one.cause() == Cause.REMOVED || one.cause() == Cause.ROLE_CHANGED));
   }
 
   /** 1. */
@@ -232,7 +240,9 @@ public final class PlanRemovals {
       }
       Set<String> after = new HashSet<>(lastOf(removal));
       after.addAll(previous);
-      if (removal.serves()) {
+      // An earlier run may have started the reset, after which the retirement would fail.
+      boolean hasLeft = removal.cause() == Cause.ROLE_CHANGED && removal.memberIds().isEmpty();
+      if (removal.serves() && !hasLeft) {
         after.addAll(proxies);
         steps.add(
             step(
@@ -268,6 +278,11 @@ public final class PlanRemovals {
     return steps;
   }
 
+  private boolean mayFence() {
+    return Stream.concat(Stream.of(spec), facts.recorded().stream())
+        .anyMatch(one -> one.get(FailoverKeys.FAILOVER).fences());
+  }
+
   /** 6. */
   public List<Step<Action>> endings() {
     List<Step<Action>> resets = new ArrayList<>();
@@ -275,6 +290,17 @@ public final class PlanRemovals {
     for (NodeRemoval removal : removals) {
       if (removal.cause() == Cause.REBUILT) {
         continue; // kubeadm is undone and the Node deleted where the host is made a node anew
+      }
+      boolean changesRole = removal.cause() == Cause.ROLE_CHANGED;
+      if (changesRole && isDrained(removal) && mayFence()) {
+        resets.add(
+            step(
+                "nodes/suspend-fencing",
+                removal,
+                "keep the masters from fencing the node during its reset",
+                Disruption.NONE,
+                lastOf(removal),
+                new RemovalAction.SuspendFencing(removal.node())));
       }
       removal
           .host()
@@ -290,6 +316,17 @@ public final class PlanRemovals {
                       Disruption.NODE,
                       lastOf(removal),
                       RemovalAction.Reset.of(removal.node(), host))));
+      if (changesRole) {
+        NodeSpec next = spec.node(removal.node().name()).orElseThrow();
+        resets.add(
+            step(
+                "nodes/save-labels",
+                removal,
+                "save the node's labels for its return as a " + next.role().word(),
+                Disruption.NONE,
+                lastOf(removal),
+                SavedLabels.save(spec, facts, next)));
+      }
       if (removal.hasNode()) {
         deletions.add(
             step(

@@ -42,6 +42,9 @@ public sealed interface RemovalAction extends RunnableAction {
    */
   record RemoveMember(NodeSpec node, Set<String> memberIds) implements RemovalAction {}
 
+  /** Forbids the fencing of a node. The deletion of its Node ends that. */
+  record SuspendFencing(NodeSpec node) implements RemovalAction {}
+
   /** Deletes the Node object of a removed machine. */
   record DeleteNode(NodeSpec node) implements RemovalAction {
     @Override
@@ -90,6 +93,7 @@ public sealed interface RemovalAction extends RunnableAction {
       case Drain drain -> steps.drain(drain, progress);
       case RetireMaster retirement -> steps.retire(retirement, progress);
       case RemoveMember removal -> steps.removeMember(removal, progress);
+      case SuspendFencing(NodeSpec node) -> steps.suspendFencing(node);
       case DeleteNode(NodeSpec node) -> steps.deleteNode(node);
       case ReturnNode node -> steps.putBack(node);
       case Reset reset -> ResetCluster.reset(context.remote(), reset);

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.remove;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.nodes.drain.DrainNode;
@@ -145,6 +146,12 @@ record RemoveNode(
         .flatMap(member -> quorum.refusalToRemove(member).stream())
         .findFirst()
         .orElse("");
+  }
+
+  boolean suspendFencing(NodeSpec node) throws InterruptedException {
+    new FencingGuard(remote, controlPlane.readyMaster(), spec.kubernetesName(node))
+        .forbid(RETIRING);
+    return true;
   }
 
   public boolean deleteNode(NodeSpec node) throws InterruptedException {
