@@ -55,7 +55,7 @@ func main() {
 		return &http.Client{
 			Timeout: 3 * time.Second,
 			Transport: &http.Transport{
-				TLSClientConfig:   &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{certificate}},
+				TLSClientConfig:   &tls.Config{ServerName: "kubernetes", RootCAs: roots, Certificates: []tls.Certificate{certificate}},
 				DisableKeepAlives: !kept,
 				ForceAttemptHTTP2: kept,
 				DialContext:       (&net.Dialer{Timeout: 3 * time.Second}).DialContext,

@@ -22,7 +22,7 @@ final class ControlCommands {
         new Status(session), new Pause(session), new Resume(session), new UpdateFile(session));
   }
 
-  private abstract static class Control extends ClusterCommand {
+  abstract static class Control extends ClusterCommand {
     @CommandLine.Spec
     CommandLine.Model.CommandSpec command = CommandLine.Model.CommandSpec.create();
 
