@@ -66,6 +66,7 @@ nav:
           - docs/tasks/recover-etcd.md
           - docs/tasks/failover.md
           - docs/tasks/fencing.md
+          - docs/tasks/autopilot.md
           - docs/tasks/drills.md
       - Use the server:
           - docs/tasks/server.md
@@ -124,6 +125,7 @@ nav:
       - bench/etcd/RESULTS.md
       - bench/failover/RESULTS.md
       - bench/move/RESULTS.md
+      - bench/autopilot/RESULTS.md
       - bench/node-loss/RESULTS.md
       - bench/provision/RESULTS.md
       - bench/scale/RESULTS.md
@@ -162,3 +164,4 @@ nav:
           - docs/decisions/0031-server.md
           - docs/decisions/0032-adoption.md
           - docs/decisions/0033-manual.md
+          - docs/decisions/0034-autopilot.md
