@@ -10,6 +10,7 @@
     @template.parts.live(view = view.map())
   </section>
   @template.parts.live(view = view.details())
+  @template.parts.live(view = view.autopilot())
   <section class="card">
     <h2>Kubeconfig</h2>
     <p class="muted">It authenticates you in the group <code>${KubeconfigApi.group(frame.role())}</code>, and cannot be revoked before it expires.</p>

@@ -15,7 +15,7 @@
 !{Run run = view.details().run();}
 !{Optional<Review> review = view.details().review();}
 !{boolean mayAct = frame.has(run.request().kind().role());}
-!{boolean mayRequest = frame.has(run.request().kind().requesterRole());}
+!{boolean mayRequest = run.request().kind().isRequestable() && frame.has(run.request().kind().requesterRole());}
 !{boolean isAwaiting = run.state() == RunState.AWAITING_APPROVAL;}
 !{Map<String, String> unknown = review.map(Review::unknownHostKeys).orElse(Map.of());}
 @template.layout(frame = frame, title = "Run " + run.number(), body = @`

@@ -8,6 +8,9 @@ import dev.mainstay.server.accounts.AccountsApi;
 import dev.mainstay.server.accounts.Oidc;
 import dev.mainstay.server.accounts.SignIn;
 import dev.mainstay.server.audit.AuditLog;
+import dev.mainstay.server.autopilot.AutopilotApi;
+import dev.mainstay.server.autopilot.AutopilotStore;
+import dev.mainstay.server.autopilot.Watchers;
 import dev.mainstay.server.clusters.Authors;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.clusters.ClustersApi;
@@ -145,8 +148,11 @@ public final class Server implements AutoCloseable {
     resources.push(jobs);
 
     Schedules schedules = addRoutes(context, observations, maps, webhooks);
+    Watchers watchers = new Watchers(context, new AutopilotStore(database));
     workers =
         Map.of(
+            Job.WATCH,
+            untilRemoved(watchers),
             Job.PLAN,
             new PlanRun(context),
             Job.EXECUTE,
@@ -157,7 +163,12 @@ public final class Server implements AutoCloseable {
             untilRemoved(new CheckCluster(workspaces, observations, runs, notifier)),
             Job.INSPECT,
             untilRemoved(new InspectCluster(workspaces, observations, runs, backups, notifier)));
-    sweeps = List.of(() -> createMissingJobs(runs, notifier), schedules::fireDue, maps::sweep);
+    sweeps =
+        List.of(
+            () -> createMissingJobs(runs, notifier),
+            schedules::fireDue,
+            maps::sweep,
+            watchers::sweep);
   }
 
   /**
@@ -202,7 +213,9 @@ public final class Server implements AutoCloseable {
     audit.addTo(routes);
     retention.addTo(routes);
     new KubeconfigApi(workspaces, audit).addTo(routes);
-    new FleetPages(templates, health, clock).addTo(routes);
+    AutopilotApi autopilot = new AutopilotApi(new AutopilotStore(database), workspaces, audit);
+    autopilot.addTo(routes);
+    new FleetPages(templates, health, autopilot, clock).addTo(routes);
     new ChangePages(templates, clusters, revisions, observations).addTo(routes);
     new RunPages(templates, runsApi, clusters, observations, clock).addTo(routes);
     new SettingsPages(

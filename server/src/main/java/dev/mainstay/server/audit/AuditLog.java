@@ -21,6 +21,9 @@ public record AuditLog(Database database, Clock clock) implements Gate.Refusals 
   /** The actor of what the server does by itself. */
   public static final String SERVER = "(server)";
 
+  /** The actor of what autopilot does. No user can have this name. */
+  public static final String AUTOPILOT = "(autopilot)";
+
   private static final int PAGE = 100;
 
   /**

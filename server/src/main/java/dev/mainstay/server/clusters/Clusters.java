@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Mutable: the clusters that the server knows, and the revisions of their files. A revision never
@@ -35,7 +36,7 @@ public final class Clusters {
    * One cluster.
    *
    * @param revision the one that checks and all operations use. Another revision takes its place
-   *     only when an approved apply starts.
+   *     only when an approved apply starts, or when autopilot has changed the cluster.
    */
   public record Cluster(String name, long revision, boolean needsSecondPerson) {}
 
@@ -56,6 +57,21 @@ public final class Clusters {
 
   public List<String> names() {
     return database.list("SELECT name FROM clusters ORDER BY name", row -> row.text("name"));
+  }
+
+  Vault vault() {
+    return vault;
+  }
+
+  /** The digest of the current revision of each cluster, by the cluster's name. */
+  public Map<String, String> currentDigests() {
+    return database
+        .list(
+            "SELECT name, digest FROM clusters JOIN revisions ON cluster = name AND number ="
+                + " revision",
+            row -> Map.entry(row.text("name"), row.text("digest")))
+        .stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   public Optional<Cluster> find(String name) {
@@ -124,7 +140,7 @@ public final class Clusters {
   }
 
   /** The first of {@code authors} is the user who stores the revision. */
-  Revision addRevision(String name, FileSet files, List<String> authors, String message) {
+  public Revision addRevision(String name, FileSet files, List<String> authors, String message) {
     return locked(
         name,
         _ -> {

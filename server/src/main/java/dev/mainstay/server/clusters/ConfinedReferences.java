@@ -106,7 +106,7 @@ final class ConfinedReferences implements References, StoredKeys {
 
   /** The sorted names of the secrets that {@code spec}, which was read with this, cannot get. */
   List<String> missingFor(ClusterSpec spec) {
-    boolean usesDefaultKey = spec.nodes().stream().anyMatch(node -> node.ssh().key().isEmpty());
+    boolean usesDefaultKey = spec.machines().stream().anyMatch(node -> node.ssh().key().isEmpty());
     return Stream.concat(needed.stream(), Stream.of(Secrets.SSH_KEY).filter(_ -> usesDefaultKey))
         .filter(name -> !secrets.containsKey(name))
         .filter(name -> !(name.startsWith(Secrets.SSH_KEY) && secrets.containsKey(Secrets.SSH_KEY)))

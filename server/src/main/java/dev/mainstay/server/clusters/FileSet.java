@@ -96,7 +96,7 @@ public record FileSet(Map<String, String> files, Map<String, String> binaryFiles
     return files.getOrDefault(CLUSTER_FILE, "");
   }
 
-  FileSet withClusterFile(String text) {
+  public FileSet withClusterFile(String text) {
     Map<String, byte[]> contents = contents();
     contents.put(CLUSTER_FILE, text.getBytes(UTF_8));
     return of(contents);

@@ -155,7 +155,7 @@ public final class ImportCluster {
   }
 
   private void findImpliedSecrets(ClusterSpec spec) {
-    if (spec.nodes().stream().anyMatch(node -> node.ssh().key().isEmpty())) {
+    if (spec.machines().stream().anyMatch(node -> node.ssh().key().isEmpty())) {
       List<Path> keys =
           DEFAULT_KEYS.stream().map(key -> home.resolve(".ssh").resolve(key)).toList();
       secrets.put(

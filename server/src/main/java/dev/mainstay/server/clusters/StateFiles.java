@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the command line keeps beside a cluster file, such as the pinned host keys. None of it is
- * secret.
+ * What the command line keeps beside a cluster file, such as the pinned host keys. Only autopilot's
+ * logbook is encrypted, because it contains the configuration.
  */
 public record StateFiles(Database database, Clusters clusters) {
 
@@ -26,12 +26,14 @@ public record StateFiles(Database database, Clusters clusters) {
     KNOWN_HOSTS,
     LOGINS,
     ADDRESSES,
-    ARTIFACT_LOCK;
+    ARTIFACT_LOCK,
+    AUTOPILOT;
 
     Path beside(Path clusterFile, String cluster) {
       ClusterHome home = ClusterHome.beside(clusterFile, new ClusterName(cluster));
       return switch (this) {
         case KNOWN_HOSTS -> home.knownHosts();
+        case AUTOPILOT -> home.autopilot();
         case LOGINS -> home.logins();
         case ADDRESSES -> home.addresses();
         case ARTIFACT_LOCK -> clusterFile.resolveSibling(clusterFile.getFileName() + ".lock");
@@ -50,6 +52,8 @@ public record StateFiles(Database database, Clusters clusters) {
             row -> row.text("content"),
             cluster,
             name)
+        .map(content ->
+            name == Name.AUTOPILOT ? clusters.vault().unseal(purpose(cluster), content) : content)
         .orElse("");
   }
 
@@ -62,7 +66,15 @@ public record StateFiles(Database database, Clusters clusters) {
                     + " content = excluded.content",
                 cluster,
                 name,
-                change.apply(read(cluster, name))));
+                stored(cluster, name, change.apply(read(cluster, name)))));
+  }
+
+  private String stored(String cluster, Name name, String content) {
+    return name == Name.AUTOPILOT ? clusters.vault().seal(purpose(cluster), content) : content;
+  }
+
+  private static String purpose(String cluster) {
+    return "autopilot " + cluster;
   }
 
   /** Applies the difference between two lists of host keys, and keeps what others have changed. */

@@ -183,6 +183,11 @@ public final class Workspace implements AutoCloseable {
     save(StateFiles.Name.ADDRESSES);
   }
 
+  /** Stores only the copy of autopilot's logbook. */
+  public synchronized void saveLogbook() {
+    save(StateFiles.Name.AUTOPILOT);
+  }
+
   private void save(StateFiles.Name state) {
     try {
       Path path = state.beside(file, name);

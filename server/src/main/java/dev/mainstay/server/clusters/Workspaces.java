@@ -35,7 +35,7 @@ public record Workspaces(
   }
 
   /** The problems of {@code files}, and their cluster if none is an error. */
-  ClusterFile.Decoded validate(FileSet files) {
+  public ClusterFile.Decoded validate(FileSet files) {
     try (Workspace workspace = open("", files, Map.of())) {
       try {
         return workspace.validate();

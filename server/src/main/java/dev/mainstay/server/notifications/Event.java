@@ -8,5 +8,7 @@ public enum Event {
   APPROVAL_NEEDED,
   CERTIFICATE_DUE,
   /** A cluster no longer matches its cluster file. */
-  DRIFT
+  DRIFT,
+  /** Autopilot has finished an action, or has a new alert. */
+  AUTOPILOT
 }

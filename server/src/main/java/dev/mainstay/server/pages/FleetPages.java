@@ -2,6 +2,7 @@ package dev.mainstay.server.pages;
 
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.operations.json.CertificatesJson;
+import dev.mainstay.server.autopilot.AutopilotApi;
 import dev.mainstay.server.health.Health;
 import dev.mainstay.server.health.HealthApi;
 import dev.mainstay.server.health.Inspection;
@@ -24,7 +25,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The fleet, and the overview of one cluster. */
-public record FleetPages(Templates templates, HealthApi health, Clock clock) {
+public record FleetPages(
+    Templates templates, HealthApi health, AutopilotApi autopilot, Clock clock) {
   private static final int PAGE = 100;
 
   /**
@@ -52,7 +54,7 @@ public record FleetPages(Templates templates, HealthApi health, Clock clock) {
   public record FleetPage(String filter, Live table) {}
 
   /** The parts of the overview. */
-  public record Overview(Live banner, Live map, Live details) {}
+  public record Overview(Live banner, Live map, Live details, Live autopilot) {}
 
   /** What the server last found, and the runs that are not finished. */
   public record StateView(HealthApi.ClusterState state, List<Run> runs) {
@@ -92,12 +94,20 @@ public record FleetPages(Templates templates, HealthApi health, Clock clock) {
           return templates.page(
               "cluster",
               call,
-              new Overview(state(call, "banner", state), map, state(call, "details", state)));
+              new Overview(
+                  state(call, "banner", state),
+                  map,
+                  state(call, "details", state),
+                  autopilot(call)));
         });
     routes.page(
         "/clusters/{cluster}/live/map",
         Access.VIEWER,
         call -> templates.refreshed(call, map(call, health.maps().of(call.cluster()))));
+    routes.page(
+        "/clusters/{cluster}/live/autopilot",
+        Access.VIEWER,
+        call -> templates.refreshed(call, autopilot(call)));
     for (String part : List.of("banner", "details")) {
       routes.page(
           "/clusters/{cluster}/live/" + part,
@@ -160,5 +170,14 @@ public record FleetPages(Templates templates, HealthApi health, Clock clock) {
         map,
         "/clusters/" + call.cluster() + "/live/map",
         Duration.ofMillis(400));
+  }
+
+  private Live autopilot(Call call) {
+    return templates.live(
+        "parts/autopilot",
+        call,
+        autopilot.state(call.cluster()),
+        "/clusters/" + call.cluster() + "/live/autopilot",
+        Duration.ofSeconds(3));
   }
 }

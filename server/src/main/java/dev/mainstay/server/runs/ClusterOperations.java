@@ -11,6 +11,8 @@ import dev.mainstay.operations.RenewOperation;
 import dev.mainstay.operations.ResetOperation;
 import dev.mainstay.operations.RestoreOperation;
 import dev.mainstay.operations.UndoOperation;
+import dev.mainstay.operations.autopilot.AutopilotOperation;
+import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.server.clusters.Workspace;
@@ -49,8 +51,14 @@ public record ClusterOperations(Backups backups) implements RunOperations {
       case RECOVER -> new RecoverOperation(cluster, names(request.lost()));
       case UNDO -> new UndoOperation(cluster, names(request.lost()));
       case RESET -> new ResetOperation(cluster);
-      case BACKUP, DRILL -> throw new IllegalStateException(request.kind() + " has no plan");
+      case BACKUP, DRILL, AUTOPILOT ->
+          throw new IllegalStateException(request.kind() + " has no plan");
     };
+  }
+
+  @Override
+  public Operation autopilot(ManagedCluster cluster, Task task) {
+    return new AutopilotOperation(cluster, task);
   }
 
   private static ApplyOperation apply(

@@ -161,6 +161,9 @@ public final class ExecuteRun implements Jobs.Worker {
       return Optional.of(
           new Outcome(RunState.STOPPED, "The run was stopped. The completed steps are kept."));
     }
+    if (run.request().kind() == RunKind.AUTOPILOT && run.startedAt().isPresent()) {
+      return Optional.of(RunWork.AUTOPILOT_INTERRUPTED);
+    }
     Optional<String> invalid = context.retention().expiry(run).or(() -> lostRole(run));
     if (invalid.isPresent()) {
       return Optional.of(new Outcome(RunState.LAPSED, invalid.get()));

@@ -49,8 +49,9 @@ public record Run(
     return "Run %s (%s) of cluster %s".formatted(number, Words.of(request.kind()), cluster);
   }
 
-  /** Who approved the plan; empty for a backup, which has none. */
+  /** Who approved the plan; empty for a backup, which has none, and for autopilot. */
   public Optional<String> reviewer() {
-    return approvedBy.filter(_ -> request.kind() != RunKind.BACKUP);
+    return approvedBy.filter(
+        _ -> request.kind() != RunKind.BACKUP && request.kind() != RunKind.AUTOPILOT);
   }
 }

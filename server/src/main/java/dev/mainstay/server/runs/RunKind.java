@@ -12,7 +12,8 @@ public enum RunKind {
   RESTORE("Restore etcd", Role.ADMIN),
   RECOVER("Recover etcd", Role.ADMIN),
   UNDO("Undo a restore", Role.ADMIN),
-  RESET("Reset the cluster", Role.ADMIN);
+  RESET("Reset the cluster", Role.ADMIN),
+  AUTOPILOT("Autopilot", Role.OPERATOR);
 
   private final String title;
   private final Role role;
@@ -34,5 +35,10 @@ public enum RunKind {
   /** The role that is needed to request such a run. A backup starts without an approval. */
   public Role requesterRole() {
     return role == Role.OPERATOR && this != BACKUP ? Role.PLANNER : role;
+  }
+
+  /** Whether a user can request or resume such a run. */
+  public boolean isRequestable() {
+    return this != AUTOPILOT;
   }
 }

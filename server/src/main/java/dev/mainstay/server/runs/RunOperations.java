@@ -1,6 +1,7 @@
 package dev.mainstay.server.runs;
 
 import dev.mainstay.operations.ApplyOperation;
+import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.server.clusters.Workspace;
@@ -16,4 +17,6 @@ public interface RunOperations {
   Operation operation(
       RunRequest request, Workspace workspace, ManagedCluster cluster, List<String> removable)
       throws InterruptedException;
+
+  Operation autopilot(ManagedCluster cluster, Task task);
 }

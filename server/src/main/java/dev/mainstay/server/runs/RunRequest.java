@@ -35,6 +35,19 @@ public record RunRequest(
 
   private static final String DEFAULT_DURATION = "20s";
 
+  static final RunRequest AUTOPILOT =
+      new RunRequest(
+          RunKind.AUTOPILOT,
+          List.of(),
+          List.of(),
+          List.of(),
+          false,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Map.of());
+
   /** The field that accepts host keys. */
   static final Field TRUST =
       Field.optional(
@@ -55,7 +68,14 @@ public record RunRequest(
       Stream.concat(
               Stream.of(
                   Field.required(
-                      "kind", TEXT, "One of: " + String.join(", ", Words.all(RunKind.class)) + "."),
+                      "kind",
+                      TEXT,
+                      "One of: "
+                          + Stream.of(RunKind.values())
+                              .filter(RunKind::isRequestable)
+                              .map(Words::of)
+                              .collect(Collectors.joining(", "))
+                          + "."),
                   Field.optional(
                       "replace", LIST, "For apply and restore: the nodes that get a new machine."),
                   Field.optional("reboot", LIST, "For apply: the nodes to reboot."),

@@ -16,6 +16,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.DrillOperation;
 import dev.mainstay.operations.DrillRequest;
+import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.json.PlanJson;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -23,6 +24,7 @@ import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.server.clusters.Workspace;
+import dev.mainstay.server.notifications.Event;
 import dev.mainstay.server.storage.RandomText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -50,6 +52,11 @@ final class RunWork {
       new Outcome(
           RunState.LAPSED,
           "The plan or a secret has changed since the plan was made. Nothing was changed.");
+
+  static final Outcome AUTOPILOT_INTERRUPTED =
+      new Outcome(
+          RunState.STOPPED,
+          "The run was interrupted. Unless autopilot is paused, it continues in a new run.");
 
   private final Run run;
   private final RunRequest request;
@@ -187,6 +194,9 @@ final class RunWork {
       onStart.run();
       return backUp(cluster);
     }
+    if (request.kind() == RunKind.AUTOPILOT) {
+      return runAutopilot(cluster, stop, onStart);
+    }
     Review approved = context.runs().review(run).orElseThrow();
     if (request.kind() == RunKind.DRILL) {
       return runDrill(cluster, approved, stop, onStart);
@@ -308,6 +318,43 @@ final class RunWork {
             .findFirst()
             .orElse("Not all steps succeeded. See the log.");
     return new Outcome(RunState.FAILED, workspace.shown(why));
+  }
+
+  /**
+   * The approval of the applied configuration covers the task, and autopilot's policy checks each
+   * step.
+   */
+  private Outcome runAutopilot(ManagedCluster cluster, StopSignal stop, Runnable onStart)
+      throws InterruptedException {
+    Task task = context.runs().task(run).orElseThrow();
+    PlanResult last;
+    try {
+      last =
+          context
+              .operations()
+              .autopilot(cluster, task)
+              .run(Approval.AUTOMATIC, observer(_ -> {}, onStart), stop)
+              .plans()
+              .getLast();
+    } catch (Failure.Locked faster) {
+      return new Outcome(
+          RunState.LAPSED, "Another run was faster. Autopilot decides again in its next round.");
+    }
+    if (last.isDone()) {
+      onStart.run();
+      // The runs that wait for this one need the new revision.
+      new AutopilotRuns(context)
+          .updateFile(run.cluster(), run.revision(), task.changes())
+          .forEach(warning -> recorder.note(warning.toString()));
+      context
+          .notifier()
+          .send(
+              Event.AUTOPILOT,
+              run.cluster(),
+              run.label() + " succeeded: " + run.reason() + ".",
+              run.path());
+    }
+    return last.outcome() == PlanResult.Outcome.INTERRUPTED ? AUTOPILOT_INTERRUPTED : outcome(last);
   }
 
   private Outcome backUp(ManagedCluster cluster) throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.runs;
 
+import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.http.Rejected;
@@ -53,8 +54,7 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
         });
   }
 
-  private Run insert(
-      Clusters.Cluster stored, RunRequest request, Optional<Long> revision, Origin origin) {
+  Run insert(Clusters.Cluster stored, RunRequest request, Optional<Long> revision, Origin origin) {
     String cluster = stored.name();
     long number =
         database.number("SELECT MAX(number) AS n FROM runs WHERE cluster = ?", cluster) + 1;
@@ -198,6 +198,15 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
     return document(run, "reviewed_steps", ReviewedSteps.class).orElse(ReviewedSteps.NONE);
   }
 
+  Optional<Task> task(Run run) {
+    return document(run, "task", Task.class);
+  }
+
+  void setTask(Run run, Task task) {
+    database.update(
+        "UPDATE runs SET task = ?" + ONE, Documents.write(task), run.cluster(), run.number());
+  }
+
   public Optional<DrillResult> drillResult(Run run) {
     return document(run, "report", DrillResult.class);
   }
@@ -270,7 +279,7 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
   }
 
   /** The run of the cluster whose turn it is: one that has started, or else the first approved. */
-  Optional<Run> next(String cluster) {
+  public Optional<Run> next(String cluster) {
     return database.first(
         SELECT
             + "cluster = ? AND state IN ('queued', 'running') ORDER BY state DESC, started_at DESC,"

@@ -296,6 +296,11 @@ public final class RunsApi {
 
   /** Creates a run and starts to plan it. The caller has checked the user's role. */
   public Run submit(String cluster, RunRequest request, Optional<Long> revision, Origin origin) {
+    if (!request.kind().isRequestable()) {
+      throw Rejected.invalid(
+          "only autopilot can start this kind of run",
+          "To continue after a failure, resume autopilot on the page of the cluster.");
+    }
     Run run = runs.create(cluster, request, revision, origin);
     context.jobs().submit(Job.PLAN, run.id());
     return run;

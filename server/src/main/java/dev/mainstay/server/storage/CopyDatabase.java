@@ -22,6 +22,7 @@ public final class CopyDatabase {
           "state_files",
           "checks",
           "inspections",
+          "autopilot",
           "runs",
           "run_steps",
           "run_log",

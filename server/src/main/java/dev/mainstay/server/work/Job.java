@@ -11,7 +11,9 @@ public enum Job {
   /** Checks the health of a cluster, and repeats. Its id is the cluster's name. */
   CHECK(Lane.STATUS),
   /** Inspects drift, certificates and backups, and repeats. Its id is the cluster's name. */
-  INSPECT(Lane.DRIFT);
+  INSPECT(Lane.DRIFT),
+  /** Runs for as long as a cluster has autopilot. Its id is the cluster's name. */
+  WATCH(Lane.AUTOPILOT);
 
   final Lane lane;
 
@@ -23,7 +25,9 @@ public enum Job {
     RUNS("run_jobs", 32),
     // An unreachable cluster occupies a thread for about 20 seconds.
     STATUS("status_jobs", 20),
-    DRIFT("drift_jobs", 2);
+    DRIFT("drift_jobs", 2),
+    // Each cluster with autopilot occupies a thread.
+    AUTOPILOT("autopilot_jobs", 1000);
 
     final String table;
     final int threads;

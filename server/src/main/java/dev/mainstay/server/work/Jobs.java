@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -42,7 +43,7 @@ public final class Jobs implements AutoCloseable {
   private final Log log;
   private final Map<Job.Lane, Scheduler> schedulers = new EnumMap<>(Job.Lane.class);
   private final Map<Job, Worker> workers = new ConcurrentHashMap<>();
-  private volatile boolean isClosing;
+  private final CountDownLatch closing = new CountDownLatch(1);
 
   /** Each run that is being executed holds one permit. */
   private final Semaphore executions = new Semaphore(Job.Lane.RUNS.threads);
@@ -94,13 +95,13 @@ public final class Jobs implements AutoCloseable {
     int permits = job == Job.EXECUTE ? 1 : 0;
     executions.acquireUninterruptibly(permits);
     try {
-      return isClosing
+      return isClosing()
           ? Optional.of(clock.instant())
           : Objects.requireNonNull(workers.get(job)).run(id);
     } catch (InterruptedException stopped) {
       return Optional.of(clock.instant());
     } catch (RuntimeException failed) {
-      if (isClosing) {
+      if (isClosing()) {
         return Optional.of(clock.instant());
       }
       log.unexpected("The job " + Words.of(job) + " " + id, failed);
@@ -144,7 +145,12 @@ public final class Jobs implements AutoCloseable {
 
   /** Whether this instance is shutting down. A long job should then return soon. */
   public boolean isClosing() {
-    return isClosing;
+    return closing.getCount() == 0;
+  }
+
+  /** Waits for {@code duration}, or until this instance shuts down. */
+  public void pause(Duration duration) throws InterruptedException {
+    var _ = closing.await(duration.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private Scheduler scheduler(Job job) {
@@ -153,7 +159,7 @@ public final class Jobs implements AutoCloseable {
 
   @Override
   public void close() {
-    isClosing = true;
+    closing.countDown();
     if (!workers.isEmpty()) {
       // A paused scheduler still sends heartbeats, so no other instance takes the runs over.
       schedulers.values().forEach(Scheduler::pause);

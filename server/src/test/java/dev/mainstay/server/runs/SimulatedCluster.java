@@ -15,6 +15,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.operations.ApplyOperation;
+import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -51,6 +52,7 @@ final class SimulatedCluster implements RunOperations {
   String secret = "";
   int stepsUntilCrash = Integer.MAX_VALUE;
   Runnable afterStep = () -> {};
+  Runnable beforeAutopilot = () -> {};
   private int plans;
 
   record Change(String key, String from, String to, String secret) {}
@@ -124,6 +126,16 @@ final class SimulatedCluster implements RunOperations {
   @Override
   public Operation operation(
       RunRequest request, Workspace workspace, ManagedCluster cluster, List<String> removable) {
+    return operation(cluster);
+  }
+
+  @Override
+  public Operation autopilot(ManagedCluster cluster, Task task) {
+    beforeAutopilot.run();
+    return operation(cluster);
+  }
+
+  private Operation operation(ManagedCluster cluster) {
     return new Operation() {
       @Override
       public Proposal plan() {
