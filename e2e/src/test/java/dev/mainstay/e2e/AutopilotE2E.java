@@ -45,6 +45,7 @@ final class AutopilotE2E {
     PLAYGROUND.up(PreparedHost.SPEC.withWorkers(1), PlaygroundProgress.SILENT);
     PLAYGROUND.add(Role.MASTER, new NodeName("s1"), HostOptions.DEFAULT);
     PLAYGROUND.add(Role.WORKER, new NodeName("s2"), PreparedHost.OPTIONS);
+    CLUSTER.set("secrets", "{encrypt: true}");
     CLUSTER.set("spares", "{s1: %s, s2: %s} # in rack 7".formatted(address("s1"), address("s2")));
     CLUSTER.set(
         "autopilot",

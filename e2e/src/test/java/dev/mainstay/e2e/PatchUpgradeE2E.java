@@ -3,12 +3,18 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.mainstay.model.Address;
+import dev.mainstay.model.Cidr;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Role;
+import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -33,13 +39,22 @@ final class PatchUpgradeE2E {
   }
 
   @Test
-  void anUpgradeStopsBetweenTwoNodesAndResumes() throws IOException {
+  void anUpgradeStopsBetweenTwoNodesAndResumesAfterAMove() throws IOException {
     DefaultBundle.of(OLD.toString());
     CLUSTER.down();
     CLUSTER.playground.up(
         PlaygroundSpec.DEFAULT.withWorkers(1).withKubernetes(OLD), PlaygroundProgress.SILENT);
+    Address spare =
+        CLUSTER.playground.add(Role.WORKER, new NodeName("s1"), HostOptions.DEFAULT).address();
+    Cidr range = Cidr.around(spare + "/24").orElseThrow();
+    CLUSTER.set("spares", "{s1: " + spare + "}");
     CLUSTER.set(
-        "autopilot", "{maintenance: {kubernetes: patch, " + MaintenanceE2E.window(-1) + "}}");
+        "autopilot",
+        "{addresses: {search: ["
+            + range
+            + "]}, maintenance: {kubernetes: patch, "
+            + MaintenanceE2E.window(-1)
+            + "}}");
     CLUSTER.applyTwice();
 
     Program.Running first = CLUSTER.program.start(CLUSTER.with("autopilot", "--once"));
@@ -53,6 +68,7 @@ final class PatchUpgradeE2E {
     assertThat(versions()).filteredOn(OLD.tag()::equals).hasSize(3);
     assertThat(CLUSTER.on("m1", "ls -R /var/lib/mainstay/backup")).contains("before-upgrade");
 
+    CLUSTER.playground.move(Map.of(new NodeName("w1"), range.address(120)), false);
     CLUSTER.succeeds("autopilot", "resume");
     CLUSTER.succeeds("autopilot", "--once");
     assertThat(versions())

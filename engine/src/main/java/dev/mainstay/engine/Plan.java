@@ -1,8 +1,12 @@
 package dev.mainstay.engine;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -47,6 +51,31 @@ public record Plan<A>(List<Phase<A>> phases) {
                         .map(step -> step.afterOnly(ids))
                         .toList()))
             .toList());
+  }
+
+  /**
+   * The plan without some steps. A step that waited for one of them waits for its predecessors
+   * instead.
+   */
+  public Plan<A> without(Predicate<Step<A>> isOmitted) {
+    Map<String, Set<String>> substitutes = new HashMap<>();
+    List<Phase<A>> rest = new ArrayList<>();
+    for (Phase<A> phase : phases) {
+      List<Step<A>> kept = new ArrayList<>();
+      for (Step<A> step : phase.steps()) {
+        Set<String> after =
+            step.after().stream()
+                .flatMap(id -> substitutes.getOrDefault(id, Set.of(id)).stream())
+                .collect(Collectors.toSet());
+        if (isOmitted.test(step)) {
+          substitutes.put(step.id(), after);
+        } else {
+          kept.add(step.afterOnly(after).alsoAfter(after));
+        }
+      }
+      rest.add(new Phase<>(phase.path(), phase.title(), kept));
+    }
+    return new Plan<>(rest);
   }
 
   public boolean isEmpty() {

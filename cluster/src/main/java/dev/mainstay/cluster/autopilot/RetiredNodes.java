@@ -15,12 +15,14 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The nodes that autopilot has replaced. Their machines keep their data and their credentials, so
@@ -33,9 +35,11 @@ import java.util.Set;
 record RetiredNodes(List<String> retired, List<String> blocked, List<String> kept) {
   static final String PHASE = "nodes/retire";
 
-  /** Empty if no node is retired or the API is down. */
+  /** Empty if no node can have been retired, or the API is down. */
   static Optional<RetiredNodes> query(Hosts hosts, ClusterState cluster, Logbook logbook) {
-    if (logbook.retired().isEmpty() || cluster.facts().api().isEmpty()) {
+    if ((logbook.retired().isEmpty()
+            && cluster.spec().get(AutopilotKeys.AUTOPILOT).replace().isEmpty())
+        || cluster.facts().api().isEmpty()) {
       return Optional.empty();
     }
     ClusterSpec spec = cluster.spec();
@@ -50,8 +54,14 @@ record RetiredNodes(List<String> retired, List<String> blocked, List<String> kep
                     Duration.ofSeconds(30)));
     return Optional.of(
         new RetiredNodes(
-            logbook.retired().stream()
-                .map(NodeName::new)
+
+            // After a rebuild from a backup, only the API knows the names.
+            Stream.concat(
+                    logbook.retired().stream().map(NodeName::new),
+                    lines.values().stream()
+                        .flatMap(List::stream)
+                        .flatMap(node -> spec.nodeNameOf(node).stream()))
+                .distinct()
                 .filter(name -> spec.node(name).isEmpty())
                 .map(name -> name + spec.nodeNames().suffix(spec.domain()))
                 .sorted()

@@ -101,16 +101,21 @@ public final class ClusterAnswers {
     List<ApiJson> dnsPods =
         GoJson.tryRead(text("dns"), ApiJson.class).flatMap(ApiJson::items).orElse(List.of());
     ApiJson deployments = object("deployments");
+    List<KubeNode> active =
+        nodes.stream()
+            .filter(node -> node.label(RETIRED).isEmpty())
+            .map(ClusterAnswers::node)
+            .toList();
     ApiJson stored = object("description");
     String description = stored.data().getOrDefault("cluster.json", "");
     return Optional.of(
         new ClusterApi(
-            nodes.stream()
-                .filter(node -> node.label(RETIRED).isEmpty())
-                .map(ClusterAnswers::node)
-                .toList(),
+            active,
             Stream.of(object("daemonsets"), deployments, object("network"))
-                .flatMap(ClusterAnswers::workloads)
+                .flatMap(list ->
+                    workloads(
+                        list,
+                        active.size() < nodes.stream().count() ? active.size() : Integer.MAX_VALUE))
                 .map(workload -> limitedToReadyPods(workload, dnsPods))
                 .toList(),
             members(members, etcd.get()),
@@ -199,7 +204,8 @@ public final class ClusterAnswers {
         taints.isEmpty() ? Optional.empty() : Optional.of(taints));
   }
 
-  private static Stream<Workload> workloads(ApiJson list) {
+  /** A DaemonSet needs at most {@code mostDaemons} pods, although it also counts retired Nodes. */
+  private static Stream<Workload> workloads(ApiJson list, int mostDaemons) {
     String kind = list.kind().replaceFirst("List$", "");
     boolean daemon = kind.equals("DaemonSet");
     return list.stream()
@@ -207,7 +213,9 @@ public final class ClusterAnswers {
             new Workload(
                 kind,
                 item.name(),
-                daemon ? item.status().desiredNumberScheduled() : item.spec().replicas().orElse(1),
+                daemon
+                    ? Math.min(mostDaemons, item.status().desiredNumberScheduled())
+                    : item.spec().replicas().orElse(1),
                 daemon ? item.status().numberReady() : item.status().readyReplicas(),
                 item.label(Workload.DIGEST)));
   }

@@ -9,7 +9,7 @@ kubectl_here --request-timeout 20s -n kube-node-lease delete lease --ignore-not-
 if [[ -z $taints || -z $stateful || $taints = *node.kubernetes.io/out-of-service* ]]; then
   delete_nodes "$node"
 else
-  # DaemonSets select nodes by their operating system. Without that label, their rollouts do not wait for this one.
+  # Most DaemonSets select nodes by their operating system. Without that label, their rollouts do not wait for this one.
   kubectl_here --request-timeout 20s label node "$node" --overwrite node-restriction.kubernetes.io/mainstay-retired=true \
     node.kubernetes.io/exclude-from-external-load-balancers=true kubernetes.io/os- beta.kubernetes.io/os-
 fi

@@ -1,7 +1,7 @@
 # Prepares the Lease of node $2 for a drill or a reboot, or restores it. Neither counts as flapping, so the node's returns are forgotten.
 #   forbid NODE SECONDS  forbids fencing for that long, and prints that deadline
 #   allow NODE           fails if fencing is forbidden
-#   restore NODE UNTIL   waits until the node has returned, and removes the deadline if it is still UNTIL
+#   restore NODE UNTIL   waits until the node has returned, and removes the deadline if it is still UNTIL, or if UNTIL is "any"
 # Needs: failover/decision failover/lease
 node=$2
 # A cluster with the host tools of an earlier release has no fast failover.
@@ -21,7 +21,7 @@ change_lease() {
       ;;
     restore)
       ! is_verdict "$state" || return 1
-      [ "$deadline" != "$3" ] || deadline=''
+      [[ $3 != any && $3 != "$deadline" ]] || deadline=''
       ;;
   esac
   update_lease "$state" "$prefix/returns=" "$prefix/no-fence-until=$deadline"

@@ -29,6 +29,8 @@ public record Change(Kind kind, String node, String from, String to) {
     REPLACE,
     /** From one Kubernetes version to another. */
     UPGRADE,
+    /** A spare gets the artifacts of the version {@code to}. */
+    PREPARE,
     UPDATE_OS
   }
 
@@ -86,7 +88,7 @@ public record Change(Kind kind, String node, String from, String to) {
                           spec.spares().stream().filter(other -> !other.equals(spare)).toList()))
               .orElse(spec);
       case UPGRADE -> spec.with(KubernetesVersion.parse(to).orElseThrow());
-      case CATCH_UP, UPDATE_OS -> spec;
+      case CATCH_UP, PREPARE, UPDATE_OS -> spec;
     };
   }
 
@@ -121,6 +123,7 @@ public record Change(Kind kind, String node, String from, String to) {
       case CATCH_UP -> "update the addresses that %s has for the other nodes".formatted(node);
       case REPLACE -> "replace %s with the spare %s".formatted(node, to);
       case UPGRADE -> "upgrade Kubernetes from %s to %s".formatted(from, to);
+      case PREPARE -> "prepare the spare %s for Kubernetes %s".formatted(node, to);
       case UPDATE_OS -> "install operating system updates on " + node;
     };
   }

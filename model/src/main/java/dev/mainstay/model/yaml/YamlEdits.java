@@ -131,15 +131,18 @@ public final class YamlEdits {
           ? before + after.replaceFirst("^\\s*,( +(?=[^ #]))?", "")
           : before.replaceFirst(", *\\z", "") + after;
     }
-    // A comment on its own line may be about something else, such as an entry that is commented
-    // out.
+    // The comments stay, because they may be about something else.
     return before.substring(0, before.lastIndexOf('\n') + 1)
         + removed
             .lines()
             .filter(line -> line.stripLeading().startsWith("#"))
             .map(line -> line + lineBreak(text))
             .collect(Collectors.joining())
-        + (removed.endsWith("\n") ? after : after.replaceFirst("^[^\n]*\n?", ""));
+        + (removed.endsWith("\n")
+            ? after
+            : after.matches("(?s) +#.*")
+                ? before.substring(before.lastIndexOf('\n') + 1) + after.stripLeading()
+                : after.replaceFirst("^[^\n]*\n?", ""));
   }
 
   /**

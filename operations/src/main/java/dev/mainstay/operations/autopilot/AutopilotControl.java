@@ -19,8 +19,10 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Owner;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a person does with autopilot. All of it works while the API is down, and with an outdated
@@ -48,7 +50,22 @@ public record AutopilotControl(ManagedCluster cluster) {
   public ClusterFileEdits.Result updateFile() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
       return UpdateClusterFile.apply(
-          cluster.file(), OutdatedFile.missing(cluster.spec(), locate(hosts).reading().logbook()));
+          cluster.file(), OutdatedFile.missing(cluster.spec(), newestLogbook(hosts)));
+    }
+  }
+
+  /** A recovery of etcd needs a current cluster file, so any copy must do. */
+  private Logbook newestLogbook(Hosts hosts) throws InterruptedException {
+    try {
+      return locate(hosts).reading().logbook();
+    } catch (Failure.Unreachable noMajority) {
+      return Stream.of(
+              new LogbookCache(cluster.home()).read(),
+              new LogbookStore(hosts).read(cluster.spec().masters()))
+          .map(LogbookStore.Reading::logbook)
+          .filter(Logbook::exists)
+          .max(Comparator.comparingLong(Logbook::sequence))
+          .orElseThrow(() -> noMajority);
     }
   }
 
@@ -86,7 +103,10 @@ public record AutopilotControl(ManagedCluster cluster) {
     }
   }
 
-  /** It searches only those applied ranges that the cluster file also lists. */
+  /**
+   * It searches only those applied ranges that the cluster file also lists. The server relies on
+   * that.
+   */
   private LocatedCluster locate(Hosts hosts) throws InterruptedException {
     return LocatedCluster.locate(
         hosts,

@@ -56,6 +56,11 @@ public record Round(
         logbook.entries());
   }
 
+  /** Whether there is an alert that a person has not caused by turning autopilot off. */
+  public boolean needsAttention() {
+    return !alerts.isEmpty() && !state.equals("off") && !state.equals("paused");
+  }
+
   static Problem off() {
     return Problem.warning(
         AutopilotError.AUTOPILOT_OFF,

@@ -2,6 +2,7 @@ package dev.mainstay.operations.autopilot;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.bundle.BundleException;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.policy.StepPolicy;
@@ -13,8 +14,10 @@ import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.AutopilotSpec;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Change.Kind;
@@ -71,12 +74,27 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
 
   /** The next plan, which the policy allows. Its checks call {@code suspend} to stop the run. */
   Changes next(Consumer<String> suspend) throws InterruptedException {
-    Changes changes = apply().plan(target.spec(), target.bundles(), request());
-    Plan<Action> plan = new StepPolicy(target.spec(), task.changes()).check(changes.plan());
+    Changes changes = ordinaryPlan();
+    Plan<Action> plan =
+        new StepPolicy(target.spec(), task.changes())
+            .check(onlyMoves() ? StepPolicy.withoutUpgrade(changes.plan()) : changes.plan());
+    Optional<NodeSpec> rebooted =
+        Change.find(applied.logbook().pending(), Kind.UPDATE_OS)
+            .map(Change::nodeName)
+            .flatMap(target.spec()::node);
+    if (rebooted.isPresent() && !changes.isPartial()) {
+      plan = MaintenanceGates.resumingFencing(plan, target.spec(), rebooted.get());
+    }
     if (window().isPresent()) {
       plan = new MaintenanceGates(window().orElseThrow(), suspend).addTo(plan);
     }
     Optional<Change> replacement = Change.find(task.changes(), Kind.REPLACE);
+    // A plan leaves out an unreachable host, and would only remove the dead node.
+    replacement
+        .map(change -> changes.unreachable().get(new NodeName(change.to())))
+        .ifPresent(unreachable -> {
+          throw unreachable;
+        });
     if (replacement.isPresent()
         && !new LogbookStore(hosts)
             .read(target.spec().masters())
@@ -88,9 +106,22 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
       plan =
           new RetireDeadNode(
                   before, before.node(replacement.get().nodeName()).orElseThrow(), suspend)
-              .addTo(plan);
+              .addTo(plan, replacement.get().to());
     }
     return changes.with(plan);
+  }
+
+  private Changes ordinaryPlan() throws InterruptedException {
+    try {
+      return apply().plan(target.spec(), target.bundles(), request());
+    } catch (BundleException unavailable) {
+      throw new Failure.Failed(
+          unavailable.code(), unavailable.where(), unavailable.what(), unavailable.remedy());
+    }
+  }
+
+  boolean onlyMoves() {
+    return applied.logbook().movesDuringUpgrade(task.changes());
   }
 
   Proposal proposal(Changes changes) {

@@ -26,6 +26,7 @@ import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.RunError;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.ssh.KnownHosts;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -143,20 +144,30 @@ final class TaskRun {
             .flatMap(step -> step.failure().stream())
             .map(cause -> String.valueOf(cause.getMessage()))
             .findFirst();
+    boolean isHalfUpgraded =
+        Change.find(plans.applied().logbook().pending(), Kind.UPGRADE).isPresent()
+            || result.steps().entrySet().stream()
+                .anyMatch(step ->
+                    MaintenanceGates.guards(step.getKey())
+                        && step.getValue().outcome() != StepResult.Outcome.SKIPPED);
     if (result.isDone()) {
       start();
-      update(Logbook::finish);
+      update(logbook ->
+          plans.onlyMoves()
+              ? logbook.suspend("the addresses are changed, but not all nodes are upgraded")
+              : logbook.finish());
+      Change.find(plans.task().changes(), Kind.REPLACE)
+          .map(Change::nodeName)
+          .ifPresent(new KnownHosts(plans.target().home().knownHosts())::forget);
     } else if (suspension.isPresent() && failure.isEmpty()) {
       String why = suspension.orElseThrow();
       observer.note(Message.of("Autopilot has postponed the remaining steps, because %s.", why));
-      boolean isHalfUpgraded =
-          Change.find(plans.applied().logbook().pending(), Kind.UPGRADE).isPresent()
-              || result.steps().entrySet().stream()
-                  .anyMatch(
-                      step -> MaintenanceGates.guards(step.getKey()) && step.getValue().isDone());
       update(logbook -> isHalfUpgraded ? logbook.suspend(why) : logbook.withdraw());
     } else if (hasStarted && !isInterrupted()) {
-      update(logbook -> logbook.fail(failure.orElse("its run has failed")));
+      String why = failure.orElse("its run has failed");
+      boolean isHarmless =
+          Change.find(plans.task().changes(), Kind.UPGRADE).isPresent() && !isHalfUpgraded;
+      update(logbook -> isHarmless ? logbook.failMaintenance(why) : logbook.fail(why));
     }
   }
 

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.drill.Fault;
 import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.etcd.BackupEtcd;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
@@ -144,7 +145,7 @@ final class RunWork {
                     Stream.of(FIRST_OF_SEVERAL).filter(_ -> hasSequel))
                 .flatMap(notes -> notes)
                 .toList(),
-            proposal.danger().or(() -> danger(planned.removed())),
+            proposal.danger().or(() -> danger(planned)),
             planned.removed(),
             proposal.spec().kubernetes().toString(),
             planned.isPartial(),
@@ -172,9 +173,17 @@ final class RunWork {
                     secret.updatedAt().truncatedTo(ChronoUnit.SECONDS)));
   }
 
-  private Optional<String> danger(List<String> removed) {
+  private Optional<String> danger(ApplyOperation.PlanWithDiff planned) {
     List<String> names =
-        Stream.concat(removed.stream(), request.replace().stream()).distinct().toList();
+        Stream.of(
+                planned.removed().stream(),
+                request.replace().stream(),
+                planned.proposal().plan().steps().stream()
+                    .filter(step -> step.reason() == StepReason.ROLE_CHANGED)
+                    .map(step -> step.node()))
+            .flatMap(all -> all)
+            .distinct()
+            .toList();
     return Optional.of(
             "This removes "
                 + String.join(", ", names)

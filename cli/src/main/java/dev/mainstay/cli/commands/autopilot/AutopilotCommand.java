@@ -87,9 +87,7 @@ public final class AutopilotCommand extends ClusterCommand {
   }
 
   private static int exitCode(Round round) {
-    return round.alerts().isEmpty() || List.of("off", "paused").contains(round.state())
-        ? ExitCode.DONE
-        : ExitCode.DEGRADED;
+    return round.needsAttention() ? ExitCode.DEGRADED : ExitCode.DONE;
   }
 
   /**

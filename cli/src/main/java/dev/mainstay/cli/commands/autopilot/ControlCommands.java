@@ -6,6 +6,7 @@ import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.model.autopilot.ClusterFileEdits;
+import dev.mainstay.operations.UpdateClusterFile;
 import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.json.AutopilotJson;
 import java.time.temporal.ChronoUnit;
@@ -118,12 +119,7 @@ final class ControlCommands {
       } else {
         result.done().forEach(change -> terminal.show("Written: " + change.describe() + "."));
       }
-      result
-          .manual()
-          .forEach((change, why) ->
-              terminal.tell(
-                  "Not written: %s (%s). Make this change yourself."
-                      .formatted(change.describe(), why)));
+      terminal.report(UpdateClusterFile.warnings(options.clusterFile(session).toString(), result));
       return result.manual().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES_PENDING;
     }
   }

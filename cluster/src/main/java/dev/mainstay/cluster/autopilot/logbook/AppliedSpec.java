@@ -128,6 +128,10 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     if (!inputs(applied).equals(logbook.applied().inputs())) {
       throw pendingEdit("a file of `apiServer`, `host` or `network`");
     }
+    // The bundles come from the cluster file.
+    if (!applied.delivery().upstream().versions().equals(file.delivery().upstream().versions())) {
+      throw pendingEdit("the key `upstream.versions`");
+    }
     return withLogins(Change.apply(changes, applied));
   }
 

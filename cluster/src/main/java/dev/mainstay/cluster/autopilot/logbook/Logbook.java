@@ -151,11 +151,38 @@ public record Logbook(
    */
   public Logbook fail(String why) {
     Entry entry = entries.getLast();
-    if (!entry.has(Kind.REPLACE, Kind.UPGRADE, Kind.UPDATE_OS) && entry.attempts() < ATTEMPTS) {
+    if (!entry.has(Kind.REPLACE, Kind.UPGRADE, Kind.PREPARE, Kind.UPDATE_OS)
+        && entry.attempts() < ATTEMPTS) {
       return this;
     }
-    return withLast(
-        entry.with(Outcome.FAILED, why), entry.has(Kind.UPDATE_OS) ? Halt.MAINTENANCE : Halt.ALL);
+    return entry.has(Kind.PREPARE, Kind.UPDATE_OS)
+        ? failMaintenance(why)
+        : withLast(entry.with(Outcome.FAILED, why), Halt.ALL);
+  }
+
+  /** Records a failure after which repairs are still safe. */
+  public Logbook failMaintenance(String why) {
+    return withLast(entries.getLast().with(Outcome.FAILED, why), Halt.MAINTENANCE);
+  }
+
+  /**
+   * Whether {@code changes} add moves to an unfinished upgrade, or such a run was interrupted. The
+   * upgrade itself waits then.
+   */
+  public boolean movesDuringUpgrade(List<Change> changes) {
+    return unfinished()
+        .filter(entry ->
+            entry.has(Kind.UPGRADE)
+                && (!entry.changes().equals(changes)
+                    || (entry.attempts() > 0 && entry.has(Kind.MOVE))))
+        .isPresent();
+  }
+
+  /** Whether the history has a finished action with this change. */
+  public boolean hasDone(Predicate<Change> change) {
+    return entries.stream()
+        .anyMatch(
+            entry -> entry.outcome() == Outcome.DONE && entry.changes().stream().anyMatch(change));
   }
 
   /** Ends a halt. A failed repair or upgrade continues where it stopped. */

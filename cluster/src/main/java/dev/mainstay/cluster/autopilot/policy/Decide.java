@@ -8,6 +8,7 @@ import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -80,13 +81,7 @@ public final class Decide {
     List<Change> moves = allowed.addresses().isPresent() ? moves(found) : List.of();
     missing.stream()
         .filter(node -> moves.isEmpty() && !dead.contains(node))
-        .forEach(node ->
-            alerts.add(
-                Problem.warning(
-                    AutopilotError.AUTOPILOT_NODE_MISSING,
-                    node.label(),
-                    "does not respond at this address",
-                    "Check its power and its network. Autopilot keeps watching it.")));
+        .forEach(node -> alerts.add(missing(node).asProblem().asWarning()));
     if (!logbook.pending().isEmpty()) {
       return resume(moves);
     }
@@ -101,7 +96,37 @@ public final class Decide {
       return List.of(replacement.orElseThrow());
     }
     List<Change> behind = behind();
-    return behind.isEmpty() ? maintenance() : limited(behind);
+    if (!behind.isEmpty()) {
+      return limited(behind);
+    }
+    if (logbook.halt() != Logbook.Halt.NONE) {
+      return List.of();
+    }
+    List<Change> spare = missing.isEmpty() ? outdatedSpare() : List.of();
+    return spare.isEmpty() ? maintenance() : spare;
+  }
+
+  /** A spare that has not been prepared since autopilot's last upgrade. */
+  private List<Change> outdatedSpare() {
+    String version = spec.kubernetes().toString();
+    return spec.spares().stream()
+        .filter(_ ->
+            logbook.hasDone(change -> change.kind() == Kind.UPGRADE && change.to().equals(version)))
+        .filter(spare -> seen.presence().present().containsKey(spare.name()))
+        .map(spare -> new Change(Kind.PREPARE, spare.name().value(), "", version))
+        .filter(change -> !logbook.hasDone(change::equals))
+        .limit(1)
+        .toList();
+  }
+
+  /** The failure of a machine that is not at its address. */
+  public static Failure missing(NodeSpec machine) {
+    return new Failure.Unreachable(
+        AutopilotError.AUTOPILOT_NODE_MISSING,
+        machine.label(),
+        "does not respond at this address",
+        "Check its power and its network. Autopilot keeps watching it.",
+        true);
   }
 
   /** A machine that is still missing gets a vacated address if another one has taken its own. */
@@ -140,8 +165,7 @@ public final class Decide {
         .filter(name -> generations.getOrDefault(name, 0) < newest)
         .map(name -> Change.catchUp(name, newest))
         // An older block can have the current content, and then keeps its generation.
-        .filter(change ->
-            logbook.entries().stream().noneMatch(entry -> entry.changes().contains(change)))
+        .filter(change -> !logbook.hasDone(change::equals))
         .toList();
   }
 
@@ -163,9 +187,11 @@ public final class Decide {
 
   private List<Change> resume(List<Change> moves) throws InterruptedException {
     Entry entry = logbook.unfinished().orElseThrow();
+    List<Change> changes = Stream.concat(logbook.pending().stream(), moves.stream()).toList();
     boolean waits =
         entry.has(Kind.UPGRADE)
-            ? window().isEmpty() || isHeldBy(seen.whyIncomplete())
+            ? !logbook.movesDuringUpgrade(changes)
+                && (window().isEmpty() || isHeldBy(seen.whyIncomplete()))
             : entry.has(Kind.UPDATE_OS)
                 && moves.isEmpty()
                 && !isOverdue(entry, now)
@@ -174,7 +200,7 @@ public final class Decide {
       logbook.progress().ifPresent(alerts::add);
       return List.of();
     }
-    return Stream.concat(logbook.pending().stream(), moves.stream()).toList();
+    return changes;
   }
 
   /** An interrupted update of a node that never returns must not hold up the repairs. */
@@ -187,7 +213,7 @@ public final class Decide {
   }
 
   private List<Change> maintenance() throws InterruptedException {
-    if (window().isEmpty() || logbook.halt() != Logbook.Halt.NONE) {
+    if (window().isEmpty()) {
       return List.of();
     }
     AutopilotSpec.Maintenance wanted = allowed.maintenance().orElseThrow();

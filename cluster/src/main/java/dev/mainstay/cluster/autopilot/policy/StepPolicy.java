@@ -3,6 +3,8 @@ package dev.mainstay.cluster.autopilot.policy;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
+import dev.mainstay.cluster.autopilot.AutopilotReason;
+import dev.mainstay.cluster.etcd.bucket.ConnectBucket;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;
@@ -14,6 +16,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
@@ -22,27 +25,23 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Change.Kind;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Says which steps the plan for {@code changes} may contain. Any other step needs a person. */
 public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   /** Their content comes from the control machine, and may be a pending edit. */
-  private static final List<String> USER_DIRECTORIES =
+  private static final List<String> USER_FILES =
       List.of(
-          "/etc/mainstay/fence/",
+          "/etc/mainstay/fence/script",
+          "/etc/mainstay/fence/env",
           HostPaths.REGISTRY_CREDENTIALS,
           HostPaths.REGISTRIES,
           "/etc/mainstay/containerd-proxy.env");
 
   /** The plan that may run. Throws {@link Failure.Refused} if {@code plan} does more. */
   public Plan<Action> check(Plan<Action> plan) {
-    // Another spare must not delay a repair, or make it fail.
-    Plan<Action> needed =
-        plan.only(
-            plan.steps().stream()
-                .filter(step -> step.reason() != StepReason.SPARE_NOT_PREPARED || has(Kind.UPGRADE))
-                .collect(Collectors.toSet()));
+    Plan<Action> needed = plan.without(step -> !allows(step) && canWait(step));
     List<String> others =
         needed.steps().stream()
             .filter(step -> !allows(step))
@@ -59,6 +58,37 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
     return needed;
   }
 
+  /**
+   * {@code plan} without its upgrade, and without storing the version that the cluster has not
+   * reached yet.
+   */
+  public static Plan<Action> withoutUpgrade(Plan<Action> plan) {
+    Set<Reason> later =
+        Set.of(
+            StepReason.VERSION_DIFFERS,
+            StepReason.SETTINGS_DIFFER,
+            StepReason.NETWORK_DIFFERS,
+            StepReason.POLICIES_DIFFER,
+            StepReason.ARTIFACTS_MISSING,
+            StepReason.DESCRIPTION_DIFFERS,
+            AutopilotReason.LOGBOOK_DIFFERS);
+    return plan.without(step -> later.contains(step.reason()));
+  }
+
+  /**
+   * No repair needs these steps, and the next plan finds them again. A master that is down seems to
+   * have no encryption keys loaded.
+   */
+  private boolean canWait(Step<Action> step) {
+    return step.reason() == StepReason.SPARE_NOT_PREPARED
+        || step.reason() == StepReason.REMOVAL_ABANDONED
+        || step.action() instanceof ConnectBucket
+        || (step.reason() == StepReason.HOST_DIFFERS && !(step.action() instanceof ConfigureHost))
+        || (step.reason() == StepReason.ENCRYPTION_DIFFERS
+            && has(Kind.MOVE, Kind.CATCH_UP)
+            && !has(Kind.REPLACE));
+  }
+
   private boolean allows(Step<Action> step) {
     if (changes.stream()
         .anyMatch(change -> change.kind() == Kind.REPLACE && change.to().equals(step.node()))) {
@@ -67,7 +97,7 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
     if (step.action() instanceof ConfigureHost host && step.reason() == StepReason.HOST_DIFFERS) {
       return (has(Kind.UPGRADE) || !host.drift().changesNode())
           && host.writtenFiles().stream()
-              .noneMatch(file -> USER_DIRECTORIES.stream().anyMatch(file.path()::startsWith));
+              .noneMatch(file -> USER_FILES.stream().anyMatch(file.path()::startsWith));
     }
     // The names of reasons are part of the JSON output, so they are stable.
     return switch (step.reason().name()) {
@@ -99,8 +129,8 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
       case "NODE_UNWANTED" ->
           concerns(step, Kind.REPLACE) && step.action() instanceof RemovalAction.RemoveMember;
       case "ARTIFACTS_MISSING" -> has(Kind.UPGRADE) || step.disrupts() == Disruption.NONE;
-      case "VERSION_DIFFERS", "NETWORK_DIFFERS", "POLICIES_DIFFER", "SPARE_NOT_PREPARED" ->
-          has(Kind.UPGRADE);
+      case "VERSION_DIFFERS", "NETWORK_DIFFERS", "POLICIES_DIFFER" -> has(Kind.UPGRADE);
+      case "SPARE_NOT_PREPARED" -> concerns(step, Kind.PREPARE);
       case "OS_UPDATE_ASKED" -> concerns(step, Kind.UPDATE_OS);
       case "REMOVAL_ABANDONED" -> has(Kind.UPGRADE) || concerns(step, Kind.UPDATE_OS);
       default -> false;

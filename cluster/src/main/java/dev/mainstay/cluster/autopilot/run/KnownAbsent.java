@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.autopilot.run;
 
-import dev.mainstay.cluster.autopilot.AutopilotError;
-import dev.mainstay.model.Failure;
+import dev.mainstay.cluster.autopilot.policy.Decide;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Host;
@@ -17,12 +16,7 @@ public record KnownAbsent(Hosts hosts, Set<NodeName> absent) implements Hosts {
   @Override
   public Host login(NodeSpec node) throws InterruptedException {
     if (absent.contains(node.name())) {
-      throw new Failure.Unreachable(
-          AutopilotError.AUTOPILOT_NODE_MISSING,
-          node.label(),
-          "does not respond at this address",
-          "Check its power and its network. Autopilot keeps watching it.",
-          true);
+      throw Decide.missing(node);
     }
     return hosts.login(node);
   }

@@ -49,10 +49,7 @@ public record LocatedCluster(
       LogbookStore.Reading reading =
           new LogbookStore(new KnownAbsent(hosts, presence.missing())).read(spec.masters());
       Optional<FindNodes.Found> found = Optional.empty();
-      if (!reading.hasMajorityOf(spec)
-          && !isNewer(reading, known)
-          && known.logbook().exists()
-          && !known.pause().paused()) {
+      if (!reading.hasMajorityOf(spec) && !isNewer(reading, known) && known.logbook().exists()) {
         FindNodes.Found result = searches.find(hosts, spec, file, presence.missing(), true, now);
         found = Optional.of(result);
         ClusterSpec moved =

@@ -6,6 +6,8 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
@@ -15,6 +17,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.Window;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +43,28 @@ public record MaintenanceGates(Window window, Consumer<String> suspend) {
     return step.disrupts() != Disruption.NONE
         && (step.reason() == StepReason.VERSION_DIFFERS
             || step.reason() == StepReason.OS_UPDATE_ASKED);
+  }
+
+  /** {@code plan} with a step that ends the ban on fencing that an interrupted reboot has left. */
+  public static Plan<Action> resumingFencing(Plan<Action> plan, ClusterSpec spec, NodeSpec node) {
+    String phase = "nodes/resume-fencing";
+    Step<Action> step =
+        Steps.onNode(
+            phase,
+            node,
+            AutopilotReason.MAINTENANCE_DUE,
+            "let the masters fence the node again",
+            Disruption.NONE,
+            plan.steps().stream().map(Step::id).collect(Collectors.toSet()),
+            new ApiScript(
+                "resuming fencing",
+                "failover/guard",
+                List.of("restore", spec.kubernetesName(node).value(), "any")));
+    return new Plan<>(
+        Stream.concat(
+                plan.phases().stream(),
+                Stream.of(new Phase<>(phase, "finish an interrupted reboot", List.of(step))))
+            .toList());
   }
 
   public Plan<Action> addTo(Plan<Action> plan) {

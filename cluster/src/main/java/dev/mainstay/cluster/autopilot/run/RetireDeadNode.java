@@ -3,6 +3,7 @@ package dev.mainstay.cluster.autopilot.run;
 import dev.mainstay.cluster.autopilot.AutopilotReason;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.failover.DeadVotes;
+import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.RunnableAction;
@@ -18,6 +19,7 @@ import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.FailoverKeys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -33,8 +35,11 @@ public record RetireDeadNode(ClusterSpec applied, NodeSpec node, Consumer<String
     implements RunnableAction {
   private static final String PHASE = "nodes/dead";
 
-  /** {@code plan}, in which every step waits for this one. */
-  public Plan<Action> addTo(Plan<Action> plan) {
+  /**
+   * {@code plan}, in which every step waits for this one. The etcd member stays until the host of
+   * {@code spare} is prepared.
+   */
+  public Plan<Action> addTo(Plan<Action> plan, String spare) {
     Step<Action> first =
         Steps.onNode(
             PHASE,
@@ -48,15 +53,20 @@ public record RetireDeadNode(ClusterSpec applied, NodeSpec node, Consumer<String
     List<Phase<Action>> phases =
         new ArrayList<>(
             List.of(new Phase<>(PHASE, "confirm that the node is dead", List.of(first))));
-    plan.phases()
-        .forEach(phase ->
-            phases.add(
-                new Phase<>(
-                    phase.path(),
-                    phase.title(),
-                    phase.steps().stream()
-                        .map(step -> step.alsoAfter(Set.of(first.id())))
-                        .toList())));
+    Set<String> preparation = new HashSet<>(Set.of(first.id()));
+    for (Phase<Action> phase : plan.phases()) {
+      Set<String> after =
+          phase.path().equals(PlanRemovals.REMOVE) ? preparation : Set.of(first.id());
+      phases.add(
+          new Phase<>(
+              phase.path(),
+              phase.title(),
+              phase.steps().stream().map(step -> step.alsoAfter(after)).toList()));
+      phase.steps().stream()
+          .filter(step -> step.node().equals(spare))
+          .map(Step::id)
+          .forEach(preparation::add);
+    }
     return new Plan<>(phases);
   }
 

@@ -21,4 +21,5 @@ rm -f $recovery_token_file /etc/mainstay/etcd-bucket.conf
 [ ! -d $originals ] || mv -T $originals "$originals-$(date -u -r $originals +%Y%m%dT%H%M%SZ)"
 echo released > $unmanaged
 sync $unmanaged /etc/mainstay
+rm -rf /var/lib/mainstay/autopilot
 rm -f /etc/mainstay/stage

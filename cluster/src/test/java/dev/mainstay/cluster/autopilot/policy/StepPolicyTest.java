@@ -72,6 +72,15 @@ final class StepPolicyTest {
   }
 
   @Test
+  void aMoveDuringAnUpgradeUpgradesNothingAndKeepsItsOrder() {
+    Plan<Action> plan =
+        StepPolicy.withoutUpgrade(plan(Change.apply(List.of(UPGRADE, MOVE), APPLIED)));
+    assertThat(Plans.ids(plan))
+        .noneMatch(id -> id.contains("upgrade") || id.endsWith("description"));
+    assertThat(Plans.waits(plan, "cluster/verify", "masters/amend/m2")).isTrue();
+  }
+
+  @Test
   void aMoveBringsNoOtherSettings() {
     ClusterSpec wanted =
         Change.apply(
