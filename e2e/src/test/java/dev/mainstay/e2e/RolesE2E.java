@@ -36,13 +36,13 @@ final class RolesE2E {
             .replaceFirst("(?m)^workers:\n(?!  )", ""));
     assertThat(CLUSTER.mainstay("apply", "--yes").toString()).contains("--replace w1");
     CLUSTER.succeeds("apply", "--yes", "--replace", "w1");
-    assertThat(CLUSTER.etcdctl("member list")).contains("w1.");
+    assertThat(CLUSTER.on("m1", Cluster.etcdctl("member list"))).contains("w1.");
     assertThat(CLUSTER.kubectl(MARKS)).contains("example.com/rack", "control-plane");
 
     Files.writeString(file, original);
     CLUSTER.succeeds("apply", "--yes", "--replace", "w1");
     assertThat(load.stop().failures()).isEmpty();
-    assertThat(CLUSTER.etcdctl("member list")).doesNotContain("w1.");
+    assertThat(CLUSTER.on("m1", Cluster.etcdctl("member list"))).doesNotContain("w1.");
     assertThat(CLUSTER.kubectl(MARKS)).contains("example.com/rack").doesNotContain("control-plane");
     assertThat(
             CLUSTER.on(
