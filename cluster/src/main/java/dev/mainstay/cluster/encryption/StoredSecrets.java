@@ -34,7 +34,7 @@ public record StoredSecrets(Hosts hosts) {
                   masters,
                   "which keys the Secrets are encrypted with",
                   "encryption/usage",
-                  List.of(),
+                  masters.stream().anyMatch(facts::isReady) ? List.of() : List.of("1s"),
                   DEADLINE))
           .filter(output -> output.lines().anyMatch("end"::equals))
           .map(output ->

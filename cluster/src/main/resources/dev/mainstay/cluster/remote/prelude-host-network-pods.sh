@@ -9,7 +9,7 @@ host_network_pods() {
 # deleted. If a webhook would block their replacements, their containers are restarted instead. The API may be unavailable at times, because
 # the API servers restart too.
 replace_host_network_pods() {
-  local all="" left namespace pod webhook tries=0 said=/run/mainstay/said
+  local all="" left namespace pod webhook tries=0 limit=$((SECONDS + 180)) said=/run/mainstay/said
   while :; do
     # An API server that has just started may report an existing pod as "not found". Only the next list shows whether a pod was deleted.
     if left=$(host_network_pods "$1" "$2" 2> $said); then
@@ -32,7 +32,7 @@ replace_host_network_pods() {
       done <<< "$left"
     fi
     tries=$((tries + 1))
-    [ $tries -lt 240 ] || die "cannot delete the host-network pods on $1: $(tail -n 1 $said)"
+    [[ $tries -lt 240 && $SECONDS -lt $limit ]] || die "cannot delete the host-network pods on $1: $(tail -n 1 $said)"
     sleep 0.25
   done
 }
