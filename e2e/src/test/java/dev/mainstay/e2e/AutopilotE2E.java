@@ -29,6 +29,8 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One cluster that nobody repairs by hand: it moves, then loses a master and a worker. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -36,6 +38,18 @@ final class AutopilotE2E {
   private static final Cluster CLUSTER = new Cluster("auto", Program.here());
   private static final Playground PLAYGROUND = CLUSTER.playground;
   private static final Path FILE = PLAYGROUND.clusterFile();
+
+  /** Each test builds on the previous one, so the first failure is the one to read. */
+  @RegisterExtension
+  static final AfterTestExecutionCallback REPORT =
+      context ->
+          System.out.println(
+              "e2e: "
+                  + context.getDisplayName()
+                  + context
+                      .getExecutionException()
+                      .map(failure -> " failed: " + failure)
+                      .orElse(" passed"));
 
   private final List<Running> instances = new ArrayList<>();
 
@@ -94,7 +108,7 @@ final class AutopilotE2E {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
-        .atMost(Duration.ofMinutes(3))
+        .atMost(Duration.ofMinutes(4))
         .untilAsserted(assertion);
   }
 

@@ -29,7 +29,7 @@ public record FindLocalVolumes(Hosts hosts) {
     return facts.removals().stream()
         .flatMap(removal ->
             Stream.ofNullable(byNode.get(spec.kubernetesName(removal.node()).value()))
-                .map(volumes -> warning(removal, volumes)))
+                .map(volumes -> warning(spec, removal, volumes)))
         .toList();
   }
 
@@ -45,15 +45,23 @@ public record FindLocalVolumes(Hosts hosts) {
                 DEADLINE));
   }
 
-  private static Problem warning(NodeRemoval removal, List<String> volumes) {
+  private static Problem warning(ClusterSpec spec, NodeRemoval removal, List<String> volumes) {
+    boolean getsTainted =
+        removal.cause() == NodeRemoval.Cause.ROLE_CHANGED
+            && spec.node(removal.node().name())
+                .filter(node -> node.isMaster() && !node.isSchedulable())
+                .isPresent();
     return Problem.warning(
         ChartError.LOCAL_VOLUMES_ON_NODE,
         removal.node().name().value(),
         "the data of these volumes exists only on this machine: " + String.join(", ", volumes),
-        removal.cause() == NodeRemoval.Cause.REBUILT
-                || removal.cause() == NodeRemoval.Cause.ROLE_CHANGED
-            ? "Their pods cannot run until the node is back. Mainstay does not delete the data."
-            : "Copy the data that you need first. Mainstay does not move it, so pods that use these"
-                + " volumes will stay Pending or start with empty directories.");
+        getsTainted
+            ? "Their pods cannot run on a master with a taint. Set `taints: []` on the node, or"
+                + " move the data first."
+            : removal.cause() == NodeRemoval.Cause.REBUILT
+                    || removal.cause() == NodeRemoval.Cause.ROLE_CHANGED
+                ? "Their pods cannot run until the node is back. Mainstay does not delete the data."
+                : "Copy the data that you need first. Mainstay does not move it, so pods that use"
+                    + " these volumes will stay Pending or start with empty directories.");
   }
 }

@@ -11,7 +11,7 @@ report_new_address() {
   for master in $(checked_servers apiservers | cut -d' ' -f1); do
     [ "$master" != "${name%%.*}" ] || continue
     kubectl_here --server "https://$master.$domain:6443" --request-timeout 3s -n kube-node-lease patch lease "$name" --type json \
-      -p '[{"op":"copy","from":"/spec/renewTime","path":"/metadata/annotations/'$prefix'~1moved"}]' > /dev/null || continue
+      -p '[{"op":"copy","from":"/spec/renewTime","path":"/metadata/annotations/'$prefix'~1moved"}]' > /dev/null 2>&1 || continue
     next_report=$((SECONDS + 30))
     return
   done

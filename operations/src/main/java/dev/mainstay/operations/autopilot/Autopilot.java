@@ -80,7 +80,8 @@ public final class Autopilot {
               decision.changes(),
               logbook.sequence(),
               seen.absent().stream().map(NodeName::value).collect(Collectors.toSet()),
-              cluster.clock().instant());
+              cluster.clock().instant(),
+              logbook.movesDuringUpgrade(decision.changes()));
       if (task.changes().isEmpty()) {
         if (alerts.isEmpty()) {
           checkReadiness(cluster, logbook, task).ifPresent(alerts::add);

@@ -12,11 +12,20 @@ import java.util.Set;
  *
  * @param sequence identifies the logbook that the decision is based on
  * @param absent the names of the machines that were not found
+ * @param onlyMoves whether the unfinished upgrade among the changes keeps waiting
  */
-public record Task(List<Change> changes, long sequence, Set<String> absent, Instant at) {
+public record Task(
+    List<Change> changes, long sequence, Set<String> absent, Instant at, boolean onlyMoves) {
   public Task {
     changes = List.copyOf(changes);
     absent = Set.copyOf(absent);
+  }
+
+  /** The changes that the run makes. */
+  public List<Change> current() {
+    return changes.stream()
+        .filter(change -> !onlyMoves || change.kind() == Change.Kind.MOVE)
+        .toList();
   }
 
   boolean hasExpired(Instant now) {

@@ -77,7 +77,7 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
     Changes changes = ordinaryPlan();
     Plan<Action> plan =
         new StepPolicy(target.spec(), task.changes())
-            .check(onlyMoves() ? StepPolicy.withoutUpgrade(changes.plan()) : changes.plan());
+            .check(task.onlyMoves() ? StepPolicy.withoutUpgrade(changes.plan()) : changes.plan());
     Optional<NodeSpec> rebooted =
         Change.find(applied.logbook().pending(), Kind.UPDATE_OS)
             .map(Change::nodeName)
@@ -118,10 +118,6 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
       throw new Failure.Failed(
           unavailable.code(), unavailable.where(), unavailable.what(), unavailable.remedy());
     }
-  }
-
-  boolean onlyMoves() {
-    return applied.logbook().movesDuringUpgrade(task.changes());
   }
 
   Proposal proposal(Changes changes) {

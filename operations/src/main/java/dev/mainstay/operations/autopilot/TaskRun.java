@@ -153,7 +153,7 @@ final class TaskRun {
     if (result.isDone()) {
       start();
       update(logbook ->
-          plans.onlyMoves()
+          plans.task().onlyMoves()
               ? logbook.suspend("the addresses are changed, but not all nodes are upgraded")
               : logbook.finish());
       Change.find(plans.task().changes(), Kind.REPLACE)

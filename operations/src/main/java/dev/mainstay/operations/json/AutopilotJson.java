@@ -50,7 +50,7 @@ public record AutopilotJson(
   public static AutopilotJson of(Round round, List<PlanJson> plans) {
     return new AutopilotJson(
         round.state(),
-        ChangeJson.of(round.task().map(Task::changes).orElse(List.of())),
+        ChangeJson.of(round.task().map(Task::current).orElse(List.of())),
         plans,
         ProblemJson.of(round.alerts()),
         ChangeJson.of(round.missingFromFile()),

@@ -16,9 +16,20 @@ import java.util.Optional;
 
 /** Creates the runs and the revisions of autopilot. No request reaches this class. */
 public record AutopilotRuns(RunContext context) {
+  /** Maintenance of many clusters in one window must leave threads for repairs and for people. */
+  private static final int BUSY = 16;
+
   /** Queues {@code task}, unless another run is active or {@code revision} is no longer current. */
   public Optional<Run> submit(String cluster, long revision, Task task) {
     Runs runs = context.runs();
+    if (Change.find(task.current(), Change.Kind.MOVE, Change.Kind.CATCH_UP, Change.Kind.REPLACE)
+            .isEmpty()
+        && runs.unfinished().stream()
+                .filter(run -> run.request().kind() == RunKind.AUTOPILOT)
+                .count()
+            >= BUSY) {
+      return Optional.empty();
+    }
     Optional<Run> queued =
         runs.clusters()
             .locked(
@@ -33,7 +44,7 @@ public record AutopilotRuns(RunContext context) {
                           RunRequest.AUTOPILOT,
                           Optional.empty(),
                           new Origin(
-                              AuditLog.AUTOPILOT, List.of(), Change.describe(task.changes())));
+                              AuditLog.AUTOPILOT, List.of(), Change.describe(task.current())));
                   runs.setTask(run, task);
                   runs.approve(run, AuditLog.AUTOPILOT);
                   audit(cluster, "autopilot.run", run.number() + ": " + run.reason());

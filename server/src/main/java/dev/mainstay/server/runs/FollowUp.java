@@ -17,7 +17,10 @@ final class FollowUp {
   /** {@code request} without the replacements and reboots that the approved plan has done. */
   static RunRequest rest(RunRequest request, Review approved) {
     return request.withNodes(
-        left(request.replace(), approved, StepReason.REPLACEMENT_ASKED),
+        left(
+            left(request.replace(), approved, StepReason.REPLACEMENT_ASKED),
+            approved,
+            StepReason.ROLE_CHANGED),
         left(request.reboot(), approved, StepReason.REBOOT_ASKED));
   }
 

@@ -353,7 +353,7 @@ final class RunWork {
       onStart.run();
       // The runs that wait for this one need the new revision.
       new AutopilotRuns(context)
-          .updateFile(run.cluster(), run.revision(), task.changes())
+          .updateFile(run.cluster(), run.revision(), task.current())
           .forEach(warning -> recorder.note(warning.toString()));
       context
           .notifier()

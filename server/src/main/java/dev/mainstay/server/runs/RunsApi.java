@@ -83,7 +83,7 @@ public final class RunsApi {
         .optional(
             "revision",
             NUMBER,
-            "For apply and restore: the revision. The default is the current one.")
+            "For apply, restore and recover: the revision. The default is the current one.")
         .returns(Run.class, this::create, (_, run) -> open(run));
     routes
         .api(
@@ -217,10 +217,10 @@ public final class RunsApi {
             .number("revision")
             .map(number -> clusters.revision(call.cluster(), number).number());
     if (revision.isPresent()
-        && request.kind() != RunKind.APPLY
-        && request.kind() != RunKind.RESTORE) {
+        && !List.of(RunKind.APPLY, RunKind.RESTORE, RunKind.RECOVER).contains(request.kind())) {
       throw Rejected.invalid(
-          "only an apply or a restore can use another revision", "Remove the field revision.");
+          "only an apply, a restore or a recovery can use another revision",
+          "Remove the field revision.");
     }
     return request(call, request, revision);
   }

@@ -26,7 +26,8 @@ final class AutopilotRunsIT {
           List.of(new Change(Change.Kind.UPGRADE, "", "1.36.3", "1.36.4")),
           1,
           Set.of(),
-          Instant.EPOCH);
+          Instant.EPOCH,
+          false);
 
   @Test
   void anActionCreatesARevisionAndPendingEditsStillNeedAnApproval(@TempDir Path directory)

@@ -14,10 +14,12 @@ import org.apache.sshd.client.session.ClientSessionImpl;
 import org.apache.sshd.client.session.SessionFactory;
 import org.apache.sshd.common.config.keys.FilePasswordProvider;
 import org.apache.sshd.common.io.IoSession;
+import org.apache.sshd.common.io.nio2.Nio2ServiceFactoryFactory;
 import org.apache.sshd.common.kex.BuiltinDHFactories;
 import org.apache.sshd.common.keyprovider.KeyIdentityProvider;
 import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
+import org.apache.sshd.common.util.threads.ThreadUtils;
 import org.apache.sshd.core.CoreModuleProperties;
 
 /** Configures MINA's SSH client. What differs from host to host comes from each {@link Login}. */
@@ -84,8 +86,10 @@ final class MinaClient {
             }
           }
         });
-    // each host that is silent keeps one busy, and those that live would wait for the next
-    CoreModuleProperties.NIO_WORKERS.set(ssh, LOGIN_WINDOW);
+    // Each unreachable host occupies a thread. A fixed pool would keep them all while autopilot is
+    // idle.
+    ssh.setIoServiceFactoryFactory(
+        new Nio2ServiceFactoryFactory(() -> ThreadUtils.newCachedThreadPool("io")));
     // as OpenSSH does, treat a host with an invalid certificate as one with a plain key
     CoreModuleProperties.ABORT_ON_INVALID_CERTIFICATE.set(ssh, false);
     CoreModuleProperties.TCP_NODELAY.set(ssh, true);

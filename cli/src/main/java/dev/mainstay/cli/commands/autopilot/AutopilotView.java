@@ -72,14 +72,14 @@ final class AutopilotView implements RunObserver {
   }
 
   void announce(Task task) {
-    log("Autopilot starts to " + Change.describe(task.changes()) + ".");
+    log("Autopilot starts to " + Change.describe(task.current()) + ".");
   }
 
   void preview(Task task, Proposal proposal) {
     planned(proposal);
     plans.add(PlanJson.of(proposal, Map.of()));
     if (!mode.json()) {
-      terminal.show("Autopilot would " + Change.describe(task.changes()) + ".");
+      terminal.show("Autopilot would " + Change.describe(task.current()) + ".");
       terminal.show(
           PlanText.of(proposal.plan(), proposal.spec().poolsByNode(), Map.of(), mode.verbose()));
     }

@@ -82,7 +82,9 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   private boolean canWait(Step<Action> step) {
     return step.reason() == StepReason.SPARE_NOT_PREPARED
         || step.reason() == StepReason.REMOVAL_ABANDONED
-        || step.action() instanceof ConnectBucket
+        || (step.action() instanceof ConnectBucket
+            && has(Kind.MOVE, Kind.CATCH_UP)
+            && !has(Kind.REPLACE))
         || (step.reason() == StepReason.HOST_DIFFERS && !(step.action() instanceof ConfigureHost))
         || (step.reason() == StepReason.ENCRYPTION_DIFFERS
             && has(Kind.MOVE, Kind.CATCH_UP)

@@ -50,7 +50,8 @@ public record LocatedCluster(
           new LogbookStore(new KnownAbsent(hosts, presence.missing())).read(spec.masters());
       Optional<FindNodes.Found> found = Optional.empty();
       if (!reading.hasMajorityOf(spec) && !isNewer(reading, known) && known.logbook().exists()) {
-        FindNodes.Found result = searches.find(hosts, spec, file, presence.missing(), true, now);
+        FindNodes.Found result =
+            searches.find(hosts, spec, file, presence.missing(), !known.pause().paused(), now);
         found = Optional.of(result);
         ClusterSpec moved =
             new AppliedSpec(known.logbook(), file)

@@ -10,7 +10,7 @@ import java.util.List;
 /** The package manager of one host. */
 record OsPackages(RemoteScripts remote, NodeSpec node) {
   private static final Duration REFRESHING = Duration.ofMinutes(30);
-  private static final Duration INSTALLING = Duration.ofHours(2);
+  static final Duration INSTALLING = Duration.ofHours(2);
   private static final Duration RECONNECT = Duration.ofSeconds(10);
   private static final int ATTEMPTS = 6;
 

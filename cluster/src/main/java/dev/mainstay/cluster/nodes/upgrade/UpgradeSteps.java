@@ -249,7 +249,7 @@ final class UpgradeSteps {
         progress,
         () -> {
           awaitOtherMasters(node, progress);
-          restartUnfenced(node, progress);
+          unfenced(node, CONFIGURING.plus(REBOOTING), () -> restart(node, progress));
         });
   }
 
@@ -281,26 +281,33 @@ final class UpgradeSteps {
         () -> workloads.beforeDrain(progress),
         () -> {
           awaitOtherMasters(node, progress);
-          if (packages.install(progress)) {
-            // The installation may have taken long enough for another master to fail.
-            awaitOtherMasters(node, progress);
-            restartUnfenced(node, progress);
-          }
+          // An update may restart the network.
+          unfenced(
+              node,
+              OsPackages.INSTALLING.plus(REBOOTING),
+              () -> {
+                if (packages.install(progress)) {
+                  // The installation may have taken long enough for another master to fail.
+                  awaitOtherMasters(node, progress);
+                  restart(node, progress);
+                }
+              });
         });
     health.await(progress);
     workloads.awaitRecovery(progress);
     return true;
   }
 
-  private void restartUnfenced(NodeSpec node, Progress progress) throws InterruptedException {
+  /** Keeps the masters from fencing the node during {@code work}, for at most {@code timeout}. */
+  private void unfenced(NodeSpec node, Duration timeout, Work work) throws InterruptedException {
     if (!spec.get(FailoverKeys.FAILOVER).isFast()) {
-      restart(node, progress);
+      work.run();
       return;
     }
     FencingGuard fencing =
         new FencingGuard(remote, controlPlane.readyMaster(), spec.kubernetesName(node));
-    fencing.forbid(CONFIGURING.plus(REBOOTING));
-    restart(node, progress);
+    fencing.forbid(timeout);
+    work.run();
     fencing.restore();
   }
 
