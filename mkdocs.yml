@@ -93,6 +93,7 @@ nav:
           - docs/troubleshooting/addons.md
           - docs/troubleshooting/adoption.md
           - docs/troubleshooting/apply.md
+          - docs/troubleshooting/autopilot.md
           - docs/troubleshooting/bundles.md
           - docs/troubleshooting/certificates.md
           - docs/troubleshooting/cluster-file.md

@@ -8,7 +8,7 @@ name=autobench
 rounds=${1:-3}
 parts=("${@:2}")
 [ ${#parts[@]} -gt 0 ] || parts=(simulation addresses replacement maintenance)
-after=30
+after=60
 ssh_options=(-o ConnectTimeout=2)
 etcdctl='etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key'
 trap 'jobs -p | xargs -r kill; clean_up' EXIT

@@ -220,7 +220,8 @@ final class AutopilotE2E {
     updateFile("replace m3 with the spare s1");
     CLUSTER.set("failover", "");
     CLUSTER.applyTwice();
-    eventually(() -> CLUSTER.on("m3", "grep -rq 'permanently removed' /var/log/pods/*etcd*"));
+    eventually(() ->
+        CLUSTER.on("m3", "crictl logs $(crictl ps -q --name etcd) 2>&1 | grep -q pre-candidate"));
     assertThat(CLUSTER.isHealthy().at("/etcd/healthy").asInt()).isEqualTo(3);
     assertThat(CLUSTER.kubectl("get nodes -o name")).contains("s1.").doesNotContain("m3.");
     CLUSTER.on("m3", "test -s /var/lib/etcd/member/snap/db");

@@ -7,5 +7,10 @@ public enum DiscoveryError implements ErrorCode {
   SEARCH_RANGE_TOO_LARGE,
   SEARCH_AMBIGUOUS,
   SEARCH_IDENTITY_MISMATCH,
+
+  /**
+   * The search could not determine every address. Fix the listed problems, or enter the addresses
+   * in the cluster file.
+   */
   SEARCH_INCONCLUSIVE
 }

@@ -32,6 +32,11 @@ public record AutopilotSpec(
   /** Replacing dead nodes with spares. */
   public record Replace(Duration after, int perDay) {
     public static final Replace DEFAULT = new Replace(Duration.ofMinutes(15), 1);
+
+    /** When planning starts, so that the plan is ready at the end of the waiting time. */
+    public Duration plannedAfter() {
+      return after.minusSeconds(Math.min(30, after.toSeconds() / 2));
+    }
   }
 
   /** Updates of the operating system, and patch releases of Kubernetes. */

@@ -133,6 +133,6 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
                 changes.isPartial()
                     ? "Planning the remaining changes."
                     : "Autopilot has finished this action."),
-            mainstay("autopilot --once")));
+            mainstay("autopilot resume")));
   }
 }

@@ -31,13 +31,16 @@ record Replacements(
     return spec.get(AutopilotKeys.AUTOPILOT).replace();
   }
 
-  /** Those of {@code missing} that have been dead for long enough; none in a mass failure. */
+  /**
+   * Those of {@code missing} that have been dead for long enough to plan; none in a mass failure.
+   */
   List<NodeSpec> dead(List<NodeSpec> missing) throws InterruptedException {
     List<NodeSpec> dead = new ArrayList<>();
     if (limits().isPresent()
         && missing.size() <= Math.clamp(spec.nodes().size() / 3, 1, MOST_MISSING)) {
       for (NodeSpec node : missing) {
-        if (seen.votes(node).agreeOn(limits().orElseThrow().after(), spec.masters().size())) {
+        if (seen.votes(node)
+            .agreeOn(limits().orElseThrow().plannedAfter(), spec.masters().size())) {
           dead.add(node);
         }
       }

@@ -14,7 +14,9 @@ import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.autopilot.AutopilotSpec;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.FailoverKeys;
 import java.time.Duration;
@@ -45,7 +47,8 @@ public record RetireDeadNode(ClusterSpec applied, NodeSpec node, Consumer<String
             PHASE,
             node,
             AutopilotReason.NODE_DEAD,
-            "check that a majority of the masters still reports the node as dead"
+            "wait until a majority of the masters has seen the node dead for "
+                + GoDuration.text(limits().after())
                 + (fences() ? ", then power it off with the fence script" : ""),
             Disruption.NODE,
             Set.of(),
@@ -77,12 +80,7 @@ public record RetireDeadNode(ClusterSpec applied, NodeSpec node, Consumer<String
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     int masters = applied.masters().size();
-    Duration after = applied.get(AutopilotKeys.AUTOPILOT).replace().orElseThrow().after();
-    if (!DeadVotes.query(
-            context.remote(),
-            context.facts().reachable(applied.masters()),
-            applied.kubernetesName(node))
-        .agreeOn(after, masters)) {
+    if (!staysDead(context, progress)) {
       cancel.accept("the masters no longer report " + node.name() + " as dead");
       return false;
     }
@@ -105,5 +103,29 @@ public record RetireDeadNode(ClusterSpec applied, NodeSpec node, Consumer<String
             logbook -> logbook.retire(node.name()),
             context.observe().clock().instant());
     return true;
+  }
+
+  private AutopilotSpec.Replace limits() {
+    return applied.get(AutopilotKeys.AUTOPILOT).replace().orElseThrow();
+  }
+
+  /** The wait is short: each master's count either grows or restarts at zero. */
+  private boolean staysDead(StepContext context, Progress progress) throws InterruptedException {
+    progress.at("waiting for the votes of the masters");
+    while (!context.remote().endsWaits()) {
+      DeadVotes votes =
+          DeadVotes.query(
+              context.remote(),
+              context.facts().reachable(applied.masters()),
+              applied.kubernetesName(node));
+      if (votes.agreeOn(limits().after(), applied.masters().size())) {
+        return true;
+      }
+      if (!votes.agreeOn(limits().plannedAfter(), applied.masters().size())) {
+        break;
+      }
+      Thread.sleep(Duration.ofSeconds(1));
+    }
+    return false;
   }
 }
