@@ -16,7 +16,7 @@ trap 'jobs -p | xargs -r kill; clean_up' EXIT
 nodes() { sed -n 's/^  \([msw][0-9]*\): .*/\1/p' "$file"; }
 kubectl() { over_ssh m1 "kubectl --kubeconfig /etc/kubernetes/admin.conf $*"; }
 set_key() { sed -i "/^$1:/d" "$file" && echo "$1: $2" >> "$file"; }
-apply() { run apply --yes --playground $name "$@"; }
+apply() { run apply --yes --playground $name; }
 await() {
   local limit=$((SECONDS + 300))
   until "$@" > /dev/null 2>&1; do

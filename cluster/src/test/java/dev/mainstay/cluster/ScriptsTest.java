@@ -25,13 +25,21 @@ final class ScriptsTest {
   /** What changes nothing on the host that it runs on; all others take the host's step lock. */
   private static final Set<String> WITHOUT_STEP_LOCK =
       Set.of(
+          "autopilot/block",
+          "autopilot/logbook/read",
+          "autopilot/logbook/write",
+          "autopilot/retire",
+          "autopilot/retired",
           "diff/kubelet-config",
           "diff/read-files",
+          "discovery/identify",
           "drill/follow",
           "failover/clear", // these four use only the API
           "failover/confirm-off",
           "failover/guard",
           "failover/verdicts",
+          "failover/dead-for",
+          "failover/fence",
           "drill/nodedown/create",
           "drill/nodedown/delete",
           "drill/nodedown/pods",

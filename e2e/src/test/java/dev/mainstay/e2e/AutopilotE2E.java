@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -278,6 +279,7 @@ final class AutopilotE2E {
   }
 
   @Test
+  @Tag("long")
   @Order(6)
   void aNewMachineCanTakeTheNameOfAReplacedNode() throws IOException {
     CLUSTER.anotherMachine("w1");

@@ -97,7 +97,7 @@ final class MaintenanceE2E {
   }
 
   private static boolean hasRebooted(String node) {
-    return !CLUSTER.playground.hasFile(new NodeName(node), "/run/e2e-not-rebooted");
+    return !CLUSTER.on(node, "ls /run").contains("e2e-not-rebooted");
   }
 
   /** Installs this checkout with the unit and the user of the packages. */

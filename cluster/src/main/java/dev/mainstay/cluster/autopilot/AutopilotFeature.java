@@ -104,7 +104,7 @@ public final class AutopilotFeature implements Feature {
               AutopilotError.AUTOPILOT_CANNOT_REPLACE,
               "autopilot.replace",
               "has no effect, because no node can be declared dead",
-              "Set `failover.fast` to true, and use three masters."));
+              spec.masters().size() < 2 ? "Use three masters." : "Set `failover.fast` to true."));
     }
     return spec.spares().isEmpty()
         ? List.of(

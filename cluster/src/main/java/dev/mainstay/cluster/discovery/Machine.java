@@ -31,7 +31,7 @@ record Machine(Optional<NodeIdentity> identity, String machineId, int generation
                 .read(node, "identifying the machine", "discovery/identify", List.of(), DEADLINE));
     UnaryOperator<String> value = key -> String.join("\n", lines.getOrDefault(key, List.of()));
     return new Machine(
-        Optional.of(value.apply("identity"))
+        Optional.of(value.apply("record"))
             .filter(json -> !json.isEmpty())
             .flatMap(json -> GoJson.tryRead(json, NodeIdentity.class))
             .filter(its -> !its.node().isEmpty()),
@@ -49,7 +49,7 @@ record Machine(Optional<NodeIdentity> identity, String machineId, int generation
   /** Why it is not verifiably a machine of {@code cluster}; empty if it is one. */
   Optional<String> doubt(ClusterName cluster) {
     if (identity.isEmpty()) {
-      return Optional.of("it is neither a node nor a spare");
+      return Optional.of("Mainstay has not installed it as a node or a spare");
     }
     NodeIdentity its = identity.get();
     if (!its.cluster().equals(cluster.value())) {

@@ -1,8 +1,8 @@
 # Prints which machine this is, as one "KEY VALUE" per line. Changes nothing.
 for file in /etc/mainstay/node.json /etc/mainstay/spare.json; do
   [ -e $file ] || continue
-  identity=$(< $file)
-  echo "identity ${identity//$'\n'/ }"
+  json=$(< $file)
+  echo "record ${json//$'\n'/ }"
   break
 done
 if [ -e /etc/machine-id ]; then

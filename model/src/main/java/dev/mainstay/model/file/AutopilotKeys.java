@@ -71,7 +71,9 @@ public final class AutopilotKeys {
 
   private static final List<Key<AutopilotSpec>> KEYS =
       List.of(
-          section("addresses", "Follow nodes to their new addresses.")
+          section(
+                  "addresses",
+                  "Follow nodes to their new addresses. Write `{}` to use only their DNS names.")
               .containing(AutopilotSpec::addresses, ADDRESSES),
           section("replace", "Replace a dead node with one of the [`spares`](#spares).")
               .example("autopilot:\n  replace: {after: 30m, perDay: 2}")
@@ -159,7 +161,7 @@ public final class AutopilotKeys {
           ClusterFileError.INVALID_VALUE,
           "window",
           "\"" + text.get() + "\" is not a maintenance window",
-          "Write the days, two different times and a time zone, as in " + WINDOW + ".");
+          "Write the days, two different times and an IANA time zone, as in " + WINDOW + ".");
     }
     boolean osUpdates = keys.bool("osUpdates").orElse(false);
     boolean patches = keys.text("kubernetes").filter("patch"::equals).isPresent();

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -206,10 +207,15 @@ public record LogbookStore(RemoteScripts remote) {
     return new Failure.Unreachable(
         LogbookError.AUTOPILOT_LOGBOOK_UNAVAILABLE,
         "autopilot's logbook is available on too few masters"
-            + causes.stream().map(cause -> "\n" + cause.text()).collect(Collectors.joining()),
+            + causes.stream()
+                .map(cause ->
+                    "\n"
+                        + (cause.code() instanceof ScriptError ? cause.getMessage() : cause.text()))
+                .collect(Collectors.joining()),
         Message.of(
-            "Restore access to a majority of the masters. If they have new addresses, run %s.",
-            mainstay("apply --search CIDR")),
+            "If the cluster does not exist yet, run %s. Otherwise, restore access to a majority of"
+                + " the masters. If they have new addresses, run %s.",
+            mainstay("apply"), mainstay("apply --search CIDR")),
         true);
   }
 }

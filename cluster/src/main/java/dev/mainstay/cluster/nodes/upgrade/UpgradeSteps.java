@@ -12,6 +12,7 @@ import dev.mainstay.cluster.nodes.drain.KeepServing;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
@@ -307,7 +308,15 @@ final class UpgradeSteps {
     FencingGuard fencing =
         new FencingGuard(remote, controlPlane.readyMaster(), spec.kubernetesName(node));
     fencing.forbid(timeout);
-    work.run();
+    try {
+      work.run();
+    } catch (Failure failure) {
+      // After any other failure, the package manager or the reboot may still be running.
+      if (failure.code() == ScriptError.OS_UPDATE_FAILED) {
+        fencing.restore();
+      }
+      throw failure;
+    }
     fencing.restore();
   }
 

@@ -1,4 +1,4 @@
-# Stores standard input as autopilot's document $2, unless this master has a newer one. It must not wait for a running step.
+# Stores the JSON on standard input as autopilot's document $2, unless this master has a newer one. It must not wait for a running step.
 # Needs: files input
 take_input "$1"
 umask 077
