@@ -126,9 +126,9 @@ public final class SparesFeature implements Feature {
             StepReason.SPARE_NOT_PREPARED,
             (onlyStages
                     ? "copy the artifacts of Kubernetes %s; a join installs them after the"
-                          + " `host.prepare` script"
+                        + " `host.prepare` script"
                     : "install the artifacts of Kubernetes %s, start containerd and import the"
-                          + " images")
+                        + " images")
                 .formatted(spec.kubernetes()),
             Disruption.NONE,
             // The reboot of an only master interrupts the cluster lock, which fails all other
