@@ -31,7 +31,7 @@ record Machine(Optional<NodeIdentity> identity, String machineId, int generation
                 .read(node, "identifying the machine", "discovery/identify", List.of(), DEADLINE));
     UnaryOperator<String> value = key -> String.join("\n", lines.getOrDefault(key, List.of()));
     return new Machine(
-        Optional.of(value.apply("record"))
+        Optional.of(value.apply("node-json"))
             .filter(json -> !json.isEmpty())
             .flatMap(json -> GoJson.tryRead(json, NodeIdentity.class))
             .filter(its -> !its.node().isEmpty()),

@@ -2,7 +2,7 @@
 for file in /etc/mainstay/node.json /etc/mainstay/spare.json; do
   [ -e $file ] || continue
   json=$(< $file)
-  echo "record ${json//$'\n'/ }"
+  echo "node-json ${json//$'\n'/ }"
   break
 done
 if [ -e /etc/machine-id ]; then

@@ -86,7 +86,7 @@ final class FindNodesTest {
     clones.put(
         at(last),
         """
-        record {"cluster":"demo","clusterId":"c","node":"%s","machineId":"original"}
+        node-json {"cluster":"demo","clusterId":"c","node":"%s","machineId":"original"}
         machine-id %s
         hosts # BEGIN mainstay demo generation 7
         """
