@@ -108,7 +108,7 @@ maintenance() {
   local host image part before booted
   build_probe
   (cd "$root/bench/upgrade/web" && CGO_ENABLED=0 go build -o "$out/web" .)
-  for host in w1 w2; do over_ssh $host 'install -D /dev/stdin /opt/bench/web' < "$out/web"; done
+  for host in w1 w2; do over_ssh $host 'mkdir -p /opt/bench; cat > /opt/bench/web; chmod +x /opt/bench/web' < "$out/web"; done
   for host in $(nodes); do over_ssh "$host" 'bash -s offer 1 reboot' < "$root/e2e/package-repository.sh"; done
   image=$(kubectl "-n kube-flannel get daemonsets -o 'jsonpath={.items[0].spec.template.spec.containers[0].image}'")
   sed "s|IMAGE|$image|" "$root/bench/autopilot/web.yaml" | kubectl apply -f - > /dev/null
