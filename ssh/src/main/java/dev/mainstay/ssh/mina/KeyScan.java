@@ -138,7 +138,7 @@ final class KeyScan {
   private Optional<PublicKey> probe(Wanted sample, Optional<ClientSession> jump, Address address)
       throws IOException, InterruptedException {
     Destination route = destinations.of(sample.node());
-    // MINA blocks one of its few threads for each pending connection, so it only gets open ports.
+    // MINA blocks a platform thread for each pending connection, so it only gets open ports.
     if (!(jump.isPresent()
         ? isOpen(jump.get(), address, route.port())
         : isOpen(address, route.port()))) {

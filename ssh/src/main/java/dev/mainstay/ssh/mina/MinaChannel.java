@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import org.apache.sshd.client.channel.ChannelDirectTcpip;
 import org.apache.sshd.client.session.ClientSession;
-import org.apache.sshd.common.channel.ChannelListener;
 import org.apache.sshd.common.channel.ChannelPipedSink;
+import org.apache.sshd.common.session.ConnectionService;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.apache.sshd.core.CoreModuleProperties;
 
@@ -27,31 +27,48 @@ final class MinaChannel implements Channel {
   }
 
   static MinaChannel open(ClientSession session, int port, Duration deadline) throws IOException {
-    ChannelDirectTcpip channel =
-        session.createDirectTcpipChannel(
-            new SshdSocketAddress(LOOPBACK, 0), new SshdSocketAddress(LOOPBACK, port));
+    ChannelDirectTcpip channel = new Forwarded(port);
+    session.getService(ConnectionService.class).registerChannel(channel);
     CoreModuleProperties.WAIT_FOR_SPACE_TIMEOUT.set(channel, NEVER);
-    channel.addChannelListener(new EndOfInput(channel));
+
     try {
       channel.open().verify(deadline);
       return new MinaChannel(channel);
     } catch (IOException failed) {
-      channel.close(true);
+      channel.close(false);
       throw failed;
     }
   }
 
-  /**
-   * Signals the remote EOF to the reader. MINA only records it, and would keep the reader waiting
-   * until both directions are closed, which may never happen.
-   */
-  private record EndOfInput(ChannelDirectTcpip channel) implements ChannelListener {
-    private static final String EOF = "SSH_MSG_CHANNEL_EOF";
+  private static final class Forwarded extends ChannelDirectTcpip {
+    Forwarded(int port) {
+      super(new SshdSocketAddress(LOOPBACK, 0), new SshdSocketAddress(LOOPBACK, port));
+    }
 
+    /**
+     * MINA only records the EOF, and would keep the reader waiting until both directions are
+     * closed.
+     */
     @Override
-    public void channelStateChanged(org.apache.sshd.common.channel.Channel changed, String hint) {
-      if (EOF.equals(hint) && channel.getInvertedOut() instanceof ChannelPipedSink reader) {
+    public void handleEof() throws IOException {
+      super.handleEof();
+      if (getInvertedOut() instanceof ChannelPipedSink reader) {
         reader.eof();
+      }
+    }
+
+    /**
+     * Data can arrive while the channel closes. An exception here would close the whole SSH
+     * connection.
+     */
+    @Override
+    protected void doWriteData(byte[] data, int offset, long length) throws IOException {
+      try {
+        super.doWriteData(data, offset, length);
+      } catch (IOException unwritable) {
+        if (!isClosing()) {
+          throw unwritable;
+        }
       }
     }
   }
@@ -72,8 +89,11 @@ final class MinaChannel implements Channel {
     return channel.getInvertedIn();
   }
 
+  /**
+   * MINA's immediate close does not tell the host, whose sshd would run out of file descriptors.
+   */
   @Override
   public void close() {
-    channel.close(true);
+    channel.close(false);
   }
 }
