@@ -68,12 +68,20 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     }
   }
 
+  static boolean isReadable(Logbook logbook) {
+    return !logbook.exists() || tryDecode(logbook.applied().file(), "").isPresent();
+  }
+
+  private static Optional<ClusterSpec> tryDecode(String text, String variant) {
+    return ClusterReader.decodeStored(text, Path.of("logbook"), new Unresolved(variant));
+  }
+
   static ClusterSpec decode(Logbook logbook) {
     return decode(logbook.applied().file(), "");
   }
 
   private static ClusterSpec decode(String text, String variant) {
-    return ClusterReader.decodeStored(text, Path.of("logbook"), new Unresolved(variant))
+    return tryDecode(text, variant)
         .orElseThrow(() ->
             new Failure.Failed(
                 LogbookError.AUTOPILOT_LOGBOOK_DAMAGED,

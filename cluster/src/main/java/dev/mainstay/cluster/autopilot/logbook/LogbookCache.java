@@ -24,6 +24,7 @@ public record LogbookCache(ClusterHome home) {
   public LogbookStore.Reading read() {
     try {
       return LogbookStore.parse(Files.readString(home.autopilot()), Document.class)
+          .filter(copy -> AppliedSpec.isReadable(copy.logbook()))
           .map(copy ->
               new LogbookStore.Reading(copy.logbook(), copy.pause(), List.of(), false, List.of()))
           .orElse(LogbookStore.Reading.NONE);
@@ -32,12 +33,19 @@ public record LogbookCache(ClusterHome home) {
     }
   }
 
-  /** Updates the copy after a run, if the cluster uses autopilot. */
+  /**
+   * Updates the copy after a run, if the cluster uses autopilot. A failure must not hide the run's
+   * result.
+   */
   public void refresh(Hosts hosts, ClusterSpec spec) throws InterruptedException {
     if (Files.exists(home.autopilot()) || !spec.get(AutopilotKeys.AUTOPILOT).isOff()) {
       LogbookStore.Reading reading = new LogbookStore(hosts).read(spec.masters());
       if (reading.hasMajorityOf(spec)) {
-        write(reading);
+        try {
+          write(reading);
+        } catch (Failure.Failed unwritable) {
+          // The next round of autopilot writes the copy again, and reports the error.
+        }
       }
     }
   }

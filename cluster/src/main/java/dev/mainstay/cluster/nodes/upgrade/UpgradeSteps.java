@@ -100,8 +100,7 @@ final class UpgradeSteps {
         upgrade.patience(),
         progress,
         () -> {
-          progress.at("waiting for the other masters to be healthy");
-          others.await(node, true);
+          awaitOtherMasters(node, progress);
           progress.at("restarting with Kubernetes " + spec.kubernetes());
           feed(node, "upgrading the master", "nodes/upgrade/master", upgrade.binaries());
         });

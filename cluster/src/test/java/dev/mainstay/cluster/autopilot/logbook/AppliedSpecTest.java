@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.autopilot.Change;
 import java.io.IOException;
@@ -145,5 +146,22 @@ final class AppliedSpecTest {
     assertThat(OutdatedFile.problem(read(readded), logbook, _ -> true))
         .as("m1 has moved back")
         .isEmpty();
+  }
+
+  @Test
+  void aCachedConfigurationThatCannotBeReadIsIgnored() throws IOException {
+    ClusterHome home = ClusterHome.beside(folder.resolve("cluster.yaml"), read(FILE).name());
+    LogbookCache cache = new LogbookCache(home);
+    cache.write(
+        new LogbookStore.Reading(
+            after(move("w1", 2, 9)),
+            LogbookStore.Reading.NONE.pause(),
+            List.of(),
+            false,
+            List.of()));
+    assertThat(cache.read().logbook().entries()).hasSize(1);
+    Files.writeString(
+        home.autopilot(), Files.readString(home.autopilot()).replace("masters:", "future:"));
+    assertThat(cache.read()).isEqualTo(LogbookStore.Reading.NONE);
   }
 }
