@@ -125,7 +125,7 @@ maintenance() {
   await grep -q answers "$out/probe.out"
   before=$(app_requests) booted=$(boot_ids)
   measure maintained autopilot --once
-  cat "$out/log" >&2
+  cat "$out/log" "$out/connect" >&2
   end_probe
   row maintained "Maintenance that reboots $(boot_ids | grep -cvxF "$booted") nodes"
   awk '/^requests/ {print $3 " of " $2 " requests to the API failed."}' "$out/probe.out"

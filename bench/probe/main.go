@@ -197,12 +197,12 @@ func askOnce(c *http.Client, method, url, body string) (int, []byte, time.Durati
 	}
 	response, err := c.Do(request)
 	if err != nil {
-		return 0, nil, 0
+		return 0, []byte(err.Error()), 0
 	}
 	defer response.Body.Close()
 	answer, err := io.ReadAll(response.Body)
 	if err != nil {
-		return 0, nil, 0
+		return 0, []byte(err.Error()), 0
 	}
 	wait := time.Duration(0)
 	if response.StatusCode == 429 || response.StatusCode >= 500 {
