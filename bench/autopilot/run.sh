@@ -107,6 +107,7 @@ app_requests() { for host in w1 w2; do over_ssh $host 'find /opt/bench -name "as
 maintenance() {
   local host image part before booted
   build_probe
+  favor_masters
   (cd "$root/bench/upgrade/web" && CGO_ENABLED=0 go build -o "$out/web" .)
   for host in w1 w2; do over_ssh $host 'mkdir -p /opt/bench; cat > /opt/bench/web; chmod +x /opt/bench/web' < "$out/web"; done
   for host in $(nodes); do over_ssh "$host" 'bash -s offer 1 reboot' < "$root/e2e/package-repository.sh"; done
@@ -118,9 +119,9 @@ maintenance() {
   for part in certificate-authority:ca.crt client-certificate:client.crt client-key:client.key; do
     over_ssh m1 "sed -n 's/^ *${part%:*}-data: //p' /etc/kubernetes/admin.conf" | base64 -d > "$out/${part#*:}"
   done
-  "$root/mainstay" connect --playground $name > "$out/connect" 2>&1 &
+  "$root/mainstay" connect --ssh --playground $name > "$out/connect" 2>&1 &
   await grep -q KUBECONFIG "$out/connect"
-  exec 5> >(PROBE_INTERVAL=500ms "$out/probe" "$(grep -om 1 'https://127[0-9.:]*[0-9]' "$out/connect")" "$out" none=none none > "$out/probe.out")
+  exec 5> >(PROBE_INTERVAL=1s PROBE_TIMEOUT=30s "$out/probe" "$(grep -om 1 'https://127[0-9.:]*[0-9]' "$out/connect")" "$out" none=none none > "$out/probe.out")
   probe=$!
   await grep -q answers "$out/probe.out"
   before=$(app_requests) booted=$(boot_ids)
@@ -128,15 +129,26 @@ maintenance() {
   cat "$out/log" "$out/connect" >&2
   end_probe
   row maintained "Maintenance that reboots $(boot_ids | grep -cvxF "$booted") nodes"
-  awk '/^requests/ {print $3 " of " $2 " requests to the API failed."}' "$out/probe.out"
+  awk '/^requests/ {print $3 " of " $2 " requests to the API failed."} /^slow/ {print $2 " took over 3 s."}' "$out/probe.out"
   awk '{print $4 - $2 " of " $3 - $1 " requests to the application failed."}' <<< "$before $(app_requests)"
 }
+
+# Real masters have their own processors. With equal shares of two cores, etcd waits seconds for one.
+favor_masters() {
+  local group
+  for group in /sys/fs/cgroup/{,cpu/}"mainstay-$name"-[ms]*; do
+    if [ -e "$group/cpu.weight" ]; then echo 300 > "$group/cpu.weight"; elif [ -e "$group/cpu.shares" ]; then echo 3072 > "$group/cpu.shares"; fi
+  done
+}
+# All hosts inherit this, which halves the context switches of an idle cluster.
+echo 1000000 > /proc/self/timerslack_ns
 
 for part in "${parts[@]}"; do
   if [ "$part" != simulation ] && [ -z "${network:-}" ]; then
     fresh_playground --hosts-only
     network=$(address m1 | cut -d. -f1-3)
     set_key autopilot "{addresses: {search: [$network.0/24]}, replace: {after: ${after}s, perDay: 100}}"
+    set_key staticPods "{etcd: {resources: {requests: {cpu: 500m}}}, kube-apiserver: {resources: {requests: {cpu: 500m}}}}"
     apply
   fi
   "$part"

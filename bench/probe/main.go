@@ -8,7 +8,7 @@
 // "requests SENT FAILED LONGEST-SILENCE-MS" of a stream of 30 requests a second: ten with a new connection, ten reads and
 // ten writes on kept ones; "watch LONGEST-SILENCE-MS" of a watch on what is written; and "new SENT FAILED
 // LONGEST-SILENCE-MS" of the requests with a new connection alone. PROBE_INTERVAL changes the 100ms between two requests
-// of the same kind.
+// of the same kind. PROBE_TIMEOUT extends the timeout of 3s, and "slow COUNT" then counts the successes that took longer.
 package main
 
 import (
@@ -44,16 +44,13 @@ func main() {
 	check(err)
 	ca, err := os.ReadFile(filepath.Join(folder, "ca.crt"))
 	check(err)
-	interval := 100 * time.Millisecond
-	if value := os.Getenv("PROBE_INTERVAL"); value != "" {
-		interval, err = time.ParseDuration(value)
-		check(err)
-	}
+	const limit = 3 * time.Second
+	interval, timeout := setting("PROBE_INTERVAL", 100*time.Millisecond), setting("PROBE_TIMEOUT", limit)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca)
 	client := func(kept bool) *http.Client {
 		return &http.Client{
-			Timeout: 3 * time.Second,
+			Timeout: timeout,
 			Transport: &http.Transport{
 				TLSClientConfig:   &tls.Config{ServerName: "kubernetes", RootCAs: roots, Certificates: []tls.Certificate{certificate}},
 				DisableKeepAlives: !kept,
@@ -65,7 +62,7 @@ func main() {
 	ctx, stop := context.WithCancel(context.Background())
 	var group sync.WaitGroup
 	var mutex sync.Mutex
-	sent, failed, silence := 0, 0, time.Duration(0)
+	sent, failed, slow, silence := 0, 0, 0, time.Duration(0)
 	newSent, newFailed, newSilence := 0, 0, time.Duration(0)
 	stream := func(kept bool, method string, next func() (path, body string)) {
 		defer group.Done()
@@ -79,6 +76,7 @@ func main() {
 			path, body := next()
 			go func() {
 				defer requests.Done()
+				start := time.Now()
 				status, answer := ask(c, method, endpoint+path, body)
 				mutex.Lock()
 				defer mutex.Unlock()
@@ -91,6 +89,9 @@ func main() {
 					}
 				}
 				if status == 200 {
+					if time.Since(start) > limit {
+						slow++
+					}
 					silence = max(silence, time.Since(last))
 					last = time.Now()
 				} else {
@@ -172,6 +173,16 @@ func main() {
 	group.Wait()
 	fmt.Printf("requests %d %d %d\nwatch %d\n", sent, failed, silence.Milliseconds(), unseen.Milliseconds())
 	fmt.Printf("new %d %d %d\n", newSent, newFailed, newSilence.Milliseconds())
+	fmt.Printf("slow %d\n", slow)
+}
+
+func setting(variable string, fallback time.Duration) time.Duration {
+	if os.Getenv(variable) == "" {
+		return fallback
+	}
+	value, err := time.ParseDuration(os.Getenv(variable))
+	check(err)
+	return value
 }
 
 // Asks again where the answer says when, as client-go and kubectl do: a request on a kept connection may come in the instant in
