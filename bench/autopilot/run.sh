@@ -148,7 +148,8 @@ for part in "${parts[@]}"; do
     fresh_playground --hosts-only
     network=$(address m1 | cut -d. -f1-3)
     set_key autopilot "{addresses: {search: [$network.0/24]}, replace: {after: ${after}s, perDay: 100}}"
-    set_key staticPods "{etcd: {resources: {requests: {cpu: 500m}}}, kube-apiserver: {resources: {requests: {cpu: 500m}}}}"
+    [[ ${parts[*]} != *maintenance* ]] ||
+      set_key staticPods "{etcd: {resources: {requests: {cpu: 500m}}}, kube-apiserver: {resources: {requests: {cpu: 500m}}}}"
     apply
   fi
   "$part"
