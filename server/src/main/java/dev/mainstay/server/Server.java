@@ -8,9 +8,6 @@ import dev.mainstay.server.accounts.AccountsApi;
 import dev.mainstay.server.accounts.Oidc;
 import dev.mainstay.server.accounts.SignIn;
 import dev.mainstay.server.audit.AuditLog;
-import dev.mainstay.server.autopilot.AutopilotApi;
-import dev.mainstay.server.autopilot.AutopilotStore;
-import dev.mainstay.server.autopilot.Watchers;
 import dev.mainstay.server.clusters.Authors;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.clusters.ClustersApi;
@@ -20,10 +17,6 @@ import dev.mainstay.server.clusters.Revocations;
 import dev.mainstay.server.clusters.Secrets;
 import dev.mainstay.server.clusters.StateFiles;
 import dev.mainstay.server.clusters.Workspaces;
-import dev.mainstay.server.health.CheckCluster;
-import dev.mainstay.server.health.HealthApi;
-import dev.mainstay.server.health.InspectCluster;
-import dev.mainstay.server.health.LiveMaps;
 import dev.mainstay.server.health.Observations;
 import dev.mainstay.server.http.Gate;
 import dev.mainstay.server.http.Listener;
@@ -32,7 +25,6 @@ import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.notifications.Notifier;
 import dev.mainstay.server.notifications.Webhooks;
 import dev.mainstay.server.pages.ChangePages;
-import dev.mainstay.server.pages.FleetPages;
 import dev.mainstay.server.pages.RunPages;
 import dev.mainstay.server.pages.SettingsPages;
 import dev.mainstay.server.pages.StaticFiles;
@@ -59,6 +51,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -142,40 +135,28 @@ public final class Server implements AutoCloseable {
             jobs,
             notifier,
             settings.log());
-    Observations observations = new Observations(database);
-    LiveMaps maps = new LiveMaps(workspaces, observations, jobs);
-    resources.push(maps);
+    Monitoring monitoring = new Monitoring(database, context, audit);
+    resources.push(monitoring);
     resources.push(jobs);
 
-    Schedules schedules = addRoutes(context, observations, maps, webhooks);
-    Watchers watchers = new Watchers(context, new AutopilotStore(database));
-    workers =
-        Map.of(
-            Job.WATCH,
-            untilRemoved(watchers),
-            Job.PLAN,
-            new PlanRun(context),
-            Job.EXECUTE,
-            new ExecuteRun(context),
-            Job.DELIVER,
-            notifier::deliver,
-            Job.CHECK,
-            untilRemoved(new CheckCluster(workspaces, observations, runs, notifier)),
-            Job.INSPECT,
-            untilRemoved(new InspectCluster(workspaces, observations, runs, backups, notifier)));
+    Schedules schedules = addRoutes(context, monitoring, webhooks);
+    workers = new EnumMap<>(monitoring.workers());
+    workers.put(Job.PLAN, new PlanRun(context));
+    workers.put(Job.EXECUTE, new ExecuteRun(context));
+    workers.put(Job.DELIVER, notifier::deliver);
     sweeps =
         List.of(
             () -> createMissingJobs(runs, notifier),
             schedules::fireDue,
-            maps::sweep,
-            watchers::sweep);
+            monitoring::sweepMaps,
+            monitoring::sweepWatchers);
   }
 
   /**
    * Creates the REST API and the pages. Returns the schedules, which start runs through that API.
    */
-  private Schedules addRoutes(
-      RunContext context, Observations observations, LiveMaps maps, Webhooks webhooks) {
+  private Schedules addRoutes(RunContext context, Monitoring monitoring, Webhooks webhooks) {
+    Observations observations = monitoring.observations();
     Clock clock = settings.clock();
     Clusters clusters = workspaces.clusters();
     ClustersApi clustersApi =
@@ -188,7 +169,7 @@ public final class Server implements AutoCloseable {
     Authors authors = new Authors(accounts.users(), clusters);
     Revisions revisions = new Revisions(workspaces, authors, audit);
     RunsApi runsApi = new RunsApi(context, revisions, authors, audit);
-    HealthApi health = new HealthApi(observations, maps, context.runs(), jobs);
+
     Schedules schedules = new Schedules(database, runsApi, accounts, jobs, audit, clock);
     SignIn signIn = new SignIn(accounts, database, audit, clock);
     signIn.addTo(routes);
@@ -208,14 +189,12 @@ public final class Server implements AutoCloseable {
     webhooks.addTo(routes, context.notifier(), this::hasCluster);
     clustersApi.addTo(routes);
     runsApi.addTo(routes);
-    health.addTo(routes);
+    monitoring.addTo(routes, templates);
     schedules.addTo(routes);
     audit.addTo(routes);
     retention.addTo(routes);
     new KubeconfigApi(workspaces, audit).addTo(routes);
-    AutopilotApi autopilot = new AutopilotApi(new AutopilotStore(database), workspaces, audit);
-    autopilot.addTo(routes);
-    new FleetPages(templates, health, autopilot, clock).addTo(routes);
+
     new ChangePages(templates, clusters, revisions, observations).addTo(routes);
     new RunPages(templates, runsApi, clusters, observations, clock).addTo(routes);
     new SettingsPages(
@@ -240,20 +219,6 @@ public final class Server implements AutoCloseable {
 
   private boolean hasCluster(String name) {
     return workspaces.clusters().find(name).isPresent();
-  }
-
-  /** A check fails if its cluster is removed while it runs. That is not an error. */
-  private Jobs.Worker untilRemoved(Jobs.Worker check) {
-    return cluster -> {
-      try {
-        return check.run(cluster);
-      } catch (RuntimeException failed) {
-        if (hasCluster(cluster)) {
-          throw failed;
-        }
-        return Optional.empty();
-      }
-    };
   }
 
   /** A job is created after the row that needs it, so a crash in between can lose one. */

@@ -1,0 +1,94 @@
+package dev.mainstay.server;
+
+import dev.mainstay.server.audit.AuditLog;
+import dev.mainstay.server.autopilot.AutopilotApi;
+import dev.mainstay.server.autopilot.AutopilotStore;
+import dev.mainstay.server.autopilot.Watchers;
+import dev.mainstay.server.clusters.Workspaces;
+import dev.mainstay.server.health.CheckCluster;
+import dev.mainstay.server.health.HealthApi;
+import dev.mainstay.server.health.InspectCluster;
+import dev.mainstay.server.health.LiveMaps;
+import dev.mainstay.server.health.Observations;
+import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.pages.FleetPages;
+import dev.mainstay.server.pages.Templates;
+import dev.mainstay.server.runs.RunContext;
+import dev.mainstay.server.storage.Database;
+import dev.mainstay.server.work.Job;
+import dev.mainstay.server.work.Jobs;
+import java.util.Map;
+import java.util.Optional;
+
+/** Creates and connects the features that watch clusters. */
+final class Monitoring implements AutoCloseable {
+  private final Database database;
+  private final RunContext context;
+  private final AuditLog audit;
+  private final Workspaces workspaces;
+  private final Observations observations;
+  private final LiveMaps maps;
+  private final Watchers watchers;
+
+  Monitoring(Database database, RunContext context, AuditLog audit) {
+    this.database = database;
+    this.context = context;
+    this.audit = audit;
+    this.workspaces = context.workspaces();
+    this.observations = new Observations(database);
+    this.maps = new LiveMaps(workspaces, observations, context.jobs());
+    this.watchers = new Watchers(context, new AutopilotStore(database));
+  }
+
+  Observations observations() {
+    return observations;
+  }
+
+  void addTo(Routes routes, Templates templates) {
+    HealthApi health = new HealthApi(observations, maps, context.runs(), context.jobs());
+    health.addTo(routes);
+    AutopilotApi autopilot = new AutopilotApi(new AutopilotStore(database), workspaces, audit);
+    autopilot.addTo(routes);
+    new FleetPages(templates, health, autopilot, workspaces.clock()).addTo(routes);
+  }
+
+  Map<Job, Jobs.Worker> workers() {
+    return Map.of(
+        Job.WATCH,
+        untilRemoved(watchers),
+        Job.CHECK,
+        untilRemoved(
+            new CheckCluster(workspaces, observations, context.runs(), context.notifier())),
+        Job.INSPECT,
+        untilRemoved(
+            new InspectCluster(
+                workspaces, observations, context.runs(), context.backups(), context.notifier())));
+  }
+
+  /** A check fails if its cluster is removed while it runs. That is not an error. */
+  private Jobs.Worker untilRemoved(Jobs.Worker check) {
+    return cluster -> {
+      try {
+        return check.run(cluster);
+      } catch (RuntimeException failed) {
+        if (workspaces.clusters().find(cluster).isPresent()) {
+          throw failed;
+        }
+        return Optional.empty();
+      }
+    };
+  }
+
+  void sweepMaps() {
+    maps.sweep();
+  }
+
+  void sweepWatchers() {
+    watchers.sweep();
+  }
+
+  @Override
+  public void close() {
+    maps.close();
+  }
+}
