@@ -11,6 +11,7 @@ import dev.mainstay.cli.commands.DrillCommand;
 import dev.mainstay.cli.commands.FenceCommand;
 import dev.mainstay.cli.commands.InitCommand;
 import dev.mainstay.cli.commands.KubeconfigCommand;
+import dev.mainstay.cli.commands.LogsCommand;
 import dev.mainstay.cli.commands.PlanCommand;
 import dev.mainstay.cli.commands.ReleaseCommand;
 import dev.mainstay.cli.commands.ResetCommand;
@@ -225,6 +226,7 @@ public final class Main {
     all.put("plan", () -> new PlanCommand(session));
     all.put("apply", () -> new ApplyCommand(session));
     all.put("status", () -> new StatusCommand(session));
+    all.put("logs", () -> new LogsCommand(session));
     all.put("kubeconfig", () -> new KubeconfigCommand(session));
     all.put("connect", () -> new ConnectCommand(session));
     all.put("drill", () -> new DrillCommand(session));

@@ -28,12 +28,14 @@ public record SuggestedCommands(String program, String file) {
           "fence",
           "etcd",
           "kubeconfig",
+          "logs",
           "plan",
           "release",
           "reset",
           "runs",
           "secrets",
-          "status");
+          "status",
+          "support-bundle");
 
   /** For a command line with these {@code arguments}. */
   public static SuggestedCommands of(@Nullable String program, List<String> arguments) {

@@ -7,8 +7,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.Problem;
-import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.Role;
 import dev.mainstay.operations.StatusOperation;
 import java.time.Clock;
@@ -94,9 +92,10 @@ public final class StatusText {
       status.spares().forEach(spare -> spares.row(spare.name(), spare.address(), spare.state()));
       text.append('\n').append(spares);
     }
-    List<Problem> problems = everyNode ? status.problems() : ProblemSummary.of(status.problems());
-    Message report = ProblemText.below(text.toString(), problems);
-    return isSummary || problems.size() < status.problems().size()
+    CauseText causes = new CauseText(status, clock.instant(), everyNode);
+    Message report =
+        Message.join("\n\n", List.of(text.toString().stripTrailing(), causes.report()));
+    return isSummary || causes.isSummary()
         ? Message.of(
             "%s\n\nThis is a summary. Add -v or -o json to list every node and problem.", report)
         : report;

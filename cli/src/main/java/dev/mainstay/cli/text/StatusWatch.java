@@ -99,8 +99,16 @@ public final class StatusWatch {
     List<String> lines = head(status, at);
     int left = Math.max(LEAST_ROWS, rows) - 1 - lines.size();
     List<String> problems =
-        status.problems().stream()
-            .map(problem -> cut(problem.where() + ": " + problem.what().replace('\n', ' ')))
+        status.causes().group(status.problems()).keySet().stream()
+            .map(problem ->
+                cut(
+                    problem.where()
+                        + ": "
+                        + status
+                            .causes()
+                            .outage(problem)
+                            .map(outage -> outage.component().word() + " " + outage.reason())
+                            .orElse(problem.what().replace('\n', ' '))))
             .toList();
     int wanted = height(problems.size()) + height(events.size());
     List<String> nodes = nodes(status, latencies, left - Math.min(wanted, left / 2));

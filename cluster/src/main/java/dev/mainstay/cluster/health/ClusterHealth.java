@@ -41,7 +41,14 @@ public final class ClusterHealth {
         StatusError.COMPONENT_UNHEALTHY,
         where,
         what,
-        Message.of("Wait a moment. If the problem persists, run %s.", mainstay("apply")));
+        Message.of(
+            "If the problem persists, look for errors with %s. Run %s to repair the configuration.",
+            mainstay("logs"), mainstay("apply")));
+  }
+
+  /** The problem of a systemd unit that pods need. */
+  public static Problem notRunning(String node, String unit) {
+    return Problem.error(StatusError.UNIT_NOT_RUNNING, node, unit + " is not running", REPAIR);
   }
 
   /** The add-ons that kubeadm installs and upgrades in the cluster of {@code spec}. */

@@ -13,6 +13,11 @@ public enum StatusError implements ErrorCode {
   BACKUP_UPLOAD_FAILING,
   CLUSTER_NOT_CREATED,
   CLUSTER_STATE_UNKNOWN,
+  /**
+   * A component has exited or does not work. The status adds since when, why, and a line of its
+   * log.
+   */
+  COMPONENT_DOWN,
   /** A node, an etcd member, CoreDNS, kube-proxy or the pod network is unhealthy. */
   COMPONENT_UNHEALTHY,
   /** A file that Mainstay manages is missing, outdated or modified. */

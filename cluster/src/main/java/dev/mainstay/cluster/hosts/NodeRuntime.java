@@ -45,7 +45,8 @@ public record NodeRuntime(
    */
   public static NodeRuntime parse(Map<String, List<String>> lines, Map<String, String> manifests) {
     return new NodeRuntime(
-        StaticPodState.parse(manifests, values(lines, "other-manifest"), values(lines, "running")),
+        StaticPodState.parse(manifests, values(lines, "other-manifest"), values(lines, "running"))
+            .withStopped(values(lines, "stopped")),
         Set.copyOf(values(lines, "missing-image")),
         values(lines, "disk").stream().flatMap(line -> DiskUsage.parse(line).stream()).toList(),
         values(lines, "etcd-crash").stream().findFirst().map(EtcdCrash::parse),

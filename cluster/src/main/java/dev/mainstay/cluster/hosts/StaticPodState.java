@@ -28,8 +28,9 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * @param duplicates files that define the same pod as another file, sorted by path
  * @param stale components of the control plane that run with another image or other flags than
  *     their manifest specifies
+ * @param stopped components of the control plane that have a manifest but no process
  */
-public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
+public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale, List<String> stopped) {
   private static final String DIRECTORY = "/etc/kubernetes/manifests";
 
   /** How long the kubelet may take to replace a pod after its manifest was written. */
@@ -38,6 +39,15 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
   public StaticPodState {
     duplicates = List.copyOf(duplicates);
     stale = List.copyOf(stale);
+    stopped = List.copyOf(stopped);
+  }
+
+  public StaticPodState(List<Duplicate> duplicates, List<Stale> stale) {
+    this(duplicates, stale, List.of());
+  }
+
+  StaticPodState withStopped(List<String> components) {
+    return new StaticPodState(duplicates, stale, components);
   }
 
   /**

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.status;
+package dev.mainstay.cluster.remote;
 
 import java.time.Duration;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
  * times out, and the next caller receives its result. Queries therefore do not pile up on an
  * unresponsive target, and callers do not wait for it twice.
  */
-final class SingleFlight<K, V> {
+public final class SingleFlight<K, V> {
   /** What was found so long ago tells nothing any more. */
   private static final Duration STALE = Duration.ofSeconds(10);
 
@@ -54,7 +54,7 @@ final class SingleFlight<K, V> {
    * Begins to look at {@code thing}, unless an earlier look there goes on, or was not taken yet and
    * is not stale.
    */
-  void begin(K thing, Callable<V> look) {
+  public void begin(K thing, Callable<V> look) {
     begun.compute(
         thing,
         (_, earlier) -> {
@@ -81,7 +81,7 @@ final class SingleFlight<K, V> {
    *
    * @throws RuntimeException what the look threw
    */
-  Optional<V> take(K thing, Duration patience) throws InterruptedException {
+  public Optional<V> take(K thing, Duration patience) throws InterruptedException {
     Look<V> look = begun.get(thing);
     if (look == null) {
       return Optional.empty();

@@ -116,7 +116,9 @@ final class ApiOutage {
           StatusError.API_UNAVAILABLE,
           cluster,
           "no API server responds",
-          "Check `crictl ps -a` and `journalctl -u kubelet` on a master.");
+          Message.of(
+              "Look for errors with %s and %s.",
+              mainstay("logs kube-apiserver"), mainstay("logs etcd")));
     }
     if (facts.unreachable().isEmpty()) {
       return Problem.error(

@@ -107,8 +107,7 @@ final class AssessNode {
           "Wait a few minutes. The fault is reverted automatically.");
     }
     if (host.isPresent() && host.get().isProvisioned() && !proxyActive && !inDrill) {
-      report.error(
-          StatusError.UNIT_NOT_RUNNING, "the local proxy is not running", ClusterHealth.REPAIR);
+      problems.add(ClusterHealth.notRunning(where, "the local proxy"));
     }
   }
 

@@ -3,6 +3,9 @@ package dev.mainstay.cluster.status;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.causes.Causes;
+import dev.mainstay.cluster.causes.ExplainProblems;
+import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.members.Peers;
@@ -51,7 +54,8 @@ public final class AssessStatus {
       Map<NodeName, HostHealth> healths,
       Map<NodeName, HostCertificates> certificates,
       Instant now,
-      List<Problem> probes) {
+      List<Problem> probes,
+      List<Outage> outages) {
     ClusterSpec spec = cluster.spec();
     ClusterFacts facts = cluster.facts();
     List<Problem> problems = new ArrayList<>(NodeFaults.all(spec, facts));
@@ -77,6 +81,7 @@ public final class AssessStatus {
     if (facts.api().isEmpty()) {
       problems.add(ApiOutage.explain(spec, facts, healths));
     }
+    Causes causes = ExplainProblems.explain(spec, facts, outages, problems);
     ClusterStatus status =
         new ClusterStatus(
             spec,
@@ -85,9 +90,13 @@ public final class AssessStatus {
                 : state(facts, problems, blind),
             facts.api().map(api -> etcd(spec, api, peers)).orElse(new Etcd(0, 0, "", 0)),
             nodes,
-            problems);
+            problems,
+            List.of(),
+            List.of(),
+            causes);
     return status.state() == State.UNKNOWN && status.isUnreachable()
-        ? new ClusterStatus(spec, State.DOWN, status.etcd(), nodes, problems)
+        ? new ClusterStatus(
+            spec, State.DOWN, status.etcd(), nodes, problems, List.of(), List.of(), causes)
         : status;
   }
 

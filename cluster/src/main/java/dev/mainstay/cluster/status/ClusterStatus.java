@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.upkeep.RenewalRun;
 import dev.mainstay.model.ClusterSpec;
@@ -22,7 +23,8 @@ public record ClusterStatus(
     List<NodeStatus> nodes,
     List<Problem> problems,
     List<ApiAddress> addresses,
-    List<SpareStatus> spares) {
+    List<SpareStatus> spares,
+    Causes causes) {
   public ClusterStatus {
     spares = List.copyOf(spares);
     addresses = List.copyOf(addresses);
@@ -44,11 +46,11 @@ public record ClusterStatus(
       List<NodeStatus> nodes,
       List<Problem> problems,
       List<ApiAddress> addresses) {
-    this(spec, state, etcd, nodes, problems, addresses, List.of());
+    this(spec, state, etcd, nodes, problems, addresses, List.of(), Causes.NONE);
   }
 
   ClusterStatus with(List<ApiAddress> probed, List<SpareStatus> inspected) {
-    return new ClusterStatus(spec, state, etcd, nodes, problems, probed, inspected);
+    return new ClusterStatus(spec, state, etcd, nodes, problems, probed, inspected, causes);
   }
 
   /**

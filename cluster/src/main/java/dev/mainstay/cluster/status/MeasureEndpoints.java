@@ -2,6 +2,7 @@ package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.access.ClientTls;
 import dev.mainstay.cluster.access.ExportKubeconfig;
+import dev.mainstay.cluster.remote.SingleFlight;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.endpoint.Tunnel;
 import dev.mainstay.engine.FanOut;

@@ -76,8 +76,7 @@ final class NodeDriftProblems {
     for (String unit : drift.unitsDown()) {
       if (PODS_NEED.contains(unit) && !host.installed().isActive(unit)) {
         // its Node is called Ready for a while yet
-        problems.error(
-            StatusError.UNIT_NOT_RUNNING, unit + " is not running", ClusterHealth.REPAIR);
+        problems.all().add(ClusterHealth.notRunning(node.name().value(), unit));
       } else if (!unit.equals("mainstay-proxy") || host.installed().isActive(unit)) {
         differs.add(
             (unit.contains(".") ? unit : unit + ".service")

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.causes.FindOutages;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.health.StatusError;
@@ -12,6 +13,7 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.cluster.remote.SingleFlight;
 import dev.mainstay.cluster.spares.InspectSpares;
 import dev.mainstay.cluster.spares.Spare;
 import dev.mainstay.engine.FanOut;
@@ -57,6 +59,7 @@ public final class ShowStatus {
   private final Hosts hosts;
   private final Clock clock;
   private final Observe observe;
+  private final FindOutages outages;
   private final SingleFlight<NodeName, Seen> looks = new SingleFlight<>();
   private final SingleFlight<NodeName, Optional<ClusterApi>> questions = new SingleFlight<>();
   private final SingleFlight<NodeName, Spare> spareInspections = new SingleFlight<>();
@@ -66,6 +69,7 @@ public final class ShowStatus {
   public ShowStatus(Hosts hosts, Clock clock) {
     this.hosts = hosts;
     this.clock = clock;
+    this.outages = new FindOutages(hosts, clock);
     this.observe = new Observe(hosts, clock).including(Features.paths());
   }
 
@@ -132,7 +136,13 @@ public final class ShowStatus {
     return new Look(
         facts,
         AssessStatus.status(
-                cluster, Features.files(spec), healths, certificates, clock.instant(), probes)
+                cluster,
+                Features.files(spec),
+                healths,
+                certificates,
+                clock.instant(),
+                probes,
+                outages.find(spec, facts, patience))
             .with(addresses, spares));
   }
 

@@ -9,6 +9,7 @@ other_manifests() {
   done
 }
 # Prints "running COMPONENT MANIFEST_AGE_SECONDS IMAGE COMMAND_LINE" for each running control plane component. COMMAND_LINE is in base64.
+# Prints "stopped COMPONENT" for the others.
 # This finds the components as static_process does, but starts fewer processes, because status runs it within a time limit.
 running_components() {
   local processes changed manifest component pid name cgroup image
@@ -22,8 +23,9 @@ running_components() {
       [[ ${cgroup:-} =~ pod[0-9a-f]{32}([^0-9a-f]|$) ]] || continue
       find_image_of_process "$pid"
       echo "running $component $((EPOCHSECONDS - changed)) ${image:--} $(base64 -w0 < "/proc/$pid/cmdline")"
-      break
+      continue 2
     done <<< "$processes"
+    echo "stopped $component"
   done
 } 2> /dev/null
 # Prints "missing-image IMAGE" for each image that containerd does not have and that the control plane, or the rollback of an interrupted

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.status;
+package dev.mainstay.cluster.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

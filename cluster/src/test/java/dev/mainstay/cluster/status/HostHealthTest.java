@@ -252,7 +252,8 @@ final class HostHealthTest {
                 StatusError.COMPONENT_UNHEALTHY,
                 "m2.demo.internal",
                 "the etcd member is still a learner",
-                "Wait a moment. If the problem persists, run `mainstay apply`."));
+                "If the problem persists, look for errors with `mainstay logs`. Run `mainstay"
+                    + " apply` to repair the configuration."));
   }
 
   @Test

@@ -101,7 +101,7 @@ public record StatusJson(
             : status.spares().stream()
                 .map(one -> new SpareJson(one.name(), one.address(), one.state()))
                 .toList(),
-        ProblemJson.of(status.problems()));
+        ProblemJson.of(status.problems(), status.causes()));
   }
 
   private static NodeJson node(ClusterStatus.NodeStatus node, @Nullable String pool, Instant now) {

@@ -1,0 +1,214 @@
+package dev.mainstay.cluster.causes;
+
+import dev.mainstay.cluster.certificates.CertificateError;
+import dev.mainstay.cluster.failover.FailoverError;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.logs.Component;
+import dev.mainstay.cluster.nodes.shutdown.ShutdownError;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.ErrorCode;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Mutable: links problems to their causes, from the facts alone. A problem without a known cause
+ * stays on its own.
+ */
+public final class ExplainProblems {
+  /** The problems of a node that follow from an outage of it. */
+  private static final Set<ErrorCode> SYMPTOMS =
+      Set.of(
+          StatusError.COMPONENT_UNHEALTHY,
+          StatusError.KUBELET_UNREACHABLE,
+          StatusError.SERVICES_UNREACHABLE,
+          StatusError.SCHEDULED_BACKUP_FAILING,
+          FailoverError.NODE_DECLARED_DEAD,
+          FailoverError.NODE_FENCED,
+          ShutdownError.SHUTDOWN_INHIBITOR_MISSING);
+
+  private final ClusterSpec spec;
+  private final ClusterFacts facts;
+  private final List<Problem> problems;
+  private final Map<String, List<Problem>> byPlace;
+  private final Map<Problem, Problem> causes = new HashMap<>();
+  private final Map<Problem, Outage> outages = new LinkedHashMap<>();
+
+  /** The first problem that keeps each node from working, by the node's name. */
+  private final Map<String, Problem> faults = new LinkedHashMap<>();
+
+  private ExplainProblems(ClusterSpec spec, ClusterFacts facts, List<Problem> problems) {
+    this.spec = spec;
+    this.facts = facts;
+    this.problems = problems;
+    this.byPlace =
+        problems.stream()
+            .collect(
+                Collectors.groupingBy(problem ->
+                    spec.nodeNameOf(problem.where()).map(NodeName::value).orElse(problem.where())));
+  }
+
+  /** Also adds a problem to {@code problems} for each outage that has none yet. */
+  public static Causes explain(
+      ClusterSpec spec, ClusterFacts facts, List<Outage> found, List<Problem> problems) {
+    ExplainProblems explain = new ExplainProblems(spec, facts, problems);
+    for (NodeSpec node : spec.nodes()) {
+      explain.node(node, found);
+    }
+    explain.lostQuorum();
+    explain.cluster();
+    return new Causes(
+        explain.causes.keySet().stream()
+            .collect(Collectors.toMap(problem -> problem, explain::root)),
+        explain.outages);
+  }
+
+  private Problem root(Problem problem) {
+    Problem cause = causes.get(problem);
+    return cause == null ? problem : root(cause);
+  }
+
+  private void link(Problem consequence, Problem cause) {
+    if (!root(cause).equals(consequence)) {
+      causes.putIfAbsent(consequence, cause);
+    }
+  }
+
+  private Stream<Problem> at(String place, Set<ErrorCode> codes) {
+    return byPlace.getOrDefault(place, List.of()).stream()
+        .filter(problem -> codes.contains(problem.code()));
+  }
+
+  private void node(NodeSpec node, List<Outage> found) {
+    String name = node.name().value();
+    // A rejected login does not make a node fail.
+    Optional.ofNullable(facts.unreachable().get(node.name()))
+        .filter(Failure::isRetryable)
+        .flatMap(failure -> at(name, Set.of(failure.code())).findFirst())
+        .ifPresent(problem -> faults.put(name, problem));
+    for (Outage outage : found.stream().filter(one -> one.node().equals(node.name())).toList()) {
+      Problem problem = existing(outage).orElseGet(() -> add(outage, found));
+      hostFault(outage)
+          .or(() ->
+              outages.entrySet().stream()
+                  .filter(earlier ->
+                      earlier.getValue().node().equals(node.name())
+                          && earlier.getValue().explains(outage))
+                  .map(Map.Entry::getKey)
+                  .findFirst())
+          .ifPresent(cause -> link(problem, cause));
+      outages.put(problem, outage);
+      if (!outage.isController()) {
+        faults.putIfAbsent(name, problem);
+      }
+    }
+    Optional.ofNullable(faults.get(name))
+        .ifPresent(fault -> at(name, SYMPTOMS).forEach(symptom -> link(symptom, fault)));
+    if (facts
+        .kubeNode(spec, node)
+        .filter(seen -> List.copyOf(seen.pressures()).equals(List.of("disk")))
+        .isPresent()) {
+      at(name, Set.of(HostError.DISK_FULL))
+          .findFirst()
+          .ifPresent(disk ->
+              at(name, Set.of(StatusError.NODE_UNDER_PRESSURE))
+                  .forEach(pressure -> link(pressure, disk)));
+    }
+  }
+
+  private Optional<Problem> existing(Outage outage) {
+    String name = outage.node().value();
+    return outage.component() == Component.ETCD
+        ? at(
+                name,
+                Set.of(
+                    HostError.ETCD_CRASHING, HostError.ETCD_DATA_CORRUPT, HostError.ETCD_DATA_LOST))
+            .findFirst()
+        : at(name, Set.of(StatusError.UNIT_NOT_RUNNING))
+            .filter(
+                ClusterHealth.notRunning(
+                        name,
+                        outage.component() == Component.PROXY
+                            ? "the local proxy"
+                            : outage.component().word())
+                    ::equals)
+            .findFirst();
+  }
+
+  /**
+   * A controller that is down on only some masters is a warning, because another master takes over.
+   */
+  private Problem add(Outage outage, List<Outage> found) {
+    boolean hasStandby =
+        outage.isController()
+            && found.stream().filter(other -> other.component() == outage.component()).count()
+                < facts.members(spec).size();
+    Problem problem = hasStandby ? outage.problem().asWarning() : outage.problem();
+    problems.add(problem);
+    return problem;
+  }
+
+  private Optional<Problem> hostFault(Outage outage) {
+    Set<ErrorCode> codes =
+        outage.logs("no space left")
+            ? Set.of(HostError.DISK_FULL)
+            : outage.logs("certificate.* expired")
+                ? Set.of(CertificateError.CERTIFICATE_EXPIRED)
+                : Set.of();
+    return at(outage.node().value(), codes).findFirst();
+  }
+
+  /**
+   * A member has no leader because of the others, if all that it cannot reach are down for reasons
+   * of their own.
+   */
+  private void lostQuorum() {
+    outages.forEach((problem, outage) -> {
+      List<Problem> peers =
+          outage.unreachedPeers().stream()
+              .flatMap(peer -> Stream.ofNullable(faults.get(peer)))
+              .filter(fault ->
+                  Optional.ofNullable(outages.get(fault))
+                      .filter(its -> its.kind() == Outage.Kind.NO_LEADER)
+                      .isEmpty())
+              .toList();
+      if (!peers.isEmpty() && peers.size() == outage.unreachedPeers().size()) {
+        link(
+            problem,
+            at(spec.name().value(), Set.of(StatusError.TOO_FEW_MASTERS_REACHABLE))
+                .findFirst()
+                .orElse(peers.getFirst()));
+      }
+    });
+  }
+
+  private void cluster() {
+    spec.masters().stream()
+        .flatMap(master -> Stream.ofNullable(faults.get(master.name().value())))
+        .findFirst()
+        .ifPresent(fault ->
+            at(spec.name().value(), Set.of(StatusError.API_UNAVAILABLE))
+                .forEach(symptom -> link(symptom, fault)));
+    // Each node that is down accounts for one missing pod of a workload.
+    faults.values().stream()
+        .findFirst()
+        .ifPresent(fault ->
+            facts.api().stream()
+                .flatMap(api -> api.workloads().stream())
+                .filter(workload -> workload.isReadyWithout(faults.size()))
+                .flatMap(workload -> at(workload.name(), Set.of(StatusError.COMPONENT_UNHEALTHY)))
+                .forEach(symptom -> link(symptom, fault)));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.mainstay.cluster.causes;
+
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.SingleFlight;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Mutable: inspects the nodes on which a component appears to be down. A healthy cluster needs no
+ * query.
+ */
+public final class FindOutages {
+  /** More nodes than this have a common cause. Masters come first. */
+  private static final int MAX_NODES = 20;
+
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  /** A controller restarts whenever it loses its Lease, which is no problem. */
+  private static final Duration RESTART = Duration.ofSeconds(45);
+
+  private final RemoteScripts scripts;
+  private final Clock clock;
+  private final SingleFlight<NodeName, List<Outage>> inspections = new SingleFlight<>();
+  private Map<NodeName, List<Outage>> previous = Map.of();
+
+  public FindOutages(Hosts hosts, Clock clock) {
+    this.scripts = new RemoteScripts(hosts);
+    this.clock = clock;
+  }
+
+  /**
+   * A node that exceeds {@code timeout} keeps its previous result, so that a watch does not
+   * flicker.
+   */
+  public List<Outage> find(ClusterSpec spec, ClusterFacts facts, Duration timeout)
+      throws InterruptedException {
+    List<NodeSpec> suspects =
+        spec.nodes().stream()
+            .filter(node -> isSuspect(spec, facts, node))
+            .limit(MAX_NODES)
+            .toList();
+    suspects.forEach(node -> inspections.begin(node.name(), () -> inspect(spec, facts, node)));
+    Map<NodeName, List<Outage>> found = new LinkedHashMap<>();
+    for (NodeSpec node : suspects) {
+      found.put(
+          node.name(),
+          inspections
+              .take(node.name(), timeout)
+              .orElse(previous.getOrDefault(node.name(), List.of())));
+    }
+    previous = found;
+    Instant settled = clock.instant().minus(RESTART);
+    return found.values().stream()
+        .flatMap(List::stream)
+        .filter(
+            outage -> !outage.isController() || outage.since().filter(settled::isBefore).isEmpty())
+        .toList();
+  }
+
+  private static boolean isSuspect(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
+    return facts
+        .host(node.name())
+        .filter(host -> host.isProvisioned() && !host.hasOtherRole(node))
+        // These operations stop components on purpose, and the status names them.
+        .filter(host ->
+            !host.traces().isInDrill()
+                && !host.traces().isInRestore()
+                && !host.traces().isRetired())
+        .filter(host ->
+            !Stream.of("containerd", "kubelet", "mainstay-proxy")
+                    .allMatch(host.installed()::isActive)
+                || !host.runtime().staticPods().stopped().isEmpty()
+                || (node.isMaster() && !host.kubernetes().ready())
+                || isNotReady(spec, facts, node))
+        .isPresent();
+  }
+
+  private static boolean isNotReady(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
+    return facts
+        .kubeNode(spec, node)
+        .filter(seen -> !seen.ready() && !seen.awaitsNetwork())
+        .isPresent();
+  }
+
+  private List<Outage> inspect(ClusterSpec spec, ClusterFacts facts, NodeSpec node)
+      throws InterruptedException {
+    List<String> arguments =
+        Stream.concat(
+                Stream.of(node.role().word(), isNotReady(spec, facts, node) ? "not-ready" : "-"),
+                facts.members(spec).stream()
+                    .filter(other -> !other.equals(node))
+                    .map(other -> spec.dnsName(other).value()))
+            .toList();
+    Instant start = clock.instant();
+    try {
+      return Outage.parse(
+          node.name(),
+          scripts.read(node, "finding the cause", "causes/diagnose", arguments, DEADLINE),
+          start);
+    } catch (Failure unknown) {
+      // The status still reports the symptoms.
+      return List.of();
+    }
+  }
+}

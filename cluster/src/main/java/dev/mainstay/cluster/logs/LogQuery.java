@@ -1,0 +1,81 @@
+package dev.mainstay.cluster.logs;
+
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Which lines to read: the newest {@code limit} since a time, across all nodes and components. */
+public record LogQuery(List<NodeSpec> nodes, List<Component> components, Instant since, int limit) {
+  public static final int MAX_NODES = 50;
+  public static final int MAX_LINES = 10_000;
+
+  public LogQuery {
+    nodes = List.copyOf(nodes);
+    components = List.copyOf(components);
+  }
+
+  /**
+   * Resolves what a user has asked for.
+   *
+   * @param names at most a node and a component, in that order; a single name is a node if there is
+   *     one
+   * @throws Failure.Usage if a name is unknown or a limit is exceeded
+   */
+  public static LogQuery of(ClusterSpec spec, List<String> names, Instant since, int limit) {
+    Optional<NodeSpec> node =
+        names.stream()
+            .findFirst()
+            .flatMap(name ->
+                NodeName.isValid(name) ? Optional.of(new NodeName(name)) : spec.nodeNameOf(name))
+            .flatMap(spec::node);
+    if (node.isEmpty() && names.size() > 1) {
+      throw usage(
+          "the cluster file has no node named " + names.getFirst(),
+          "Name the node first, and then the component.");
+    }
+    List<Component> components =
+        names.size() == (node.isPresent() ? 1 : 0)
+            ? List.of(Component.values())
+            : List.of(
+                Component.parse(names.getLast())
+                    .orElseThrow(() ->
+                        usage(
+                            "there is no "
+                                + (node.isPresent() ? "" : "node or ")
+                                + "component named "
+                                + names.getLast(),
+                            Stream.of(Component.values())
+                                .map(Component::word)
+                                .collect(
+                                    Collectors.joining(
+                                        ", ", "Use one of these components: ", ".")))));
+    List<NodeSpec> nodes =
+        node.map(List::of).orElse(spec.nodes()).stream()
+            .filter(one -> components.stream().anyMatch(component -> component.runsOn(one)))
+            .toList();
+    if (nodes.isEmpty()) {
+      throw usage(names.getLast() + " runs only on masters", "Name a master, or omit the node.");
+    }
+    if (nodes.size() > MAX_NODES) {
+      throw usage(
+          "logs can be read from at most " + MAX_NODES + " nodes at a time",
+          "Name a node, or a component of the control plane.");
+    }
+    if (limit < 1 || limit > MAX_LINES) {
+      throw usage("cannot show " + limit + " lines", "Ask for 1 to " + MAX_LINES + " lines.");
+    }
+    return new LogQuery(
+        nodes, components, since.isBefore(Instant.EPOCH) ? Instant.EPOCH : since, limit);
+  }
+
+  private static Failure usage(String what, String advice) {
+    return new Failure.Usage(GeneralError.USAGE, what, advice);
+  }
+}

@@ -1,0 +1,45 @@
+package dev.mainstay.cluster.logs;
+
+import java.util.regex.Pattern;
+
+/**
+ * Masks what looks like a secret in a line of a log. Unlike a diff, it keeps the rest of the line,
+ * which often has the error.
+ */
+public final class SecretPatterns {
+  private static final Pattern NAMED =
+      Pattern.compile(
+          "(?i)((?:pass(?:word|wd|phrase)|secret|token|credentials?|\\bauth|psk|signature|key-data|(?:api|access|secret|private|preshared|certificate)[-_]?key(?:[-_]?id)?)"
+              // In prose, such as "invalid token: expired", a plain word follows the colon.
+              + "(?:\\\\?[\"']?=|\\\\?[\"']:\\s*+|:\\s*+(?![a-z]++["
+              + " :]))|(?:\\bauth_pass|--token|--password|--certificate-key)\\s++|\\b(?:bearer|basic)\\s++(?=\\S{12}))"
+              + "(?!true\\b|false\\b)(?:\\\\?\"(?:[^\"\\\\]++|\\\\.)*+\"?|'[^']*+'|\\S++)");
+
+  private static final Pattern SHAPED =
+      Pattern.compile(
+          String.join(
+              "|",
+              "-----BEGIN [A-Z ]*PRIVATE KEY.*",
+              "(?<=://)[^/\\s]+(?=@)",
+              "\\beyJ[\\w-]++\\.[\\w-]++\\.[\\w-]*+",
+              "AGE-SECRET-KEY-[\\w-]++",
+              "\\b[a-z0-9]{6}\\.[a-z0-9]{16}\\b(?![.-]\\w)", // a bootstrap token
+              "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{20,}+={1,2}+(?![\\w\"\\\\/\\[{-])", // padded base64
+              "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{43}=" // a key of 32 bytes
+              ));
+
+  private static final Pattern LONG_WORD = Pattern.compile("[A-Za-z0-9+/]{40,}+");
+
+  private SecretPatterns() {}
+
+  public static String mask(String line) {
+    String masked = NAMED.matcher(SHAPED.matcher(line).replaceAll("***")).replaceAll("$1***");
+    // Paths and digests have few capitals, whereas a line of a PEM key has many.
+    return LONG_WORD
+        .matcher(masked)
+        .replaceAll(word ->
+            word.group().chars().filter(Character::isUpperCase).count() * 6 > word.group().length()
+                ? "***"
+                : word.group());
+  }
+}
