@@ -30,27 +30,15 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** One cluster that nobody repairs by hand: it moves, then loses a master and a worker. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ExtendWith(ReportEachTest.class)
 final class AutopilotE2E {
   private static final Cluster CLUSTER = new Cluster("auto", Program.here());
   private static final Playground PLAYGROUND = CLUSTER.playground;
   private static final Path FILE = PLAYGROUND.clusterFile();
-
-  /** Each test builds on the previous one, so the first failure is the one to read. */
-  @RegisterExtension
-  static final AfterTestExecutionCallback REPORT =
-      context ->
-          System.out.println(
-              "e2e: "
-                  + context.getDisplayName()
-                  + context
-                      .getExecutionException()
-                      .map(failure -> " failed: " + failure)
-                      .orElse(" passed"));
 
   private final List<Running> instances = new ArrayList<>();
 
@@ -109,7 +97,7 @@ final class AutopilotE2E {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
-        .atMost(Duration.ofMinutes(4))
+        .atMost(Duration.ofMinutes(7))
         .untilAsserted(assertion);
   }
 

@@ -22,6 +22,7 @@ import dev.mainstay.playground.PlaygroundError;
 import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
+import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.mina.MinaHosts;
 import dev.mainstay.ssh.mina.SshUser;
 import dev.mainstay.ssh.names.NodeNames;
@@ -222,6 +223,10 @@ public final class GlobalOptions {
   /** Connections that verify the {@code known} host keys and ask about unknown ones. */
   public Hosts hosts(Session session, KnownHosts known) {
     return new MinaHosts(known, user(session));
+  }
+
+  public Optional<Secret> sudoPassword(Session session) {
+    return user(session).sudoPassword();
   }
 
   /** Created once, so that a command asks for each password once. */

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.causes;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.failover.FailoverError;
-import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.logs.Component;
@@ -99,7 +98,7 @@ public final class ExplainProblems {
         .flatMap(failure -> at(name, Set.of(failure.code())).findFirst())
         .ifPresent(problem -> faults.put(name, problem));
     for (Outage outage : found.stream().filter(one -> one.node().equals(node.name())).toList()) {
-      Problem problem = existing(outage).orElseGet(() -> add(outage, found));
+      Problem problem = etcdCrash(outage).orElseGet(() -> add(outage, found));
       hostFault(outage)
           .or(() ->
               outages.entrySet().stream()
@@ -128,23 +127,12 @@ public final class ExplainProblems {
     }
   }
 
-  private Optional<Problem> existing(Outage outage) {
-    String name = outage.node().value();
-    return outage.component() == Component.ETCD
-        ? at(
-                name,
-                Set.of(
-                    HostError.ETCD_CRASHING, HostError.ETCD_DATA_CORRUPT, HostError.ETCD_DATA_LOST))
-            .findFirst()
-        : at(name, Set.of(StatusError.UNIT_NOT_RUNNING))
-            .filter(
-                ClusterHealth.notRunning(
-                        name,
-                        outage.component() == Component.PROXY
-                            ? "the local proxy"
-                            : outage.component().word())
-                    ::equals)
-            .findFirst();
+  private Optional<Problem> etcdCrash(Outage outage) {
+    return at(
+            outage.node().value(),
+            Set.of(HostError.ETCD_CRASHING, HostError.ETCD_DATA_CORRUPT, HostError.ETCD_DATA_LOST))
+        .filter(_ -> outage.component() == Component.ETCD)
+        .findFirst();
   }
 
   /**
@@ -156,7 +144,9 @@ public final class ExplainProblems {
             && found.stream().filter(other -> other.component() == outage.component()).count()
                 < facts.members(spec).size();
     Problem problem = hasStandby ? outage.problem().asWarning() : outage.problem();
-    problems.add(problem);
+    if (!byPlace.getOrDefault(problem.where(), List.of()).contains(problem)) {
+      problems.add(problem);
+    }
     return problem;
   }
 

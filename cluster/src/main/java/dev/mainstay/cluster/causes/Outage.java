@@ -160,6 +160,10 @@ public record Outage(
   }
 
   Problem problem() {
+    if (!component.isOnlyOnMasters() && kind != Kind.NOT_READY && kind != Kind.FROZEN) {
+      return ClusterHealth.notRunning(
+          node.value(), component == Component.PROXY ? "the local proxy" : component.word());
+    }
     Message advice =
         switch (kind) {
           case OUT_OF_MEMORY ->

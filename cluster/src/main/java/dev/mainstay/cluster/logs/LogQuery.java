@@ -19,6 +19,7 @@ public record LogQuery(List<NodeSpec> nodes, List<Component> components, Instant
   public LogQuery {
     nodes = List.copyOf(nodes);
     components = List.copyOf(components);
+    since = since.isBefore(Instant.EPOCH) ? Instant.EPOCH : since;
   }
 
   /**
@@ -71,8 +72,7 @@ public record LogQuery(List<NodeSpec> nodes, List<Component> components, Instant
     if (limit < 1 || limit > MAX_LINES) {
       throw usage("cannot show " + limit + " lines", "Ask for 1 to " + MAX_LINES + " lines.");
     }
-    return new LogQuery(
-        nodes, components, since.isBefore(Instant.EPOCH) ? Instant.EPOCH : since, limit);
+    return new LogQuery(nodes, components, since, limit);
   }
 
   private static Failure usage(String what, String advice) {

@@ -7,22 +7,31 @@ import java.util.regex.Pattern;
  * which often has the error.
  */
 public final class SecretPatterns {
+  private static final String NAME =
+      "(?:pass(?:word|wd|phrase)|secret|token|credentials?|\\bauth|psk|signature|key-data|(?:api|access|secret|private|preshared|certificate)[-_]?key(?:[-_]?id)?)";
+
+  /** In prose, such as "invalid token: expired at noon", a plain word follows the colon. */
+  private static final String SEPARATOR = "(?:=|\\\\*+[\"']\\s?:\\s*+|:\\s*+(?![a-z]++[ :]))";
+
+  /** Quotes are kept, so that a JSON document stays valid. */
   private static final Pattern NAMED =
       Pattern.compile(
-          "(?i)((?:pass(?:word|wd|phrase)|secret|token|credentials?|\\bauth|psk|signature|key-data|(?:api|access|secret|private|preshared|certificate)[-_]?key(?:[-_]?id)?)"
-              // In prose, such as "invalid token: expired", a plain word follows the colon.
-              + "(?:\\\\?[\"']?=|\\\\?[\"']:\\s*+|:\\s*+(?![a-z]++["
-              + " :]))|(?:\\bauth_pass|--token|--password|--certificate-key)\\s++|\\b(?:bearer|basic)\\s++(?=\\S{12}))"
-              + "(?!true\\b|false\\b)(?:\\\\?\"(?:[^\"\\\\]++|\\\\.)*+\"?|'[^']*+'|\\S++)");
+          "(?i)((?:"
+              + NAME
+              + SEPARATOR
+              + "|(?:\\bauth_pass|--token|--password|--certificate-key)\\s++|\\b(?:bearer|basic)\\s++(?=\\S{12}))(?:\\\\*+[\"'])?+)"
+              + "(?!true\\b|false\\b|,?$)(?:(?<=\")[^\"]*[^\"\\\\]|(?<=')[^'\"]*[^'\"\\\\]|[^\\s\"]*[^\\s\"\\\\])");
 
   private static final Pattern SHAPED =
       Pattern.compile(
           String.join(
               "|",
-              "-----BEGIN [A-Z ]*PRIVATE KEY.*",
+              "-----BEGIN [A-Z ]*PRIVATE KEY[^\"]*[^\"\\\\]",
               "(?<=://)[^/\\s]+(?=@)",
               "\\beyJ[\\w-]++\\.[\\w-]++\\.[\\w-]*+",
               "AGE-SECRET-KEY-[\\w-]++",
+              "(?<=^|\\]: |\\dZ )(?=\\S+[A-Z+=])(?:[A-Za-z0-9+/]{8,39}={0,2})$", // the last line of
+                                                                                 // a PEM key
               "\\b[a-z0-9]{6}\\.[a-z0-9]{16}\\b(?![.-]\\w)", // a bootstrap token
               "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{20,}+={1,2}+(?![\\w\"\\\\/\\[{-])", // padded base64
               "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{43}=" // a key of 32 bytes

@@ -11,24 +11,27 @@ is_frozen() { grep -qs '^State:.T' "/proc/$1/status"; }
 
 # $1: the component. $2: its unit. Fails if the unit is down.
 diagnose_unit() {
-  local key value stopped started kind
+  local key value events failures last kind=exited code=unknown
   local -A unit=()
-  while IFS='=' read -r key value; do unit[$key]=$value; done < <(
-    TZ=UTC systemctl show -p ActiveState,SubState,Result,MainPID,ExecMainCode,ExecMainStatus,StateChangeTimestamp "$2")
-  case ${unit[ActiveState]:-} in
-    '' | reloading | deactivating) return 0 ;;
-    active) is_frozen "${unit[MainPID]}" || return 0; outage "$1" frozen ''; return 1 ;;
-    activating) [[ ${unit[SubState]} = auto-restart* ]] || return 0 ;;
-  esac
-  stopped=$(seconds_of "${unit[StateChangeTimestamp]}")
+  while IFS='=' read -r key value; do unit[$key]=$value; done < <(TZ=UTC systemctl show -p ActiveState,SubState,MainPID,NRestarts,StateChangeTimestamp "$2")
+  if is_frozen "${unit[MainPID]:-0}"; then outage "$1" frozen ''; return 1; fi
+  case ${unit[ActiveState]:-}:${unit[NRestarts]:-} in :* | active:0) return 0 ;; esac
+  events=$(journal_lines -b -n 20000 _PID=1 "UNIT=$2")
   if [ "${unit[ActiveState]}" = inactive ]; then
-    outage "$1" stopped "$stopped" '' "$(journal_lines -b -n 20 _PID=1 "UNIT=$2" | grep Stopped | last_line)"
+    outage "$1" stopped "$(seconds_of "${unit[StateChangeTimestamp]}")" '' "$(grep Stopped <<< "$events" | last_line)"
     return 1
   fi
-  case ${unit[Result]}:${unit[ExecMainCode]} in oom-kill:*) kind=out-of-memory ;; *:[23]) kind=killed ;; *) kind=exited ;; esac
-  started=$(journal_lines -b -n 20000 _PID=1 "UNIT=$2" | grep 'Failed with result' | series_start "${stopped:-$EPOCHSECONDS}")
-  outage "$1" $kind "$started" "${unit[ExecMainStatus]}" "$(journal_lines -b -n 2000 -u "$2" |
-    awk '/ systemd\[1\]: Start(ed|ing) / {count = 0} {lines[++count] = $0} END {for (i = 1; i <= count; i++) print lines[i]}' | decisive_line)"
+  failures=$(grep 'Failed with result' <<< "$events")
+  last=$(tail -n 1 <<< "$failures" | cut -d. -f1)
+  # In a crash loop, the unit is active for a part of the time.
+  [[ ${unit[SubState]} =~ failed|auto-restart ]] || [ $((EPOCHSECONDS - ${last:-0})) -lt 8 ] || return 0
+  if [[ $(grep 'process exited' <<< "$events" | tail -n 1) =~ code=([a-z]+),\ status=([0-9]+) ]]; then
+    code=${BASH_REMATCH[2]}
+    [ "${BASH_REMATCH[1]}" = exited ] || kind=killed
+  fi
+  [[ $(tail -n 1 <<< "$failures") != *oom-kill* ]] || kind=out-of-memory
+  outage "$1" $kind "${last:+$(series_start "$last" <<< "$failures")}" "$code" "$(journal_lines -b -n 2000 -u "$2" |
+    awk '/ systemd\[1\]: Start(ed|ing) / {run = ""} {run = run $0 "\n"} /Failed with result/ {failed = run} END {print failed}' | decisive_line)"
   return 1
 }
 
@@ -64,7 +67,7 @@ diagnose_pod() {
     outage "$1" no-manifest "$(stat -c %Y /etc/kubernetes/manifests)"
   elif ! report_exit "$1" "$(($(stat -c %Y "/etc/kubernetes/manifests/$1.yaml") - 1))"; then
     errors=$(kubelet_errors "$1")
-    outage "$1" not-started "$(series_start "$EPOCHSECONDS" <<< "$errors")" '' \
+    outage "$1" not-started "$(series_start "$(stat -c %Y "/etc/kubernetes/manifests/$1.yaml" "$(newest_log "$1")" 2> /dev/null | sort -n | tail -n 1)" <<< "$errors")" '' \
       "$(awk -v since=$((EPOCHSECONDS - 90)) '$1 > since' <<< "$errors" | last_line)"
   fi
   return 1

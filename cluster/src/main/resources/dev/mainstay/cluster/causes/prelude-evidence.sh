@@ -12,5 +12,5 @@ decisive_line() {
 last_line() { tail -n 1 | decisive_line; }
 # Prints when the series of lines began that lasts until the time $1. A pause of 90 seconds ends a series.
 series_start() {
-  awk -v end="$1" '$1 - last > 90 {start = $1} {last = $1} END {printf "%.0f\n", int(NR && end - last <= 90 && start < end ? start : end)}'
+  awk -v end="$1" '!NF {next} $1 - last > 90 {start = $1} {last = $1} END {printf "%.0f\n", int(NR && end - last <= 90 && start < end ? start : end)}'
 }

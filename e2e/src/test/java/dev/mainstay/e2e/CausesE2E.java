@@ -1,0 +1,303 @@
+package dev.mainstay.e2e;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.mainstay.e2e.Program.Result;
+import dev.mainstay.e2e.Program.Running;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.playground.PlaygroundProgress;
+import dev.mainstay.ssh.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Real faults, each of which must be one problem with its evidence. At the end, the cluster has no
+ * API.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ExtendWith(ReportEachTest.class)
+final class CausesE2E {
+  private static final String PASSWORD = "planted-in-the-environment";
+  private static final Cluster CLUSTER =
+      new Cluster("causes", Program.here(Map.of("REGISTRY", PASSWORD)));
+  private static final String API_SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+
+  private static final Instant START = Instant.now();
+
+  @BeforeAll
+  static void create() throws IOException {
+    CLUSTER.down();
+    CLUSTER.playground.up(PreparedHost.SPEC.withWorkers(1), PlaygroundProgress.SILENT);
+    CLUSTER.set("secrets", "{encrypt: true}");
+    CLUSTER.set(
+        "containerd", "{registries: {example.com: {username: ci, password: {env: REGISTRY}}}}");
+    CLUSTER.succeeds("apply", "--yes");
+    CLUSTER.on("m3", "cp " + API_SERVER + " /root/original");
+  }
+
+  @AfterAll
+  static void delete() {
+    CLUSTER.down();
+  }
+
+  private static void editApiServer(String edit) {
+    CLUSTER.on(
+        "m3", "sed '%s' /root/original > /root/new; mv /root/new %s".formatted(edit, API_SERVER));
+  }
+
+  /**
+   * Waits until the only error of {@code node} without a cause has {@code code}, and its component
+   * is down as described.
+   */
+  private static void awaitOutage(
+      String node, String code, String component, String reason, String line) {
+
+    await()
+        .pollInSameThread()
+        .atMost(Duration.ofSeconds(100))
+        .untilAsserted(() -> {
+          List<JsonNode> problems =
+              CLUSTER
+                  .status()
+                  .path("problems")
+                  .valueStream()
+                  .filter(problem -> problem.path("where").asString().startsWith(node))
+                  .toList();
+          System.out.println(problems);
+          assertThat(problems)
+              .filteredOn(problem ->
+                  !problem.has("causedBy")
+                      && (problem.has("outage")
+                          || problem.path("severity").asString().equals("error")))
+              .map(problem -> problem.path("code").asString())
+              .containsExactly(code);
+          assertThat(problems)
+              .map(problem -> problem.path("outage"))
+              .anySatisfy(found -> {
+                assertThat(found.path("component").asString("")).isEqualTo(component);
+                assertThat(found.path("reason").asString("")).contains(reason);
+                assertThat(found.path("logLine").asString("")).contains(line);
+                assertThat(Instant.parse(found.path("since").asString()))
+                    .isBetween(START, Instant.now());
+              });
+        });
+  }
+
+  @Test
+  @Order(1)
+  void aFrozenApiServer() {
+    CLUSTER.on("m3", "pkill -STOP -x kube-apiserver");
+    try {
+      awaitOutage("m3", "component-down", "kube-apiserver", "suspended", "");
+    } finally {
+      CLUSTER.on("m3", "pkill -CONT -x kube-apiserver");
+    }
+  }
+
+  @Test
+  @Order(2)
+  void aBlockedEtcdPort() {
+    CLUSTER.on(
+        "m3",
+        "nft 'add table inet fault; add chain inet fault in { type filter hook input priority -10;"
+            + " }; add rule inet fault in tcp dport 2380 drop; add rule inet fault in tcp sport"
+            + " 2380 drop'");
+    try {
+      awaitOutage("m3", "component-down", "etcd", "cannot connect to port 2380 on m1, m2", "2380");
+    } finally {
+      CLUSTER.on("m3", "nft delete table inet fault");
+    }
+  }
+
+  @Test
+  @Order(3)
+  void aKubeletWithAnInvalidConfiguration() {
+    CLUSTER.on(
+        "w1", "echo 'maxPods: many' >> /var/lib/kubelet/config.yaml; systemctl restart kubelet");
+    try {
+      awaitOutage("w1", "unit-not-running", "kubelet", "exited with code 1", "maxPods");
+    } finally {
+      CLUSTER.on("w1", "sed -i '$d' /var/lib/kubelet/config.yaml; systemctl restart kubelet");
+    }
+  }
+
+  @Test
+  @Order(4)
+  void aWrongFlag() {
+    Running follow =
+        CLUSTER.program.start(CLUSTER.with("logs", "m3", "apiserver", "--follow", "--tail", "1"));
+    try {
+      await().atMost(Duration.ofMinutes(1)).until(() -> Files.size(follow.out()) > 0);
+      editApiServer("s/--allow-privileged/--allow-everything/");
+      awaitOutage(
+          "m3",
+          "component-down",
+          "kube-apiserver",
+          "exited with code 1",
+          "unknown flag: --allow-everything");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() ->
+              assertThat(follow.out()).content().contains("m3 kube-apiserver Error: unknown flag"));
+    } finally {
+      follow.kill();
+    }
+    Result status = CLUSTER.mainstay("status");
+    System.out.println(status.out());
+    assertThat(status.exit()).isEqualTo(11);
+    assertThat(status.out())
+        .contains(
+            "Log:    Error: unknown flag",
+            "Consequences:",
+            "\n      m3: the API server is not ready");
+  }
+
+  @Test
+  @Order(5)
+  void aStoppedContainerd() {
+    CLUSTER.on("w1", "systemctl stop containerd");
+    try {
+      awaitOutage("w1", "unit-not-running", "containerd", "was stopped", "Stopped");
+    } finally {
+      CLUSTER.on("w1", "systemctl start containerd");
+    }
+  }
+
+  @Test
+  @Order(6)
+  void anOutOfMemoryKill() {
+    editApiServer("s/^    resources:/&\\n      limits: {memory: 40Mi}/");
+    awaitOutage("m3", "component-down", "kube-apiserver", "out of memory", "");
+  }
+
+  @Test
+  @Order(7)
+  void aMissingImage() {
+    editApiServer("s/image: .*/image: missing:1/; s/IfNotPresent/Never/");
+    try {
+      awaitOutage("m3", "component-down", "kube-apiserver", "has not been started", "missing:1");
+    } finally {
+      editApiServer("");
+    }
+  }
+
+  @Test
+  @Order(8)
+  void aFullDisk() {
+    CLUSTER.on(
+        "m3",
+        """
+        set -e
+        systemctl stop kubelet
+        crictl ps -q --name '^etcd$' | xargs crictl stop -t 5
+        cd /var/lib/etcd
+        mount -t tmpfs -o size=100m,mode=700 fault /var/lib/etcd
+        cp -a --sparse=always member /var/lib/etcd
+        cat /dev/zero > /var/lib/etcd/filler || true
+        systemctl start kubelet
+        """);
+    awaitOutage("m3", "disk-full", "etcd", "exited", "no space left on device");
+  }
+
+  @Test
+  @Order(9)
+  void aMasterThatIsOff() {
+    CLUSTER.playground.stop(new NodeName("m3"));
+    JsonNode problems =
+        await()
+            .pollInSameThread()
+            .atMost(Duration.ofMinutes(2))
+            .until(
+                () -> CLUSTER.status().path("problems"),
+                all -> all.toString().contains("node-declared-dead"));
+    assertThat(problems.valueStream())
+        .as(problems.toString())
+        .filteredOn(problem ->
+            !problem.has("causedBy") && problem.path("severity").asString().equals("error"))
+        .map(problem -> problem.path("where").asString())
+        .containsExactly("m3");
+  }
+
+  @Test
+  @Order(10)
+  void aSupportBundleHasNoSecret(@TempDir Path folder) throws IOException {
+    CLUSTER.kubectl(
+        "-n kube-system create secret generic planted --from-literal a=planted-in-a-secret");
+    String secrets =
+        String.join(
+            "\n",
+            PASSWORD,
+            Files.readString(CLUSTER.playground.keyFile()),
+            CLUSTER.kubectl("create token default"),
+            CLUSTER.on("w1", "cat /etc/kubernetes/pki/kubelet-recovery.token"),
+            CLUSTER.on(
+                "m1",
+                "cd /etc/kubernetes; cat pki/{ca,sa,etcd/ca}.key; sed -n 's/.*key-data: //p'"
+                    + " admin.conf; grep -rhoE '[A-Za-z0-9+/]{43}=' pki/encryption"));
+    CLUSTER.on(
+        "m1",
+        "systemd-run --wait --unit mainstay-virtual-ip bash -c 'echo \"$0\"; echo end of the leak' "
+            + Shell.quote(secrets));
+    Path file = folder.resolve("bundle.zip");
+    assertThat(CLUSTER.succeeds("support-bundle", "--out", file.toString()).out())
+        .contains("3 of 4 nodes");
+    assertThat(CLUSTER.mainstay("support-bundle", "--out", file.toString()).err())
+        .contains("file-exists");
+    Map<String, String> files = new TreeMap<>();
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        files.put(entry.getName(), new String(zip.readAllBytes(), UTF_8));
+      }
+    }
+    assertThat(files.keySet())
+        .contains(
+            "cluster.yaml",
+            "api.txt",
+            "nodes/m2/etcd.log",
+            "nodes/w1/kubelet.log",
+            "nodes/w1/host.txt");
+    assertThat(files.get("README.txt")).contains("m3");
+    assertThat(JsonMapper.shared().readTree(files.get("status.json")).path("state").asString())
+        .isEqualTo("degraded");
+    assertThat(files.get("nodes/m1/mainstay.log")).contains("end of the leak");
+    assertThat(
+            (secrets + "planted-in-a-secret")
+                .lines()
+                .filter(line -> line.length() > 8 && !line.startsWith("-----")))
+        .noneMatch(String.join("\n", files.values())::contains);
+  }
+
+  @Test
+  @Order(11)
+  void logsNeedNeitherTheApiNorContainerd() {
+    CLUSTER.on("m2", "systemctl stop containerd; pkill -KILL -x etcd");
+    awaitOutage("m2", "unit-not-running", "containerd", "was stopped", "Stopped");
+    Result logs = CLUSTER.mainstay("logs", "etcd", "--since", "2m", "-o", "json");
+    assertThat(logs.exit()).isEqualTo(4);
+    assertThat(logs.json().findValuesAsString("node")).containsOnly("m1", "m2");
+    assertThat(logs.json().findValuesAsString("at")).isSorted();
+    Result status = CLUSTER.mainstay("status");
+    System.out.println(status.out());
+    assertThat(status.exit()).isEqualTo(12);
+  }
+}
