@@ -57,6 +57,7 @@ nav:
           - docs/tasks/certificates.md
           - docs/tasks/rotate-ca.md
           - docs/tasks/monitoring.md
+          - docs/tasks/find-causes.md
           - docs/tasks/self-repair.md
           - docs/tasks/encrypt-secrets.md
           - docs/tasks/release.md

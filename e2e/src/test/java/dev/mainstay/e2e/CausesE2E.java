@@ -42,10 +42,11 @@ final class CausesE2E {
       new Cluster("causes", Program.here(Map.of("REGISTRY", PASSWORD)));
   private static final String API_SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
-  private static final Instant START = Instant.now();
+  private static Instant created = Instant.MAX;
 
   @BeforeAll
   static void create() throws IOException {
+    created = Instant.now();
     CLUSTER.down();
     CLUSTER.playground.up(PreparedHost.SPEC.withWorkers(1), PlaygroundProgress.SILENT);
     CLUSTER.set("secrets", "{encrypt: true}");
@@ -98,7 +99,7 @@ final class CausesE2E {
                 assertThat(found.path("reason").asString("")).contains(reason);
                 assertThat(found.path("logLine").asString("")).contains(line);
                 assertThat(Instant.parse(found.path("since").asString()))
-                    .isBetween(START, Instant.now());
+                    .isBetween(created, Instant.now());
               });
         });
   }

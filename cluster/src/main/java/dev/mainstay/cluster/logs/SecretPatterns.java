@@ -31,7 +31,7 @@ public final class SecretPatterns {
               "\\beyJ[\\w-]++\\.[\\w-]++\\.[\\w-]*+",
               "AGE-SECRET-KEY-[\\w-]++",
               "(?<=^|\\]: |\\dZ )(?=\\S+[A-Z+=])(?:[A-Za-z0-9+/]{8,39}={0,2})$", // the last line of
-                                                                                 // a PEM key
+              // a PEM key
               "\\b[a-z0-9]{6}\\.[a-z0-9]{16}\\b(?![.-]\\w)", // a bootstrap token
               "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{20,}+={1,2}+(?![\\w\"\\\\/\\[{-])", // padded base64
               "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{43}=" // a key of 32 bytes

@@ -8,7 +8,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.ImageSource;
 import dev.mainstay.model.NodeSettings;
-import dev.mainstay.model.PodSettings;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.RegistrySpec;
 import dev.mainstay.model.SecretSource;
@@ -24,7 +23,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -71,12 +69,6 @@ public final class KnownSecrets {
             addWords(text);
           }
         });
-    spec.settings().staticPods().values().stream()
-        .flatMap(pod -> pod.env().stream())
-        .filter(variable ->
-            PodSettings.isSecret(
-                String.valueOf(variable.get("name")), Objects.toString(variable.get("value"), "")))
-        .forEach(variable -> values.add(Objects.toString(variable.get("value"), "")));
     spec.machines().stream().map(spec::settingsOf).distinct().forEach(this::addSettings);
   }
 

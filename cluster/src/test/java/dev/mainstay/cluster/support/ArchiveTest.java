@@ -30,7 +30,7 @@ final class ArchiveTest {
       name: demo
       kubernetes: 1.36.8
       masters: {m1: 192.0.2.1}
-      mirror: https://ci:planted01@mirror.example.com
+      artifactMirror: https://ci:planted01@mirror.example.com
       upstream: {mirrors: {dl.k8s.io: {url: "https://example.com", username: ci, password: planted02}}}
       containerd: {proxy: {url: "http://ci:planted03@proxy.example.com:3128"}}
       workers:
@@ -46,7 +46,6 @@ final class ArchiveTest {
            images: [{image: "example.com/web:1", username: ci, password: planted10}]}
       apiServer: {token-auth-file: tokens}
       host: {files: {/etc/private: {source: private, mode: "600"}}}
-      staticPods: {etcd: {env: [{name: API_TOKEN, value: planted13}]}}
       """;
 
   private static byte[] bytes(Archive archive) throws IOException {
@@ -73,17 +72,17 @@ final class ArchiveTest {
         new KnownSecrets(
             decoded.spec().orElseThrow(() -> new AssertionError(decoded.problems())),
             Map.of("SET", "planted04"),
-            List.of(Secret.of("planted14")));
+            List.of(Secret.of("planted13")));
     Archive archive = new Archive(100_000, secrets.redactor());
     archive.add(
         "log",
-        IntStream.rangeClosed(1, 14)
+        IntStream.rangeClosed(1, 13)
                 .mapToObj("m1 saw planted%02d\n"::formatted)
                 .collect(Collectors.joining())
             + "m1 saw "
             + Base64.getEncoder().encodeToString("ci:planted04".getBytes(UTF_8)),
         100_000);
-    assertThat(firstFile(archive)).isEqualTo("m1 saw ***\n".repeat(15));
+    assertThat(firstFile(archive)).isEqualTo("m1 saw ***\n".repeat(14));
     assertThat(secrets.warnings()).map(Problem::where).containsExactly("failover.fence.env");
   }
 
