@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Mutable: queries the local proxies of some nodes twice a second until it is closed. Each node has
@@ -40,7 +41,16 @@ public final class WatchProxies implements AutoCloseable {
     UNREACHABLE,
     /** A master whose API server is down, or a worker whose proxy has no healthy backend. */
     FAILING,
-    HEALTHY
+    HEALTHY,
+    /** A worker whose proxy can use only some of the masters. */
+    DEGRADED;
+
+    /** The state of a node whose proxy has these backends. */
+    public static <T> State of(List<T> backends, Predicate<T> isUp) {
+      return backends.stream().noneMatch(isUp)
+          ? FAILING
+          : backends.stream().allMatch(isUp) ? HEALTHY : DEGRADED;
+    }
   }
 
   /** One node and the masters that its proxy forwards to. A master lists only itself. */
@@ -84,7 +94,8 @@ public final class WatchProxies implements AutoCloseable {
     List<View> own = nodes.stream().map(this::view).toList();
     return own.stream()
         .map(view ->
-            view.state() == State.HEALTHY && isAvoided(view.node(), own)
+            (view.state() == State.HEALTHY || view.state() == State.DEGRADED)
+                    && isAvoided(view.node(), own)
                 ? new View(view.node(), State.FAILING, view.backends())
                 : view)
         .toList();
@@ -99,8 +110,8 @@ public final class WatchProxies implements AutoCloseable {
     if (System.nanoTime() - answer.nanos() > SILENCE.toNanos()) {
       return new View(node, State.UNREACHABLE, List.of());
     }
-    boolean forwards = answer.backends().stream().anyMatch(BackendStatus::up);
-    return new View(node, forwards ? State.HEALTHY : State.FAILING, answer.backends());
+
+    return new View(node, State.of(answer.backends(), BackendStatus::up), answer.backends());
   }
 
   /** Whether the proxies of workers know this master and all of them mark it as down. */
