@@ -33,6 +33,10 @@ final class ScriptsTest {
           "diff/kubelet-config",
           "diff/read-files",
           "discovery/identify",
+          "history/read",
+          "history/record", // it has its own lock
+          "nodes/details/api",
+          "nodes/details/host",
           "drill/follow",
           "failover/clear", // these four use only the API
           "failover/confirm-off",

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.etcd.BackupSource;
 import dev.mainstay.cluster.etcd.ListBackups;
 import dev.mainstay.cluster.etcd.VerifyBackup;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.SharedHistory;
 import dev.mainstay.ssh.Hosts;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +23,9 @@ public final class BackupOperation {
 
   public BackupEtcd.Made create(BackupEtcd.Request request) throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      return new BackupEtcd(hosts, cluster.clock()).backup(cluster.spec(), request);
+      BackupEtcd.Made made = new BackupEtcd(hosts, cluster.clock()).backup(cluster.spec(), request);
+      new SharedHistory(cluster).recordSuccess(hosts, "etcd backup");
+      return made;
     }
   }
 

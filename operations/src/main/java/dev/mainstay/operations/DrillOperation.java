@@ -13,8 +13,11 @@ import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.SharedHistory;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Injects a fault into a healthy cluster, reverts it, and measures the effect on every node. */
@@ -52,7 +55,14 @@ public final class DrillOperation {
       throws InterruptedException {
     try (Hosts hosts = cluster.connect();
         ClusterLock lock = cluster.lock(hosts)) {
-      return new RunDrill(hosts, cluster.clock()).run(drill, listener, guardedBy(lock, stop));
+      StopSignal guarded = guardedBy(lock, stop);
+      return new SharedHistory(cluster)
+          .record(
+              hosts,
+              "drill",
+              drill.word(),
+              () -> new RunDrill(hosts, cluster.clock()).run(drill, listener, guarded),
+              report -> outcome(report.broken(), stop));
     }
   }
 
@@ -70,7 +80,14 @@ public final class DrillOperation {
       throws InterruptedException {
     try (Hosts hosts = cluster.connect();
         ClusterLock lock = cluster.lock(hosts)) {
-      return new NodeDownDrill(hosts, cluster.clock()).run(plan, listener, guardedBy(lock, stop));
+      StopSignal guarded = guardedBy(lock, stop);
+      return new SharedHistory(cluster)
+          .record(
+              hosts,
+              "drill",
+              "node-down",
+              () -> new NodeDownDrill(hosts, cluster.clock()).run(plan, listener, guarded),
+              report -> outcome(report.broken(), stop));
     }
   }
 
@@ -80,5 +97,11 @@ public final class DrillOperation {
     StopSignal guarded = new StopSignal(lock::lost);
     stop.forwardTo(guarded);
     return guarded;
+  }
+
+  private static PlanResult.Outcome outcome(List<Failure> broken, StopSignal stop) {
+    return broken.isEmpty()
+        ? PlanResult.Outcome.DONE
+        : stop.isRequested() ? PlanResult.Outcome.INTERRUPTED : PlanResult.Outcome.FAILED;
   }
 }

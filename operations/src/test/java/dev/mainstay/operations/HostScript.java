@@ -24,6 +24,7 @@ enum HostScript {
   START("etcd/restore/start"),
   FINISH("etcd/restore/finish"),
   UNDO("etcd/restore/undo"),
+  RECORD_RUN("history/record"),
   OTHER("");
 
   private final String text;

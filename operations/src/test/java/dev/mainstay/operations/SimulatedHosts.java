@@ -39,6 +39,7 @@ final class SimulatedHosts implements Hosts {
   record Call(String node, HostScript script, boolean wasLocked) {}
 
   final List<Call> calls = new CopyOnWriteArrayList<>();
+  final List<String> runRecords = new CopyOnWriteArrayList<>();
   final Map<String, FakeHost> machines = new ConcurrentHashMap<>();
   final Map<String, String> lockOwners = new ConcurrentHashMap<>();
   final Set<String> unreachable = ConcurrentHashMap.newKeySet();
@@ -105,6 +106,10 @@ final class SimulatedHosts implements Hosts {
 
       @Override
       public Output run(RemoteCommand command) {
+        if (HostScript.of(command) == HostScript.RECORD_RUN) {
+          runRecords.add(command.arguments().getLast());
+          return new Output(0, "", "");
+        }
         Output output = respond(node, command);
         if (output.isSuccess()) {
           calls.add(new Call(node.name().value(), HostScript.of(command), !lockOwners.isEmpty()));

@@ -17,12 +17,9 @@ public final class Owner {
 
   /** For example {@code ann@desk, process 7, since 2026-11-23T07:00:00Z}. */
   public static String thisProcess(Clock clock) {
-    return "%s@%s, process %d, since %s"
+    return "%s, process %d, since %s"
         .formatted(
-            System.getProperty("user.name"),
-            hostName(),
-            ProcessHandle.current().pid(),
-            clock.instant().truncatedTo(ChronoUnit.SECONDS));
+            user(), ProcessHandle.current().pid(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** Whether {@code owner} is a process that is still running on this machine. */
@@ -37,6 +34,11 @@ public final class Owner {
         .flatMap(process -> process.info().startInstant())
         .filter(start -> !start.isAfter(latestStart))
         .isPresent();
+  }
+
+  /** For example {@code ann@desk}. */
+  static String user() {
+    return System.getProperty("user.name") + "@" + hostName();
   }
 
   private static String hostName() {

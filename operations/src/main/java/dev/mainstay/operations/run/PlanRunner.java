@@ -91,7 +91,7 @@ public final class PlanRunner {
           LockedPlan locked = source.open(hosts)) {
         proposal = locked.prepared().proposal();
         if (answered.isPresent() && answered.get().equals(proposal.digest())) {
-          return execute(command, locked);
+          return execute(command, hosts, locked);
         }
         answered.ifPresent(_ ->
             observer.note(
@@ -107,7 +107,7 @@ public final class PlanRunner {
         }
         if (!(approval instanceof Approval.Ask)) {
           refuseIfChanged(proposal);
-          return execute(command, locked);
+          return execute(command, hosts, locked);
         }
       }
       if (approval instanceof Approval.Ask ask && !ask.isApproved().test(proposal)) {
@@ -126,11 +126,18 @@ public final class PlanRunner {
     }
   }
 
-  private PlanResult execute(String command, LockedPlan locked) throws InterruptedException {
+  private PlanResult execute(String command, Hosts hosts, LockedPlan locked)
+      throws InterruptedException {
     Optional<Failure> lost = locked.stop().forbids();
     if (lost.isPresent()) {
       throw lost.get();
     }
+    return new SharedHistory(cluster)
+        .record(
+            hosts, command, locked.prepared().proposal(), () -> runWithJournal(command, locked));
+  }
+
+  private PlanResult runWithJournal(String command, LockedPlan locked) throws InterruptedException {
     Proposal proposal = locked.prepared().proposal();
     Map<String, String> facts = new HashMap<>(locked.prepared().facts());
     facts.put(COMMAND, command);

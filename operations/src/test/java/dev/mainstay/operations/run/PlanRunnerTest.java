@@ -62,7 +62,8 @@ final class PlanRunnerTest {
             new Hosts() {
               @Override
               public Host login(NodeSpec node) {
-                throw new AssertionError("no host is needed");
+                throw new IllegalStateException(
+                    "a run must succeed although it cannot be recorded");
               }
 
               @Override

@@ -22,4 +22,4 @@ rm -f $recovery_token_file /etc/mainstay/etcd-bucket.conf
 echo released > $unmanaged
 sync $unmanaged /etc/mainstay
 rm -rf /var/lib/mainstay/autopilot
-rm -f /etc/mainstay/stage
+rm -f /etc/mainstay/stage /var/lib/mainstay/runs
