@@ -20,7 +20,7 @@
       @endif
     </div>
     @if(!report.alerts().isEmpty())
-      @template.parts.problems(problems = report.alerts())
+      @template.parts.problems(frame = frame, problems = report.alerts())
     @endif
     @if(!report.history().isEmpty())
       @template.parts.table(label = "Actions of autopilot", columns = List.of("Time", "Action", "Outcome"), rows = @`

@@ -26,11 +26,11 @@
   @if(check.isEmpty())
     <p class="empty">The first check is in progress.</p>
   @elseif(check.get().error().isPresent())
-    <p class="notice bad">@template.parts.text(text = check.get().error().get())</p>
+    <p class="notice bad">@template.parts.text(frame = frame, text = check.get().error().get())</p>
   @elseif(problems.isEmpty())
     <p class="muted">The last check found no problems.</p>
   @else
-    @template.parts.problems(problems = problems)
+    @template.parts.problems(frame = frame, problems = problems)
   @endif
 </section>
 <div class="columns">
@@ -52,7 +52,7 @@
     <div class="heading"><h2>Drift</h2><span class="muted small">Inspected: @template.parts.time(at = inspection.map(Inspection::at), missing = "not yet")</span></div>
     @if(inspection.flatMap(Inspection::drift).isEmpty())
       <p class="muted">It is not known whether the cluster matches its cluster file.</p>
-      @for(String error : inspection.map(Inspection::errors).orElse(List.of()).stream().limit(2).toList())<p class="small">@template.parts.text(text = error)</p>@endfor
+      @for(String error : inspection.map(Inspection::errors).orElse(List.of()).stream().limit(2).toList())<p class="small">@template.parts.text(frame = frame, text = error)</p>@endfor
     @elseif(inspection.get().drift().get().changes() == 0)
       <p class="muted">The cluster matches its cluster file.</p>
     @else

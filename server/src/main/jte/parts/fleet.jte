@@ -18,7 +18,7 @@
         !{Run run = view.runs().get(cluster.name());}
         <tr>
           <th scope="row"><a href="/clusters/${cluster.name()}">${cluster.name()}</a></th>
-          <td>@template.parts.badge(state = cluster.health()) @if(run != null)<a class="small" href="${run.path()}">#${run.number()} ${Show.label(run.state())}</a>@endif</td>
+          <td>@template.parts.badge(state = cluster.health()) @if(run != null)<a class="small" href="${run.path()}">#${run.number()} ${Show.label(run.state())}</a>@endif @if(cluster.reason().isPresent())<a class="reason small" href="/clusters/${cluster.name()}">${cluster.reason().get()}</a>@endif</td>
           <td data-label="Version">${cluster.version().orElse("–")} @if(cluster.upgrade().isPresent())<span class="muted small">${cluster.upgrade().get()} available</span>@endif</td>
           <td data-label="Certificates">
             @if(cluster.certificatesExpireAt().isPresent())

@@ -11,7 +11,7 @@
   @if(masters.isEmpty())
     <p class="empty">Connecting to the hosts.</p>
   @else
-    <ul class="row" aria-label="Masters">@for(var node : view.masters())@template.parts.node(node = node, isMaster = true)@endfor</ul>
+    <ul class="row" aria-label="Masters">@for(var node : view.masters())@template.parts.node(frame = frame, node = node, isMaster = true)@endfor</ul>
   @endif
   @if(!first.isEmpty())
     <svg class="links" aria-hidden="true">
@@ -23,10 +23,10 @@
         @endfor
       @endfor
     </svg>
-    <ul class="row workers" aria-label="Workers">@for(var node : first)@template.parts.node(node = node, isMaster = false)@endfor</ul>
+    <ul class="row workers" aria-label="Workers">@for(var node : first)@template.parts.node(frame = frame, node = node, isMaster = false)@endfor</ul>
   @endif
   @if(view.workers().size() > first.size())
-    <ul class="rest" aria-label="More workers">@for(var node : view.workers().subList(first.size(), view.workers().size()))@template.parts.node(node = node, isMaster = false)@endfor</ul>
+    <ul class="rest" aria-label="More workers">@for(var node : view.workers().subList(first.size(), view.workers().size()))@template.parts.node(frame = frame, node = node, isMaster = false)@endfor</ul>
   @endif
-  @if(view.omitted() > 0)<p class="muted">The map leaves out ${Show.count(view.omitted(), "worker")}. The problems below cover all nodes.</p>@endif
+  @if(view.omitted() > 0)<p class="muted">The map leaves out ${Show.count(view.omitted(), "worker")}. The <a href="${frame.base()}/nodes">node table</a> and the problems below cover all nodes.</p>@endif
 </div>

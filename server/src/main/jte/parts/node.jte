@@ -1,10 +1,12 @@
 @import dev.mainstay.operations.json.StatusJson
 @import dev.mainstay.server.health.LiveMaps
+@import dev.mainstay.server.pages.Frame
 @import dev.mainstay.server.pages.Show
+@param Frame frame
 @param LiveMaps.LiveNode node
 @param boolean isMaster
 <li class="node ${Show.tone(node.state())}" data-node="${node.name()}">
-  <strong>${node.name()}</strong>
+  <a href="${frame.base()}/nodes/${node.name()}"><strong>${node.name()}</strong></a>
   <span class="muted small address">${node.address()}</span>
   @template.parts.badge(state = node.state())
   @if(!isMaster)

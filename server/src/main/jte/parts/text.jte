@@ -1,6 +1,6 @@
-@import dev.mainstay.server.pages.Show
-@import java.util.List
-<%-- A message, in which backticks mark code. --%>
+@import dev.mainstay.server.pages.Advice
+@import dev.mainstay.server.pages.Frame
+<%-- A message, in which backticks mark code. With a frame, the buttons that it names are links. --%>
 @param String text
-!{List<String> parts = Show.parts(text);}
-<span class="text">@for(int i = 0; i < parts.size(); i++)@if(i % 2 == 1)<code>${parts.get(i)}</code>@else${parts.get(i)}@endif@endfor</span>
+@param Frame frame = dev.mainstay.server.pages.Frame.ANONYMOUS
+<span class="text">@for(Advice.Part part : Advice.parts(text, frame))@if(part.isCode())<code>${part.text()}</code>@elseif(part.link().isPresent())<a href="${part.link().get()}">${part.text()}</a>@else${part.text()}@endif@endfor</span>

@@ -46,6 +46,8 @@ final class ServerE2E {
       admin.getByText("The cluster matches its cluster file.").waitFor();
       node(admin, "w2").locator(".up").nth(2).waitFor();
       browser.inspect(admin, "cluster");
+      showsANodeAndTheTimeline(browser, admin, url);
+      admin.navigate(url + PAGES + "/access");
       String kubeconfig =
           Files.readString(admin.waitForDownload(() -> button(admin, "Download").click()).path());
       assertThat(kubeconfig).contains("client-certificate-data", "mainstay:admin");
@@ -126,6 +128,29 @@ final class ServerE2E {
     browser.inspect(bob, "run-finished");
   }
 
+  private static void showsANodeAndTheTimeline(Browser browser, Page page, String url)
+      throws IOException {
+    page.navigate(url + PAGES + "/nodes");
+    browser.inspect(page, "cluster-nodes");
+    page.locator("a:text-is('m1')").click();
+    page.locator("#node-details h2:text-is('Pods')").waitFor();
+    assertThat(page.locator("#node-details").innerText())
+        .contains("MemoryPressure", "Disk /")
+        .containsPattern("etcd-m1\\S*\\s+kube-system\\s+\\w+\\s+1")
+        .doesNotContain("unknown");
+    page.locator("select[name=component]").selectOption("proxy");
+    page.locator("select[name=minutes]").selectOption("10080");
+    button(page, "Show logs").click();
+    page.locator("#logs pre").waitFor();
+    browser.inspect(page, "cluster-node");
+
+    page.navigate(url + PAGES + "/timeline?kind=run");
+    page.getByText("Command line: mainstay apply").first().waitFor();
+    assertThat(page.locator(".events li").first().innerText()).contains("Add a second worker");
+    page.navigate(url + PAGES + "/timeline");
+    browser.inspect(page, "cluster-timeline");
+  }
+
   private static void losesAMaster(Browser browser, Page page)
       throws IOException, InterruptedException {
     node(page, "m2").getByText("Healthy").waitFor();
@@ -137,7 +162,15 @@ final class ServerE2E {
       System.out.printf(
           "e2e: the map showed the lost master after %.1f s%n", (System.nanoTime() - start) / 1e9);
       node(page, "w2").locator(".down:has-text('m2')").waitFor();
+      node(page, "w2").getByText("Degraded").waitFor();
       browser.inspect(page, "cluster-lost-master");
+      // The open map keeps the checks frequent.
+      Page timeline = page.context().newPage();
+      timeline.navigate(page.url() + "/timeline?kind=failover");
+      timeline
+          .locator(".events li:has(a:text-is('m2')):has-text('as down')")
+          .first()
+          .waitFor(new Locator.WaitForOptions().setTimeout(120_000));
     } finally {
       powerOff.join();
       CLUSTER.playground.start(master);

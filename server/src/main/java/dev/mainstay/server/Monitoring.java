@@ -9,12 +9,18 @@ import dev.mainstay.server.health.CheckCluster;
 import dev.mainstay.server.health.HealthApi;
 import dev.mainstay.server.health.InspectCluster;
 import dev.mainstay.server.health.LiveMaps;
+import dev.mainstay.server.health.LocalBackups;
 import dev.mainstay.server.health.Observations;
 import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.nodes.NodeQueries;
+import dev.mainstay.server.nodes.NodesApi;
 import dev.mainstay.server.pages.FleetPages;
+import dev.mainstay.server.pages.NodePages;
 import dev.mainstay.server.pages.Templates;
+import dev.mainstay.server.pages.TimelinePage;
 import dev.mainstay.server.runs.RunContext;
 import dev.mainstay.server.storage.Database;
+import dev.mainstay.server.timeline.TimelineApi;
 import dev.mainstay.server.work.Job;
 import dev.mainstay.server.work.Jobs;
 import java.util.Map;
@@ -35,7 +41,8 @@ final class Monitoring implements AutoCloseable {
     this.context = context;
     this.audit = audit;
     this.workspaces = context.workspaces();
-    this.observations = new Observations(database);
+    this.observations =
+        new Observations(database, Optional.of(new LocalBackups(context.backups())));
     this.maps = new LiveMaps(workspaces, observations, context.jobs());
     this.watchers = new Watchers(context, new AutopilotStore(database));
   }
@@ -50,6 +57,14 @@ final class Monitoring implements AutoCloseable {
     AutopilotApi autopilot = new AutopilotApi(new AutopilotStore(database), workspaces, audit);
     autopilot.addTo(routes);
     new FleetPages(templates, health, autopilot, workspaces.clock()).addTo(routes);
+    NodesApi nodes = new NodesApi(health, workspaces);
+    nodes.addTo(routes);
+    NodeQueries queries = new NodeQueries(workspaces, audit);
+    queries.addTo(routes);
+    new NodePages(templates, nodes, queries).addTo(routes);
+    TimelineApi timeline = new TimelineApi(database, context.runs());
+    timeline.addTo(routes);
+    new TimelinePage(templates, timeline).addTo(routes);
   }
 
   Map<Job, Jobs.Worker> workers() {

@@ -71,7 +71,12 @@ final class MigrationIT {
       ApiClient operator = new ApiClient(running.server.url(), value("operator"));
       ApiClient viewer = new ApiClient(running.server.url(), value("viewer"));
       for (Route route : running.server.routes()) {
-        String path = route.path().replace("{cluster}", "demo").replace("{number}", "2");
+        String path =
+            route
+                .path()
+                .replace("{cluster}", "demo")
+                .replace("{number}", "2")
+                .replace("{node}", "m1");
         if (route.method().equals("GET") && route.access() != Access.PUBLIC) {
           assertThat(
                   (route.contract().isPresent()

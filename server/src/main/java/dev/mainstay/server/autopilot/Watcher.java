@@ -14,6 +14,8 @@ import dev.mainstay.server.runs.AutopilotRuns;
 import dev.mainstay.server.runs.Run;
 import dev.mainstay.server.runs.RunContext;
 import dev.mainstay.server.runs.RunState;
+import dev.mainstay.server.timeline.EventStore;
+import dev.mainstay.server.timeline.TimelineEvent;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import dev.mainstay.ssh.SshError;
@@ -128,6 +130,15 @@ final class Watcher {
     for (ProblemJson alert : report.alertsNotIn(before)) {
       String what = (alert.where().isEmpty() ? "" : alert.where() + ": ") + alert.what();
       context.runs().audit().record(AuditLog.AUTOPILOT, "", name, "autopilot.alert", what);
+      new EventStore(store.database())
+          .add(
+              name,
+              TimelineEvent.of(
+                  context.workspaces().clock().instant(),
+                  TimelineEvent.Kind.AUTOPILOT,
+                  "alert",
+                  "Autopilot has an alert.",
+                  what));
       context
           .notifier()
           .send(

@@ -18,6 +18,7 @@ import dev.mainstay.model.Reportable;
 import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.operations.BundleSupply;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.SharedHistory;
 import dev.mainstay.server.storage.Documents;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
@@ -66,6 +67,7 @@ public final class Workspace implements AutoCloseable {
       write(FileNames.locate(root, entry.getKey()), entry.getValue());
     }
     write(file, files.contents().getOrDefault(FileSet.CLUSTER_FILE, new byte[0]));
+    write(SharedHistory.optOutFile(file), new byte[0]);
     for (StateFiles.Name state :
         name.isEmpty() ? List.<StateFiles.Name>of() : List.of(StateFiles.Name.values())) {
       String content = owner.stateFiles().read(name, state);
@@ -207,14 +209,15 @@ public final class Workspace implements AutoCloseable {
     }
   }
 
-  /** {@code text} without the temporary paths of this workspace. */
+  /** {@code text} without the temporary paths of this workspace, and without {@link QuotedLogs}. */
   public String shown(CharSequence text) {
-    return FileNames.restore(root, text.toString());
+    return QuotedLogs.removeFromText(FileNames.restore(root, text.toString()));
   }
 
   /** The same for every text in {@code document}. */
   public <T> T shown(T document, Class<T> type) {
-    return Documents.read(shown(Documents.write(document)), type);
+    return Documents.read(
+        QuotedLogs.removeFromJson(FileNames.restore(root, Documents.write(document))), type);
   }
 
   /**

@@ -6,6 +6,8 @@ import dev.mainstay.operations.json.StatusJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The result of the last status check. It is a stored format.
@@ -26,5 +28,59 @@ public record Check(
 
   List<ProblemJson> problems() {
     return status.map(StatusJson::problems).orElse(List.of());
+  }
+
+  /** Why the cluster is not healthy, in one line that anyone may read. */
+  Optional<String> reason() {
+    if (!health.isProblem()) {
+      return Optional.empty();
+    }
+    List<RootCause> causes = RootCause.of(problems());
+    long others = causes.stream().skip(1).filter(RootCause::isError).count();
+    return error
+        .flatMap(text -> text.lines().findFirst())
+        .or(() ->
+            causes.stream()
+                .findFirst()
+                .map(
+                    cause -> cause.headline() + (others == 0 ? "" : " (and " + others + " more)")));
+  }
+
+  /**
+   * Whether the health and its causes are the same. The wording of a cause may vary between checks.
+   */
+  boolean isLike(Check other) {
+    return health == other.health && faults().equals(other.faults());
+  }
+
+  private Set<String> faults() {
+    return RootCause.of(problems()).stream()
+        .filter(RootCause::isError)
+        .map(cause -> cause.problem().where() + " " + cause.problem().code())
+        .collect(Collectors.toSet());
+  }
+
+  /** This check for someone who may not read logs. */
+  Check withoutLogs() {
+    return new Check(
+        at,
+        health,
+        status.map(its ->
+            new StatusJson(
+                its.at(),
+                its.endpointMs(),
+                its.cluster(),
+                its.kubernetes(),
+                its.upgrades(),
+                its.endpoint(),
+                its.addresses(),
+                its.state(),
+                its.etcd(),
+                its.nodes(),
+                its.spares(),
+                its.problems().stream().map(RootCause::withoutLog).toList())),
+        etcd,
+        addons,
+        error);
   }
 }

@@ -9,6 +9,7 @@ import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.operations.json.EtcdJson;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.json.StatusJson;
+import dev.mainstay.operations.run.SharedHistory;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.clusters.Workspaces;
 import dev.mainstay.server.health.Observations.Reported;
@@ -16,11 +17,11 @@ import dev.mainstay.server.notifications.Event;
 import dev.mainstay.server.notifications.Notifier;
 import dev.mainstay.server.runs.Runs;
 import dev.mainstay.server.storage.Words;
+import dev.mainstay.server.timeline.EventStore;
 import dev.mainstay.server.work.Job;
 import dev.mainstay.server.work.Jobs;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +55,10 @@ public record CheckCluster(
         status = Optional.of(operation.show());
         check = check(status.get(), operation, workspace);
         workspace.saveAddresses();
+        EventStore events = new EventStore(observations.database());
+        new SharedHistory(logins.cluster())
+            .read(status.get(), events.cursors(name))
+            .forEach(history -> events.merge(name, history));
       } catch (Failure failure) {
         check =
             new Check(
@@ -85,7 +90,9 @@ public record CheckCluster(
         now,
         status.isUnreachable() ? Health.UNREACHABLE : Health.valueOf(status.state().name()),
         Optional.of(workspace.shown(StatusJson.of(status, now), StatusJson.class)),
-        status.etcd().members() == 0 ? Optional.empty() : members(operation),
+        status.etcd().members() == 0
+            ? Optional.empty()
+            : members(operation).map(members -> workspace.shown(members, EtcdJson.Members.class)),
         status.spec().addons().stream().map(addon -> addon(addon, status)).toList(),
         Optional.empty());
   }
@@ -128,9 +135,10 @@ public record CheckCluster(
           check
               .error()
               .orElseGet(() ->
-                  lines(
-                      check.problems().stream()
-                          .sorted(Comparator.comparing(ProblemJson::severity))));
+                  RootCause.of(check.problems()).stream()
+                      .limit(3)
+                      .map(RootCause::headline)
+                      .collect(Collectors.joining("\n")));
       notifier.send(
           Event.DEGRADED,
           name,

@@ -1,6 +1,7 @@
 package dev.mainstay.server.health;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.server.storage.Words;
 
 /** The overall state of a cluster, worst first. */
 public enum Health {
@@ -33,5 +34,14 @@ public enum Health {
   /** A run restarts nodes one at a time and slows hosts down, but does not explain an outage. */
   boolean isExpectedDuringRun() {
     return this == DEGRADED || this == UNKNOWN;
+  }
+
+  String sentence() {
+    return switch (this) {
+      case UNKNOWN -> "The health of the cluster is unknown.";
+      case ADOPTION_PENDING -> "The cluster has not been adopted yet.";
+      case DOWN, UNREACHABLE, DEGRADED, RELEASED, HEALTHY ->
+          "The cluster is " + Words.of(this) + ".";
+    };
   }
 }

@@ -1,6 +1,8 @@
 package dev.mainstay.server.health;
 
 import dev.mainstay.server.http.Access;
+import dev.mainstay.server.http.Call;
+import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.runs.Runs;
 import dev.mainstay.server.work.Job;
@@ -27,7 +29,7 @@ public record HealthApi(Observations observations, LiveMaps maps, Runs runs, Job
             "/clusters/{cluster}/status",
             Access.VIEWER,
             "Show the health, drift, certificates and backups of a cluster.")
-        .returns(ClusterState.class, call -> state(call.cluster()));
+        .returns(ClusterState.class, call -> state(call));
     routes
         .api(
             "GET",
@@ -54,10 +56,17 @@ public record HealthApi(Observations observations, LiveMaps maps, Runs runs, Job
         call -> Metrics.of(observations.fleet(call.caller()), runs.unfinished()));
   }
 
-  public ClusterState state(String cluster) {
+  public ClusterState state(Call call) {
+    String cluster = call.cluster();
     return new ClusterState(
-        observations.summary(cluster),
-        observations.check(cluster),
-        observations.inspection(cluster));
+        observations.summary(cluster), check(call), observations.inspection(cluster));
+  }
+
+  /** The last check. It has log lines only for an operator. */
+  public Optional<Check> check(Call call) {
+    return observations
+        .check(call.cluster())
+        .map(check ->
+            call.caller().has(Role.OPERATOR, call.cluster()) ? check : check.withoutLogs());
   }
 }

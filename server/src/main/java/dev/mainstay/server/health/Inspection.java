@@ -4,8 +4,10 @@ import dev.mainstay.operations.json.CertificatesJson;
 import dev.mainstay.operations.json.PlanJson;
 import dev.mainstay.server.runs.Backups;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of the last slower check. It is a stored format.
@@ -18,4 +20,16 @@ public record Inspection(
     Optional<PlanJson> drift,
     List<CertificatesJson.Item> certificates,
     List<Backups.StoredBackup> backups,
-    List<String> errors) {}
+    List<String> errors) {
+  Inspection including(List<Backups.StoredBackup> more) {
+    return new Inspection(
+        at,
+        drift,
+        certificates,
+        Stream.concat(backups.stream(), more.stream())
+            .distinct()
+            .sorted(Comparator.comparing(Backups.StoredBackup::takenAt).reversed())
+            .toList(),
+        errors);
+  }
+}

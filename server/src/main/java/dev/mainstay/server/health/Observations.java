@@ -8,6 +8,9 @@ import dev.mainstay.server.http.Role;
 import dev.mainstay.server.runs.Backups;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Documents;
+import dev.mainstay.server.storage.Words;
+import dev.mainstay.server.timeline.EventStore;
+import dev.mainstay.server.timeline.TimelineEvent;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -17,13 +20,29 @@ import java.util.Optional;
 /**
  * The stored results of checks and inspections. Pages read only these, and never wait for a host.
  */
-public record Observations(Database database) {
+public record Observations(Database database, Optional<LocalBackups> localBackups) {
+  /** The subquery finds a backup that the last inspection cannot have listed. */
+  private static final String SUMMARIES =
+      """
+      SELECT name, health, reason, version, upgrade, certificates_expire_at, checked_at, seen_at,
+        COALESCE(drift, -1) AS drift,
+        COALESCE((SELECT MAX(started_at) FROM runs WHERE runs.cluster = name
+          AND started_at > COALESCE(inspected_at, 0) AND state = 'succeeded'
+          AND request LIKE '{"kind":"backup"%'), backup_at) AS backup_at
+      FROM clusters LEFT JOIN checks ON checks.cluster = name
+      LEFT JOIN inspections ON inspections.cluster = name
+      """;
+
+  public Observations(Database database) {
+    this(database, Optional.empty());
+  }
 
   /**
    * A cluster in the fleet. A value that a check could not read is that of an earlier check.
    *
    * @param drift the number of steps that an apply would take
    * @param seenAt when a host last responded
+   * @param reason the root cause, if the cluster is not healthy
    */
   public record Summary(
       String name,
@@ -34,7 +53,8 @@ public record Observations(Database database) {
       Optional<Instant> backupAt,
       Optional<Long> drift,
       Optional<Instant> checkedAt,
-      Optional<Instant> seenAt) {}
+      Optional<Instant> seenAt,
+      Optional<String> reason) {}
 
   /** What webhooks have been told about a cluster. */
   record Reported(Health health, boolean isUnhealthy, Instant certificatesAt) {}
@@ -61,10 +81,7 @@ public record Observations(Database database) {
 
   private List<Summary> summaries(String condition, List<String> arguments) {
     return database.list(
-        "SELECT name, health, version, upgrade, certificates_expire_at, backup_at, COALESCE(drift,"
-            + " -1) AS drift, checked_at, seen_at FROM clusters LEFT JOIN checks ON checks.cluster"
-            + " = name LEFT JOIN inspections ON inspections.cluster = name "
-            + condition,
+        SUMMARIES + condition,
         row ->
             new Summary(
                 row.text("name"),
@@ -75,10 +92,12 @@ public record Observations(Database database) {
                 row.optionalTime("backup_at"),
                 Optional.of(row.number("drift")).filter(steps -> steps >= 0),
                 row.optionalTime("checked_at"),
-                row.optionalTime("seen_at")),
+                row.optionalTime("seen_at"),
+                row.optionalText("reason")),
         arguments.toArray());
   }
 
+  /** It has log lines. Use {@link HealthApi#check} for what a user sees. */
   public Optional<Check> check(String cluster) {
     return database.first(
         "SELECT document FROM checks WHERE cluster = ?",
@@ -86,7 +105,26 @@ public record Observations(Database database) {
         cluster);
   }
 
+  /** The last inspection, and the backups that the server has taken since. */
   public Optional<Inspection> inspection(String cluster) {
+    Optional<Inspection> stored = storedInspection(cluster);
+    List<Backups.StoredBackup> own =
+        localBackups.map(local -> local.list(cluster)).orElse(List.of());
+    return own.isEmpty()
+        ? stored
+        : Optional.of(
+            stored
+                .orElseGet(() ->
+                    new Inspection(
+                        own.getFirst().takenAt(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        List.of()))
+                .including(own));
+  }
+
+  private Optional<Inspection> storedInspection(String cluster) {
     return database.first(
         "SELECT document FROM inspections WHERE cluster = ?",
         row -> row.document("document", Inspection.class),
@@ -115,16 +153,27 @@ public record Observations(Database database) {
 
   void store(String cluster, Check check, Optional<ClusterStatus> status, Reported reported) {
     Summary before = summary(cluster);
+    if (check(cluster).filter(check::isLike).isEmpty()) {
+      new EventStore(database)
+          .add(
+              cluster,
+              TimelineEvent.of(
+                  check.at(),
+                  TimelineEvent.Kind.HEALTH,
+                  Words.of(check.health()),
+                  check.health().sentence(),
+                  check.reason().orElse("")));
+    }
     Optional<ClusterStatus> seen =
         status.filter(
             _ -> check.health() != Health.UNREACHABLE && check.health() != Health.UNKNOWN);
     database.update(
-        "INSERT INTO checks VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (cluster) DO UPDATE"
-            + " SET health = excluded.health, version = excluded.version, upgrade ="
+        "INSERT INTO checks VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (cluster) DO"
+            + " UPDATE SET health = excluded.health, version = excluded.version, upgrade ="
             + " excluded.upgrade, certificates_expire_at = excluded.certificates_expire_at,"
             + " checked_at = excluded.checked_at, seen_at = excluded.seen_at, is_reported ="
             + " excluded.is_reported, certificates_reported_at = excluded.certificates_reported_at,"
-            + " document = excluded.document",
+            + " document = excluded.document, reason = excluded.reason",
         cluster,
         check.health(),
         seen.map(ClusterStatus::versions).or(before::version).orElse(""),
@@ -143,7 +192,8 @@ public record Observations(Database database) {
         seen.map(_ -> check.at()).or(before::seenAt).orElse(Instant.EPOCH),
         reported.isUnhealthy(),
         reported.certificatesAt(),
-        Documents.write(check));
+        Documents.write(check),
+        check.reason().orElse(""));
   }
 
   void store(String cluster, Inspection inspection) {

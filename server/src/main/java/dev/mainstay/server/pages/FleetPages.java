@@ -151,7 +151,7 @@ public record FleetPages(
   }
 
   private StateView state(Call call) {
-    return new StateView(health.state(call.cluster()), health.runs().unfinished(call.cluster()));
+    return new StateView(health.state(call), health.runs().unfinished(call.cluster()));
   }
 
   private Live state(Call call, String part, StateView view) {

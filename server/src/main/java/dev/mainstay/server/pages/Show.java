@@ -31,13 +31,28 @@ public final class Show {
 
   /** The CSS class of a state: good, warn, bad, busy or idle. */
   public static String tone(Enum<?> state) {
-    return switch (state.name()) {
-      case "HEALTHY", "SUCCEEDED", "CHANGED", "UNCHANGED" -> "good";
-      case "DEGRADED", "AWAITING_APPROVAL", "STOPPED", "LAPSED", "INTERRUPTED" -> "warn";
-      case "DOWN", "UNREACHABLE", "FAILING", "FAILED", "PLAN_FAILED" -> "bad";
+    return tone(state.name());
+  }
+
+  /** The same for the name of a state, in any case. */
+  public static String tone(String state) {
+    return switch (state.toUpperCase(Locale.ROOT)) {
+      case "HEALTHY", "SUCCEEDED", "CHANGED", "UNCHANGED", "RECOVERY" -> "good";
+      case "DEGRADED", "AWAITING_APPROVAL", "STOPPED", "LAPSED", "INTERRUPTED", "ALERT" -> "warn";
+      case "DOWN", "UNREACHABLE", "FAILING", "FAILED", "PLAN_FAILED", "FAULT" -> "bad";
       case "PLANNING", "QUEUED", "RUNNING" -> "busy";
       default -> "idle";
     };
+  }
+
+  /** The CSS class of a Node's condition. It is neutral for conditions that add-ons define. */
+  public static String conditionTone(String type, String status) {
+    if (!type.matches("Ready|NetworkUnavailable|.*Pressure")) {
+      return "idle";
+    }
+    return status.equals("Unknown")
+        ? "warn"
+        : status.equals("True") == type.equals("Ready") ? "good" : "bad";
   }
 
   /** The CSS class of a line of a unified diff. */
@@ -57,6 +72,13 @@ public final class Show {
     return seconds < 10
         ? String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0)
         : seconds < 120 ? seconds + " s" : seconds / 60 + " min " + seconds % 60 + " s";
+  }
+
+  /** Rounded down to one unit, such as "6 hours". */
+  public static String minutes(long minutes) {
+    return minutes < 120
+        ? count(minutes, "minute")
+        : minutes < 2880 ? count(minutes / 60, "hour") : count(minutes / 1440, "day");
   }
 
   public static String millis(@Nullable Long millis) {

@@ -39,7 +39,7 @@ public record Retention(
         .optional(
             "historyDays",
             NUMBER,
-            "How long finished runs, their logs and unused revisions are kept.")
+            "How long finished runs, their logs, the timeline and unused revisions are kept.")
         .optional("backupDays", NUMBER, "How long the etcd backups that the server takes are kept.")
         .optional(
             "minBackups",
@@ -118,6 +118,7 @@ public record Retention(
     Instant oldest = clock.instant().minus(Duration.ofDays(periods().historyDays()));
     for (String cluster : clusters.names()) {
       runs.deleteBefore(cluster, oldest);
+      database.update("DELETE FROM events WHERE cluster = ? AND happened_at < ?", cluster, oldest);
       clusters.deleteRevisionsBefore(cluster, oldest);
     }
   }

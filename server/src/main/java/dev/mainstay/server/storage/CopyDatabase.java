@@ -23,6 +23,8 @@ public final class CopyDatabase {
           "checks",
           "inspections",
           "autopilot",
+          "events",
+          "event_cursors",
           "runs",
           "run_steps",
           "run_log",
