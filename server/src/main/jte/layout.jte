@@ -13,12 +13,13 @@
   <title>${title}@if(!frame.cluster().isEmpty()) · ${frame.cluster()}@endif · Mainstay</title>
   <link rel="icon" href="/static/icon.svg">
   <link rel="stylesheet" href="/static/mainstay.css">
+  <link rel="stylesheet" href="/static/monitoring.css">
   <script defer src="/static/htmx.js"></script>
   <script defer src="/static/mainstay.js"></script>
 </head>
 <body>
 <header class="top">
-  <a class="brand" href="/"><img src="/static/icon.svg" alt="" width="22" height="22">Mainstay</a>
+  <a class="brand" href="/"><img src="/static/icon.svg" alt="" width="22" height="22"><span class="wide-only">Mainstay</span></a>
   @if(frame.user().isPresent())
     <nav aria-label="Server">
       @template.parts.tab(frame = frame, path = "/", label = "Fleet")
@@ -26,7 +27,7 @@
         @template.parts.tab(frame = frame, path = "/admin", label = "Admin")
         @template.parts.tab(frame = frame, path = "/audit", label = "Audit")
       @endif
-      @template.parts.tab(frame = frame, path = "/account", label = "Account: " + frame.user().get().name())
+      <a href="/account" aria-current="${frame.path().equals("/account") ? "page" : "false"}">Account<span class="wide-only">: ${frame.user().get().name()}</span></a>
       <form method="post" action="/logout"><input type="hidden" name="csrf" value="${frame.csrf()}"><button class="link">Sign out</button></form>
     </nav>
   @endif
@@ -37,6 +38,8 @@
     <h1>${frame.cluster()}<span class="visually-hidden">: ${title}</span></h1>
     <nav class="tabs" aria-label="Cluster">
       <a href="${frame.base()}" aria-current="${frame.path().equals(frame.base()) ? "page" : "false"}">Overview</a>
+      @template.parts.tab(frame = frame, path = frame.base() + "/nodes", label = "Nodes")
+      @template.parts.tab(frame = frame, path = frame.base() + "/timeline", label = "Timeline")
       @if(frame.isPlanner())
         @template.parts.tab(frame = frame, path = frame.base() + "/change", label = "Change")
       @endif
@@ -44,6 +47,7 @@
       @template.parts.tab(frame = frame, path = frame.base() + "/drills", label = "Drills")
       @template.parts.tab(frame = frame, path = frame.base() + "/backups", label = "Backups")
       @template.parts.tab(frame = frame, path = frame.base() + "/schedules", label = "Schedules")
+      @template.parts.tab(frame = frame, path = frame.base() + "/access", label = "Access")
       @if(frame.isAdmin())
         @template.parts.tab(frame = frame, path = frame.base() + "/settings", label = "Settings")
         @template.parts.tab(frame = frame, path = frame.base() + "/audit", label = "Audit")

@@ -22,6 +22,7 @@
     <div class="actions">
       @template.parts.start(frame = frame, kind = RunKind.APPLY, button = "Plan this revision", body = @`<input type="hidden" name="revision" value="${number}">`)
       <a class="button plain" href="${frame.base()}/change?revision=${number}">Edit from here</a>
+      <a class="button plain" href="${frame.base()}/revisions/${number}/download">Download</a>
     </div>
   </section>
   @if(frame.isAdmin() && number != view.current())

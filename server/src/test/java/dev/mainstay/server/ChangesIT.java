@@ -153,7 +153,12 @@ final class ChangesIT {
             Map.of("cluster.yaml", FILE + "host: {files: {/tmp/x: '" + secret + "'}}"));
       }
       for (Route route : running.server.routes()) {
-        String path = route.path().replace("{cluster}", "demo").replace("{number}", "1");
+        String path =
+            route
+                .path()
+                .replace("{cluster}", "demo")
+                .replace("{number}", "1")
+                .replaceAll("\\{\\w+}", "m1");
         if (route.method().equals("GET")) {
           shown.append(
               route.contract().isPresent()

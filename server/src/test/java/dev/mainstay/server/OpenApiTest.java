@@ -109,7 +109,9 @@ final class OpenApiTest {
     ObjectNode responses = operation.putObject("responses");
     content(
         responses.putObject("200").put("description", "The result."),
-        contract.result() == String.class ? "text/plain" : "application/json",
+        contract.result() == String.class
+            ? "text/plain"
+            : contract.result() == byte[].class ? "application/octet-stream" : "application/json",
         schema(contract.result()));
     responses.putObject("default").put("$ref", "#/components/responses/Error");
   }
@@ -165,9 +167,10 @@ final class OpenApiTest {
     }
     return switch (plain.getSimpleName().toLowerCase(Locale.ROOT)) {
       case "string" -> type("string");
+      case "byte[]" -> type("string").put("format", "binary");
       case "instant" -> type("string").put("format", "date-time");
       case "boolean" -> type("boolean");
-      case "int", "long" -> type("integer");
+      case "int", "integer", "long" -> type("integer");
       case "double" -> type("number");
       default -> throw new AssertionError("no schema for " + plain);
     };

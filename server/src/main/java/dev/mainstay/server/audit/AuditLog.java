@@ -1,13 +1,19 @@
 package dev.mainstay.server.audit;
 
 import static dev.mainstay.server.http.Field.Type.NUMBER;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Gate;
+import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.http.Token;
 import dev.mainstay.server.storage.Database;
+import dev.mainstay.server.storage.Documents;
+import dev.mainstay.server.storage.Row;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -46,6 +52,16 @@ public record AuditLog(Database database, Clock clock) implements Gate.Refusals 
   public record Entries(List<Entry> entries, Optional<Long> next) {}
 
   public void addTo(Routes routes) {
+    routes.download(
+        "/audit/download",
+        Access.SERVER_ADMIN,
+        "Download the audit log of the server as JSON lines, oldest first.",
+        this::download);
+    routes.download(
+        "/clusters/{cluster}/audit/download",
+        Access.ADMIN,
+        "Download the audit log of a cluster as JSON lines, oldest first.",
+        this::download);
     String skip = "How many of the newest entries to skip.";
     routes
         .api("GET", "/audit", Access.SERVER_ADMIN, "List the audit log of the server.")
@@ -101,22 +117,65 @@ public record AuditLog(Database database, Clock clock) implements Gate.Refusals 
     String cluster = call.parameters().getOrDefault("cluster", "");
     List<Entry> found =
         database.list(
-            "SELECT * FROM audit WHERE cluster %s ? ORDER BY recorded_at DESC LIMIT ? OFFSET ?"
-                .formatted(cluster.isEmpty() ? ">=" : "="),
-            row ->
-                new Entry(
-                    row.time("recorded_at"),
-                    row.text("actor"),
-                    row.optionalText("token"),
-                    row.text("address"),
-                    row.text("cluster"),
-                    row.text("action"),
-                    row.text("detail")),
+            "SELECT *" + from(cluster) + " ORDER BY recorded_at DESC LIMIT ? OFFSET ?",
+            AuditLog::entry,
             cluster,
             PAGE + 1,
             skip);
     return new Entries(
         found.stream().limit(PAGE).toList(),
         Optional.of(skip + PAGE).filter(_ -> found.size() > PAGE));
+  }
+
+  private Reply download(Call call) {
+    String cluster = call.parameters().getOrDefault("cluster", "");
+    record(call, "audit.download", "");
+    return Reply.download(
+        (cluster.isEmpty() ? "mainstay" : cluster) + "-audit.jsonl", out -> write(cluster, out));
+  }
+
+  /** Reads in batches, so that a slow client does not hold a database connection. */
+  private void write(String cluster, OutputStream out) throws IOException {
+    List<Entry> batch = batchAfter(cluster, Instant.EPOCH);
+    while (!batch.isEmpty()) {
+      for (Entry entry : batch) {
+        out.write((Documents.write(entry) + "\n").getBytes(UTF_8));
+      }
+      batch = batchAfter(cluster, batch.getLast().at());
+    }
+  }
+
+  /** Entries have no key, so a batch includes all that have the time of its last one. */
+  private List<Entry> batchAfter(String cluster, Instant after) {
+    String later = from(cluster) + " AND recorded_at > ?";
+    long until =
+        database.number(
+            "SELECT MAX(recorded_at) AS n FROM (SELECT recorded_at"
+                + later
+                + " ORDER BY recorded_at LIMIT 1000) AS batch",
+            cluster,
+            after);
+    return database.list(
+        "SELECT *" + later + " AND recorded_at <= ? ORDER BY recorded_at",
+        AuditLog::entry,
+        cluster,
+        after,
+        until);
+  }
+
+  /** Its one argument is {@code cluster}, which is empty for all entries. */
+  private static String from(String cluster) {
+    return " FROM audit WHERE " + (cluster.isEmpty() ? "'' = ?" : "cluster = ?");
+  }
+
+  private static Entry entry(Row row) {
+    return new Entry(
+        row.time("recorded_at"),
+        row.text("actor"),
+        row.optionalText("token"),
+        row.text("address"),
+        row.text("cluster"),
+        row.text("action"),
+        row.text("detail"));
   }
 }

@@ -272,6 +272,10 @@ public final class Clusters {
         .orElseThrow(() -> Rejected.notFound("revision " + number));
   }
 
+  public FileSet currentFiles(String name) {
+    return files(name, get(name).revision());
+  }
+
   /** Revision 0 has no files. */
   public RevisionDiff diff(String name, long from, long to) {
     List<String> digests = List.of(from == 0 ? "" : digest(name, from), digest(name, to));

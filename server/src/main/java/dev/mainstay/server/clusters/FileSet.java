@@ -97,8 +97,18 @@ public record FileSet(Map<String, String> files, Map<String, String> binaryFiles
   }
 
   public FileSet withClusterFile(String text) {
+    return with(CLUSTER_FILE, text);
+  }
+
+  public FileSet with(String path, String text) {
     Map<String, byte[]> contents = contents();
-    contents.put(CLUSTER_FILE, text.getBytes(UTF_8));
+    contents.put(FileNames.normalize(path), text.getBytes(UTF_8));
+    return of(contents);
+  }
+
+  public FileSet without(String path) {
+    Map<String, byte[]> contents = contents();
+    contents.remove(FileNames.normalize(path));
     return of(contents);
   }
 

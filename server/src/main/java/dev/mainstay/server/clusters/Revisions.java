@@ -16,8 +16,11 @@ import dev.mainstay.server.http.Field;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Routes;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -122,6 +125,29 @@ public final class Revisions {
             "Purge the files of a revision, and the plans and logs of its runs.")
         .required("confirm", TEXT, "The name of the cluster.")
         .changes(this::purge, "/clusters/{cluster}/change");
+    routes.download(
+        "/clusters/{cluster}/revisions/{number}/download",
+        Access.PLANNER,
+        "Download the files of a revision as a ZIP archive.",
+        this::download);
+  }
+
+  /**
+   * The archive has the layout of a workspace, so that no path leaves the directory it is unpacked
+   * in.
+   */
+  private Reply download(Call call) {
+    long number = call.number("revision");
+    Map<String, Reply.Streamed> entries = new TreeMap<>();
+    clusters
+        .files(call.cluster(), number)
+        .contents()
+        .forEach((name, bytes) ->
+            entries.put(
+                FileNames.locate(Path.of(""), name).toString().replace('\\', '/'),
+                out -> out.write(bytes)));
+    audit.record(call, "revision.download", String.valueOf(number));
+    return Reply.archive(call.cluster() + "-revision-" + number, entries);
   }
 
   private void purge(Call call) {
@@ -223,7 +249,7 @@ public final class Revisions {
   }
 
   private long shortcut(Call call, String message, Function<String, Optional<String>> edit) {
-    FileSet files = clusters.files(call.cluster(), clusters.get(call.cluster()).revision());
+    FileSet files = clusters.currentFiles(call.cluster());
     String text =
         edit.apply(files.clusterFile())
             .orElseThrow(() ->
@@ -234,8 +260,11 @@ public final class Revisions {
     return store(call, files.withClusterFile(text), message);
   }
 
-  /** Files that equal the current revision need no new one. */
-  private long store(Call call, FileSet files, String message) {
+  /**
+   * Validates and stores files, and returns their revision. Files that equal the current revision
+   * need no new one.
+   */
+  public long store(Call call, FileSet files, String message) {
     List<Problem> problems = problems(call.cluster(), files);
     if (problems.stream().anyMatch(Problem::isError)) {
       throw Workspace.invalid(problems);

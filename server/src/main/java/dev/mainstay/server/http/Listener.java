@@ -10,13 +10,16 @@ import io.helidon.common.tls.Tls;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Method;
+import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.WebServerConfig;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URLEncoder;
@@ -226,10 +229,26 @@ public final class Listener implements AutoCloseable {
                           exposure.isEncrypted() ? "; Secure" : "")));
     }
     response.status(status);
-    if (reply.body().isEmpty()) {
-      response.send();
-    } else {
-      response.send(reply.body().getBytes(UTF_8));
+    switch (reply.body()) {
+      case Reply.Text(String text) when text.isEmpty() -> response.send();
+      case Reply.Text(String text) -> response.send(text.getBytes(UTF_8));
+      case Reply.Streamed body -> stream(request, body, response);
+    }
+  }
+
+  /** A failure drops the connection, so that the client cannot mistake a part for the whole. */
+  private void stream(ServerRequest request, Reply.Streamed body, ServerResponse response) {
+    try {
+      OutputStream out = new BufferedOutputStream(response.outputStream(), 64 << 10);
+      body.writeTo(out);
+      out.close();
+    } catch (IOException | RuntimeException failed) {
+      log.line(
+          "The download of "
+              + request.prologue().uriPath().rawPath()
+              + " was interrupted: "
+              + failed);
+      throw new CloseConnectionException("the download was interrupted", failed);
     }
   }
 

@@ -27,7 +27,7 @@ public record Route(
   /**
    * What the OpenAPI document says about a route.
    *
-   * @param result a record, or String for plain text
+   * @param result a record, String for plain text, or byte[] for a file
    */
   public record Contract(String summary, List<Field> fields, Class<?> result) {}
 }

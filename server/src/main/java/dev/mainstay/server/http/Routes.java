@@ -45,6 +45,19 @@ public final class Routes {
             handler));
   }
 
+  /** A {@linkplain Reply.Streamed streamed} file, both in the API and for browsers. */
+  public void download(String path, Access access, String summary, Route.Handler<Reply> handler) {
+    page(path, access, handler);
+    all.add(
+        new Route(
+            "GET",
+            API + path,
+            access,
+            0,
+            Optional.of(new Route.Contract(summary, List.of(), byte[].class)),
+            handler));
+  }
+
   /** Begins to declare an operation of the API. {@code path} is without the API's prefix. */
   public Operation api(String method, String path, Access access, String summary) {
     return new Operation(method, path, access, summary);

@@ -19,6 +19,7 @@ public final class StaticFiles {
 
   public static void addTo(Routes routes) {
     add(routes, "/static/mainstay.css", "text/css", () -> resource("mainstay.css"));
+    add(routes, "/static/monitoring.css", "text/css", () -> resource("monitoring.css"));
     add(routes, "/static/mainstay.js", "text/javascript", () -> resource("mainstay.js"));
     add(routes, "/static/icon.svg", "image/svg+xml", () -> resource("icon.svg"));
     add(routes, "/static/htmx.js", "text/javascript", StaticFiles::htmx);

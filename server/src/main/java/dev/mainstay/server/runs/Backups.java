@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * The etcd backups of clusters. Those that the server takes are in a directory for each cluster.
@@ -68,6 +69,19 @@ public record Backups(Path directory) {
                     GeneralError.USAGE,
                     "the cluster has no backup named " + reference,
                     "Choose one from the list of backups."));
+  }
+
+  /**
+   * The files of a backup on the server: its snapshot, its record and any keys. Empty if it is not
+   * listed.
+   */
+  List<Path> files(String cluster, String name) {
+    return BackupOperation.listLocal(directory.resolve(cluster)).stream()
+        .filter(backup -> backup.name().equals(name))
+        .flatMap(
+            backup -> Stream.of("", ".json", ".pki").map(suffix -> Path.of(backup.file() + suffix)))
+        .filter(path -> !Files.notExists(path))
+        .toList();
   }
 
   /** How many backups to keep after the next one: all that are recent, and at least the minimum. */

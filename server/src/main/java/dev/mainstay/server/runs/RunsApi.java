@@ -210,6 +210,11 @@ public final class RunsApi {
     return RunRequest.of(RunKind.APPLY, call.input());
   }
 
+  /** Starts to plan the apply of a revision for the caller. */
+  public Run requestApply(Call call, long revision) {
+    return request(call, apply(call), Optional.of(revision));
+  }
+
   private Run create(Call call) {
     RunRequest request = RunRequest.of(call.input().choice("kind", RunKind.class), call.input());
     Optional<Long> revision =

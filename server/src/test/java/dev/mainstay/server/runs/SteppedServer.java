@@ -18,6 +18,7 @@ import dev.mainstay.server.clusters.Secrets;
 import dev.mainstay.server.clusters.StateFiles;
 import dev.mainstay.server.clusters.Workspaces;
 import dev.mainstay.server.http.Calls;
+import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.notifications.Notifier;
@@ -106,13 +107,16 @@ final class SteppedServer implements AutoCloseable {
 
   /** Sends the POST or PUT request of {@code path}, and returns the body of the response. */
   String send(String user, String path, long number, String... fields) throws InterruptedException {
-    return routes.all().stream()
-        .filter(route -> route.method().startsWith("P") && route.path().equals("/api/v1" + path))
-        .findFirst()
-        .orElseThrow()
-        .handler()
-        .handle(Calls.of(user, Role.ADMIN, number, fields))
-        .body();
+    Reply.Body body =
+        routes.all().stream()
+            .filter(
+                route -> route.method().startsWith("P") && route.path().equals("/api/v1" + path))
+            .findFirst()
+            .orElseThrow()
+            .handler()
+            .handle(Calls.of(user, Role.ADMIN, number, fields))
+            .body();
+    return ((Reply.Text) body).text();
   }
 
   Run request(String user, String path, long number, String... fields) throws InterruptedException {
