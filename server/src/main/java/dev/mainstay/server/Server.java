@@ -29,6 +29,7 @@ import dev.mainstay.server.pages.AccessPages;
 import dev.mainstay.server.pages.ChangePages;
 import dev.mainstay.server.pages.RunPages;
 import dev.mainstay.server.pages.SettingsPages;
+import dev.mainstay.server.pages.SetupPages;
 import dev.mainstay.server.pages.StaticFiles;
 import dev.mainstay.server.pages.Templates;
 import dev.mainstay.server.runs.Backups;
@@ -44,6 +45,9 @@ import dev.mainstay.server.runs.RunState;
 import dev.mainstay.server.runs.Runs;
 import dev.mainstay.server.runs.RunsApi;
 import dev.mainstay.server.schedules.Schedules;
+import dev.mainstay.server.setup.FirstRuns;
+import dev.mainstay.server.setup.SetupForms;
+import dev.mainstay.server.setup.Setups;
 import dev.mainstay.server.storage.DataDirectory;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Vault;
@@ -144,6 +148,9 @@ public final class Server implements AutoCloseable {
 
     Schedules schedules = addRoutes(context, monitoring, webhooks);
     workers = new EnumMap<>(monitoring.workers());
+    FirstRuns firstRuns = new FirstRuns(database, clock);
+    workers.computeIfPresent(Job.CHECK, (_, check) -> firstRuns.postponing(check));
+    workers.computeIfPresent(Job.INSPECT, (_, check) -> firstRuns.postponing(check));
     workers.put(Job.PLAN, new PlanRun(context));
     workers.put(Job.EXECUTE, new ExecuteRun(context));
     workers.put(Job.DELIVER, notifier::deliver);
@@ -200,6 +207,9 @@ public final class Server implements AutoCloseable {
     new KubernetesRolesApi(clusters, revisions, runsApi).addTo(routes);
     new AccessPages(templates, clusters).addTo(routes);
     new BackupsApi(context.backups(), audit).addTo(routes);
+    Setups setups = new Setups(database, vault);
+    new SetupForms(setups, workspaces, clustersApi, runsApi, audit).addTo(routes);
+    new SetupPages(templates, setups).addTo(routes);
 
     new ChangePages(templates, clusters, revisions, observations).addTo(routes);
     new RunPages(templates, runsApi, clusters, observations, clock).addTo(routes);

@@ -41,18 +41,20 @@ public final class RunningServer implements AutoCloseable {
   }
 
   public RunningServer(ServerStorage storage, Optional<Oidc.Settings> oidc, MovableClock clock) {
+    this(storage, oidc, clock, new Allowances(List.of(), Optional.empty()));
+  }
+
+  public RunningServer(
+      ServerStorage storage,
+      Optional<Oidc.Settings> oidc,
+      MovableClock clock,
+      Allowances allowances) {
     this.clock = clock;
     this.storage = storage;
     this.server =
         new Server(
             new ServerSettings(
-                storage,
-                LOOPBACK,
-                oidc,
-                Optional.empty(),
-                new Allowances(List.of(), Optional.empty()),
-                clock,
-                log::add));
+                storage, LOOPBACK, oidc, Optional.empty(), allowances, clock, log::add));
     server.start();
     this.browser =
         FormClient.of(server.firstSignInLink().orElseGet(() -> storage.signInLink("admin", clock)));

@@ -16,6 +16,8 @@ import dev.mainstay.server.work.Jobs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The operations that add and remove clusters, and that change their settings and secrets. */
@@ -119,26 +121,37 @@ public final class ClustersApi {
   }
 
   private Clusters.Cluster add(Call call) {
-    FileSet files = FileSet.EMPTY.edited(call.input()).withoutSensitiveOutputs();
+    String key = call.input().verbatim("sshKey");
+    String name =
+        add(
+            call,
+            FileSet.EMPTY.edited(call.input()).withoutSensitiveOutputs(),
+            key.isBlank() ? Map.of() : Map.of(Secrets.SSH_KEY, key),
+            call.input().verbatim("knownHosts"));
+    recheck(name);
+    return clusters.get(name);
+  }
+
+  /**
+   * Stores a new cluster, and returns its name. It submits no job, so it can be part of a
+   * transaction.
+   */
+  public String add(Call call, FileSet files, Map<String, String> secrets, String knownHosts) {
     ClusterFile.Decoded decoded = workspaces.validate(files);
     String name =
         decoded.spec().orElseThrow(() -> Workspace.invalid(decoded.problems())).name().value();
-    String key = call.input().verbatim("sshKey");
-    if (!key.isBlank()) {
-      Secrets.checkSshKey(Secrets.SSH_KEY, key);
-    }
+    Optional.ofNullable(secrets.get(Secrets.SSH_KEY))
+        .ifPresent(key -> Secrets.checkSshKey(Secrets.SSH_KEY, key));
     if (!clusters.create(name, files, call.caller().name(), "Added to the server")) {
       throw Rejected.conflict(
           "the server already has a cluster named " + name,
           "To change that cluster, create a revision.");
     }
-    if (!key.isBlank()) {
-      workspaces.secrets().set(name, Secrets.SSH_KEY, key, call.caller().name());
-    }
-    workspaces.stateFiles().addHostKeys(name, call.input().verbatim("knownHosts"));
+    secrets.forEach(
+        (secret, value) -> workspaces.secrets().set(name, secret, value, call.caller().name()));
+    workspaces.stateFiles().addHostKeys(name, knownHosts);
     audit.record(call, name, "cluster.add", "");
-    recheck(name);
-    return clusters.get(name);
+    return name;
   }
 
   private void configure(Call call) {

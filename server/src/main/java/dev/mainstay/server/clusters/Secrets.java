@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  * key as a password, or copy a password to a host as an ordinary file.
  */
 public record Secrets(Database database, Vault vault, Clock clock) {
-  static final String SSH_KEY = "ssh-key";
-  static final String SUDO_PASSWORD = "sudo-password";
+  public static final String SSH_KEY = "ssh-key";
+  public static final String SUDO_PASSWORD = "sudo-password";
   static final String AGE_IDENTITY = "age-identity";
   static final String NAMES =
       "ssh-key, ssh-key:PATH, file:PATH, env:NAME, sudo-password or age-identity";

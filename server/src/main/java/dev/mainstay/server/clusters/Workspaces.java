@@ -34,9 +34,14 @@ public record Workspaces(
     return open(cluster, clusters.files(cluster, revision), secrets.values(cluster));
   }
 
+  /** Files that are not stored as a cluster, with these secrets and no pinned host keys. */
+  public Workspace openDraft(FileSet files, Map<String, String> values) {
+    return open("", files, values);
+  }
+
   /** The problems of {@code files}, and their cluster if none is an error. */
   public ClusterFile.Decoded validate(FileSet files) {
-    try (Workspace workspace = open("", files, Map.of())) {
+    try (Workspace workspace = openDraft(files, Map.of())) {
       try {
         return workspace.validate();
       } catch (Failure.InvalidFile unreadable) {

@@ -40,6 +40,12 @@ public record Call(
     return parameter("cluster");
   }
 
+  /** This request, as if its path named only {@code cluster}. */
+  public Call about(String cluster) {
+    return new Call(
+        user, token, address, path, Map.of("cluster", cluster), input, cookies, isFromScript);
+  }
+
   /** The number in the path. {@code thing} names what it counts, for the error. */
   public long number(String thing) {
     String text = parameter("number");

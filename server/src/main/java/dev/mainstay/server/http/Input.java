@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -156,6 +157,14 @@ public final class Input {
         .map(text -> line(name, text))
         .filter(text -> !text.isEmpty())
         .distinct()
+        .toList();
+  }
+
+  /** The parts of a value that whitespace or commas separate. */
+  public List<String> words(String name) {
+    return Stream.of(verbatim(name).split("[\\s,]+", -1))
+        .filter(word -> !word.isEmpty())
+        .map(word -> line(name, word))
         .toList();
   }
 

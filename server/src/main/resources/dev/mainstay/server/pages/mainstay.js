@@ -1,5 +1,5 @@
 // @ts-check
-// What htmx does not do: local times, line numbers in the editor, and a warning when polling fails.
+// What htmx does not do: local times, line numbers in the editor, unsent input, copying, and a warning when polling fails.
 "use strict";
 
 /** @type {[Intl.RelativeTimeFormatUnit, number][]} */
@@ -81,6 +81,25 @@ function isPoll(event) {
   return event.target instanceof Element && event.target.matches(".live");
 }
 
+/** The fields whose unsent values survive a reload. Passwords are never stored. */
+function rememberedFields() {
+  return [...document.querySelectorAll(".remembers :is(textarea, input:not([type=hidden], [type=password]))")].flatMap((field) =>
+    field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement ? [{field, key: `${location.pathname} ${field.id || field.name}`}] : []);
+}
+
+/** @param {Element} button copies the element that its attribute data-copy names */
+async function copy(button) {
+  const source = document.getElementById(button.getAttribute("data-copy") ?? "");
+  if (!source) return;
+  getSelection()?.selectAllChildren(source);
+  try {
+    await navigator.clipboard.writeText(source.innerText);
+    button.textContent = "Copied";
+  } catch {
+    button.textContent = "Press Ctrl+C to copy";
+  }
+}
+
 document.addEventListener("click", ({target}) => {
   if (!(target instanceof Element)) return;
   const template = document.getElementById("new-file");
@@ -90,6 +109,7 @@ document.addEventListener("click", ({target}) => {
     document.getElementById("new-files")?.append(file);
     showLines();
   }
+  if (target.matches("[data-copy]")) void copy(target);
   const item = target.closest("li[data-where]");
   if (item) goToLine(item);
 });
@@ -115,6 +135,7 @@ document.addEventListener("htmx:beforeRequest", (event) => {
 document.addEventListener("htmx:beforeOnLoad", (event) => {
   const failed = /** @type {CustomEvent} */ (event).detail.xhr.status >= 400;
   showOffline(failed && isPoll(event));
+  if (!failed) rememberedFields().forEach(({key}) => sessionStorage.removeItem(key));
   // Keep the last content, and keep polling.
   if (failed && isPoll(event)) event.preventDefault();
 });
@@ -130,6 +151,17 @@ document.addEventListener("htmx:afterSwap", ({target}) => {
 
 for (const input of document.querySelectorAll("input[data-time-zone]")) {
   input.setAttribute("value", Intl.DateTimeFormat().resolvedOptions().timeZone);
+}
+for (const {field, key} of rememberedFields()) {
+  const box = field instanceof HTMLInputElement && field.type === "checkbox" ? field : null;
+  const saved = sessionStorage.getItem(key);
+  if (saved !== null && box) box.checked = saved === "true";
+  else if (saved !== null) field.value = saved;
+  field.addEventListener("input", () => sessionStorage.setItem(key, box ? String(box.checked) : field.value));
+}
+for (const tab of document.querySelectorAll(".tabs [aria-current=page]")) {
+  const {left, width} = tab.getBoundingClientRect();
+  tab.parentElement?.scrollBy(left + (width - innerWidth) / 2, 0);
 }
 showTimes();
 showLines();

@@ -1,0 +1,49 @@
+package dev.mainstay.server.setup;
+
+import dev.mainstay.server.storage.Database;
+import dev.mainstay.server.work.Jobs;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Postpones the checks of a cluster from the guide until its first run and the runs that follow it
+ * have finished. Earlier checks would report empty hosts as an outage and as drift.
+ */
+public record FirstRuns(Database database, Clock clock) {
+  /** The name of a state file without content, which is deleted together with its cluster. */
+  private static final String MARK = "awaits-first-run";
+
+  private static final Duration RETRY = Duration.ofSeconds(20);
+
+  void expect(String cluster) {
+    database.update("INSERT INTO state_files VALUES (?, ?, '')", cluster, MARK);
+  }
+
+  public Jobs.Worker postponing(Jobs.Worker check) {
+    return cluster -> {
+      if (database.number(
+              "SELECT COUNT(*) AS n FROM state_files WHERE cluster = ? AND name = ?", cluster, MARK)
+          > 0) {
+        if (!haveFinished(cluster)) {
+          return Optional.of(clock.instant().plus(RETRY));
+        }
+        database.update("DELETE FROM state_files WHERE cluster = ? AND name = ?", cluster, MARK);
+      }
+      return check.run(cluster);
+    };
+  }
+
+  /** A run succeeds without starting if the command line has already done its work. */
+  private boolean haveFinished(String cluster) {
+    return database.number(
+                "SELECT COUNT(*) AS n FROM runs WHERE cluster = ? AND finished_at > 0 AND"
+                    + " (started_at > 0 OR state = 'succeeded')",
+                cluster)
+            > 0
+        && database.number(
+                "SELECT finished_at AS n FROM runs WHERE cluster = ? ORDER BY number DESC LIMIT 1",
+                cluster)
+            > 0;
+  }
+}

@@ -1,0 +1,1 @@
+<p class="while-waiting wide notice busy" role="status">Contacting the hosts. This can take a minute.</p>
