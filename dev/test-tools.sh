@@ -120,7 +120,7 @@ provide_e2e_tools() {
   has go || { echo "mainstay: the end-to-end tests need Go 1.26: https://go.dev/dl" >&2; return 1; }
   find_tool ssh openssh-client "to copy files to hosts" && find_tool openssl openssl "to create certificates" &&
     find_tool curl curl "to test servers" && find_tool jq jq "to read JSON in scripts" || return 1
-  ! runs Server || find_tool chromium chromium "to test the pages of the server" || return 1
+  ! runs 'Server|Guided' || find_tool chromium chromium "to test the pages of the server" || return 1
   ! runs VirtualMachine || find_tool qemu-aarch64-static qemu-user-static "to run programs for arm64" || return 1
   ! runs 'Package|ServerLife' || find_postgres || return 1
   ! runs 'Bucket|LostMasters' || find_s3_server || return 1

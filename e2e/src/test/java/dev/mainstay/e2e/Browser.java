@@ -48,15 +48,15 @@ final class Browser implements AutoCloseable {
   Page open(String url) {
     Page page = chromium.newContext().newPage();
     page.setDefaultTimeout(60_000);
-    page.onPageError(faults::add);
+    page.onPageError(this::report);
     page.onConsoleMessage(message ->
         Stream.of(message.text())
             .filter(text -> text.contains("Content Security Policy"))
-            .forEach(faults::add));
+            .forEach(this::report));
     page.onRequest(request ->
         Stream.of(request.url())
             .filter(target -> !target.startsWith("http://127.0.0.1:"))
-            .forEach(faults::add));
+            .forEach(this::report));
     page.navigate(url);
     return page;
   }
@@ -83,14 +83,20 @@ final class Browser implements AutoCloseable {
                     .setPath(directory.resolve(label + ".png"))));
         if ((width < 800) == (theme == ColorScheme.DARK)) {
           ((List<?>) Objects.requireNonNull(page.evaluate(VIOLATIONS)))
-              .forEach(violation -> faults.add(label + ": " + violation));
+              .forEach(violation -> report(label + ": " + violation));
         }
       }
       if (Objects.equals(
           page.evaluate("document.documentElement.scrollWidth > innerWidth"), true)) {
-        faults.add(name + " is wider than " + width + " pixels");
+        report(name + " is wider than " + width + " pixels");
       }
     }
+  }
+
+  /** The test continues, and fails when the browser is closed. */
+  private void report(String fault) {
+    System.out.println("e2e: fault in a page: " + fault);
+    faults.add(fault);
   }
 
   @Override
