@@ -16,7 +16,7 @@
         @template.parts.start(frame = frame, kind = RunKind.BACKUP, button = "Back up now", look = "primary")
       @endif
     </div>
-    @for(String error : view.inspection().map(Inspection::errors).orElse(List.of()).stream().limit(3).toList())<p class="notice warn">@template.parts.text(text = error)</p>@endfor
+    @for(String error : view.inspection().map(Inspection::errors).orElse(List.of()).stream().limit(3).toList())<p class="notice warn">@template.parts.text(frame = frame, text = error)</p>@endfor
     @if(backups.isEmpty())
       <p class="empty">No backups are known.</p>
     @else

@@ -59,10 +59,10 @@
     !{PlanJson plan = review.get().plan();}
     <section class="card">
       <div class="heading"><h2>Plan@if(plan.changes() > 0): ${Show.count(plan.changes(), "step")}@endif</h2><span class="muted small">Digest <code>${review.get().digest().substring(0, 12)}</code></span></div>
-      @for(String note : review.get().notes())<p class="notice idle">@template.parts.text(text = note)</p>@endfor
+      @for(String note : review.get().notes())<p class="notice idle">@template.parts.text(frame = frame, text = note)</p>@endfor
       @for(var key : run.request().trust().entrySet())<p class="notice idle">Trusts the new SSH host key of <strong>${key.getKey()}</strong>: <code>${key.getValue()}</code></p>@endfor
       @if(!Show.all(plan.problems()).isEmpty())
-        @template.parts.problems(problems = Show.all(plan.problems()))
+        @template.parts.problems(frame = frame, problems = Show.all(plan.problems()))
       @endif
       @if(plan.changes() > 0)
         @template.parts.plan(plan = plan)

@@ -15,7 +15,7 @@
     @endfor
   </ul>
   @if(!report.problems().isEmpty())
-    @template.parts.problems(problems = report.problems())
+    @template.parts.problems(frame = frame, problems = report.problems())
   @endif
   @if(view.hosts().adopts() && report.draft().isPresent())
     <h2>What the adoption changes</h2>

@@ -77,7 +77,10 @@ final class MigrationIT {
                 .replace("{cluster}", "demo")
                 .replace("{number}", "2")
                 .replace("{node}", "m1");
-        if (route.method().equals("GET") && route.access() != Access.PUBLIC) {
+        // The dump has no backup and no guided setup to fill in.
+        if (route.method().equals("GET")
+            && route.access() != Access.PUBLIC
+            && !path.contains("{")) {
           assertThat(
                   (route.contract().isPresent()
                           ? admin.send("GET", path, "")

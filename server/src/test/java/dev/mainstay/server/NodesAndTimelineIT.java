@@ -12,6 +12,7 @@ import dev.mainstay.server.clusters.Allowances;
 import dev.mainstay.server.health.Checks;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Calls;
+import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Route;
 import dev.mainstay.server.storage.Database;
@@ -59,22 +60,24 @@ final class NodesAndTimelineIT {
   private String send(Role role, String method, String path, String... fields)
       throws InterruptedException {
     Call call = Calls.of("ann", role, 0, fields);
-    return routes.stream()
-        .filter(route -> route.method().equals(method) && route.path().equals(path))
-        .findFirst()
-        .orElseThrow()
-        .handler()
-        .handle(
-            new Call(
-                call.user(),
-                call.token(),
-                "",
-                path,
-                path.contains(CLUSTER) ? Map.of("cluster", "demo", "node", node) : Map.of(),
-                call.input(),
-                Map.of(),
-                false))
-        .body();
+    Reply.Body body =
+        routes.stream()
+            .filter(route -> route.method().equals(method) && route.path().equals(path))
+            .findFirst()
+            .orElseThrow()
+            .handler()
+            .handle(
+                new Call(
+                    call.user(),
+                    call.token(),
+                    "",
+                    path,
+                    path.contains(CLUSTER) ? Map.of("cluster", "demo", "node", node) : Map.of(),
+                    call.input(),
+                    Map.of(),
+                    false))
+            .body();
+    return ((Reply.Text) body).text();
   }
 
   private String get(String path, String... fields) throws InterruptedException {

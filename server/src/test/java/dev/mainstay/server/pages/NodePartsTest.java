@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.nodes.details.NodeDetails;
 import dev.mainstay.operations.json.LogsJson;
 import dev.mainstay.server.http.Calls;
+import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.storage.Documents;
 import java.time.Instant;
@@ -16,7 +17,9 @@ import org.junit.jupiter.api.Test;
 
 final class NodePartsTest {
   private static String render(String part, Object view) {
-    return new Templates().page("parts/" + part, Calls.of("ann", Role.OPERATOR, 0), view).body();
+    Reply.Body body =
+        new Templates().page("parts/" + part, Calls.of("ann", Role.OPERATOR, 0), view).body();
+    return ((Reply.Text) body).text();
   }
 
   @Test
