@@ -4,9 +4,9 @@ set +e
 export KUBECONFIG=/etc/kubernetes/admin.conf
 lines=5001
 kubectl --request-timeout 5s get --raw '/readyz?verbose' || exit
-section kubectl get nodes -o wide
-section kubectl -n kube-system get pods,leases -o wide
-section kubectl get pods -A -o wide --field-selector status.phase!=Running,status.phase!=Succeeded
+show_command kubectl get nodes -o wide
+show_command kubectl -n kube-system get pods,leases -o wide
+show_command kubectl get pods -A -o wide --field-selector status.phase!=Running,status.phase!=Succeeded
 lines=1000
-section kubectl -n kube-system get events --sort-by .lastTimestamp
-section kubectl get events -A --field-selector involvedObject.kind=Node --sort-by .lastTimestamp
+show_command kubectl -n kube-system get events --sort-by .lastTimestamp
+show_command kubectl get events -A --field-selector involvedObject.kind=Node --sort-by .lastTimestamp
