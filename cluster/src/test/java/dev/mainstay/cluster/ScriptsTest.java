@@ -25,6 +25,10 @@ final class ScriptsTest {
   /** What changes nothing on the host that it runs on; all others take the host's step lock. */
   private static final Set<String> WITHOUT_STEP_LOCK =
       Set.of(
+          "causes/diagnose",
+          "logs/read",
+          "support/api",
+          "support/host",
           "autopilot/block",
           "autopilot/logbook/read",
           "autopilot/logbook/write",

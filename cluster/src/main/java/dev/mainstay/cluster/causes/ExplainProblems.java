@@ -45,7 +45,7 @@ public final class ExplainProblems {
   private final Map<Problem, Problem> causes = new HashMap<>();
   private final Map<Problem, Outage> outages = new LinkedHashMap<>();
 
-  /** The first problem that keeps each node from working, by the node's name. */
+  /** The main problem that keeps each node from working, by the node's name. */
   private final Map<String, Problem> faults = new LinkedHashMap<>();
 
   private ExplainProblems(ClusterSpec spec, ClusterFacts facts, List<Problem> problems) {
@@ -98,13 +98,11 @@ public final class ExplainProblems {
         .flatMap(failure -> at(name, Set.of(failure.code())).findFirst())
         .ifPresent(problem -> faults.put(name, problem));
     for (Outage outage : found.stream().filter(one -> one.node().equals(node.name())).toList()) {
-      Problem problem = etcdCrash(outage).orElseGet(() -> add(outage, found));
+      Problem problem = etcdCrash(outage).orElseGet(() -> add(outage));
       hostFault(outage)
           .or(() ->
-              outages.entrySet().stream()
-                  .filter(earlier ->
-                      earlier.getValue().node().equals(node.name())
-                          && earlier.getValue().explains(outage))
+              outagesOf(node)
+                  .filter(earlier -> earlier.getValue().explains(outage))
                   .map(Map.Entry::getKey)
                   .findFirst())
           .ifPresent(cause -> link(problem, cause));
@@ -113,6 +111,8 @@ public final class ExplainProblems {
         faults.putIfAbsent(name, problem);
       }
     }
+    // A stopped kubelet, proxy or containerd leaves the control plane running.
+    controlPlaneFault(node).ifPresent(fault -> faults.put(name, fault));
     Optional.ofNullable(faults.get(name))
         .ifPresent(fault -> at(name, SYMPTOMS).forEach(symptom -> link(symptom, fault)));
     if (facts
@@ -127,6 +127,18 @@ public final class ExplainProblems {
     }
   }
 
+  private Optional<Problem> controlPlaneFault(NodeSpec node) {
+    return outagesOf(node)
+        .filter(entry ->
+            entry.getValue().component().isOnlyOnMasters() && !entry.getValue().isController())
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  private Stream<Map.Entry<Problem, Outage>> outagesOf(NodeSpec node) {
+    return outages.entrySet().stream().filter(entry -> entry.getValue().node().equals(node.name()));
+  }
+
   private Optional<Problem> etcdCrash(Outage outage) {
     return at(
             outage.node().value(),
@@ -135,15 +147,8 @@ public final class ExplainProblems {
         .findFirst();
   }
 
-  /**
-   * A controller that is down on only some masters is a warning, because another master takes over.
-   */
-  private Problem add(Outage outage, List<Outage> found) {
-    boolean hasStandby =
-        outage.isController()
-            && found.stream().filter(other -> other.component() == outage.component()).count()
-                < facts.members(spec).size();
-    Problem problem = hasStandby ? outage.problem().asWarning() : outage.problem();
+  private Problem add(Outage outage) {
+    Problem problem = outage.problem();
     if (!byPlace.getOrDefault(problem.where(), List.of()).contains(problem)) {
       problems.add(problem);
     }
@@ -186,7 +191,7 @@ public final class ExplainProblems {
 
   private void cluster() {
     spec.masters().stream()
-        .flatMap(master -> Stream.ofNullable(faults.get(master.name().value())))
+        .flatMap(master -> controlPlaneFault(master).stream())
         .findFirst()
         .ifPresent(fault ->
             at(spec.name().value(), Set.of(StatusError.API_UNAVAILABLE))

@@ -48,6 +48,7 @@ public record Outage(
     FROZEN,
     NO_MANIFEST,
     NOT_STARTED,
+    UNKNOWN,
     /** The detail lists the failed checks. */
     NOT_READY,
     /** The detail lists the masters that do not accept a connection on etcd's peer port. */
@@ -143,6 +144,7 @@ public record Outage(
       case FROZEN -> "is suspended by a signal";
       case NO_MANIFEST -> "has no manifest in /etc/kubernetes/manifests";
       case NOT_STARTED -> "has not been started by the kubelet";
+      case UNKNOWN -> "is not running, and containerd did not report why";
       case NOT_READY ->
           "is running but not ready" + (detail.isEmpty() ? "" : " (failed checks: " + detail + ")");
       case NO_LEADER ->
@@ -176,13 +178,16 @@ public record Outage(
               Message.from("Allow TCP port 2379 on this master's loopback interface.");
           case FROZEN -> Message.from("Send SIGCONT to the process, or reboot the host.");
           case STOPPED, NO_MANIFEST -> ClusterHealth.REPAIR;
-          case EXITED, KILLED, NOT_STARTED, NOT_READY ->
+          case EXITED, KILLED, NOT_STARTED, UNKNOWN, NOT_READY ->
               Message.of(
                   "Fix the error in the log. The component then recovers by itself. For more lines,"
                       + " run %s.",
                   mainstay("logs " + node + " " + reporter().word()));
         };
-    return Problem.error(
-        StatusError.COMPONENT_DOWN, node.value(), component.word() + " is down", advice);
+    Problem problem =
+        Problem.error(
+            StatusError.COMPONENT_DOWN, node.value(), component.word() + " is down", advice);
+    // Controllers have never affected the exit code of a status, which scripts depend on.
+    return isController() ? problem.asWarning() : problem;
   }
 }

@@ -37,7 +37,10 @@ public record EtcdCrash(String error) {
             .map(field -> field.group(1).replace("\\\"", "\""))
             .collect(Collectors.joining(": "));
     String error = (fields.isEmpty() ? line : fields).replaceAll("\\p{Cntrl}", " ");
-    return new EtcdCrash(error.length() > LONGEST ? error.substring(0, LONGEST) + "..." : error);
+    return new EtcdCrash(
+        error.length() > LONGEST
+            ? error.substring(0, LONGEST).replaceFirst(" \\S*$", " ") + "..."
+            : error);
   }
 
   /** Whether the error points at the member's data, and not at its host or its flags. */

@@ -28,7 +28,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * @param duplicates files that define the same pod as another file, sorted by path
  * @param stale components of the control plane that run with another image or other flags than
  *     their manifest specifies
- * @param stopped components of the control plane that have a manifest but no process
+ * @param stopped components of the control plane that do not run
  */
 public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale, List<String> stopped) {
   private static final String DIRECTORY = "/etc/kubernetes/manifests";

@@ -123,7 +123,11 @@ public final class FollowLogs {
                 logs.isTruncated() && !logs.lines().isEmpty()
                     ? logs.lines().getFirst().at()
                     : since;
-            since = Collections.max(List.of(since, oldest, now.minus(OVERLAP)));
+            // The node's clock can be behind ours, or be set back.
+            since =
+                now.plusSeconds(1).isBefore(since)
+                    ? now.minus(OVERLAP)
+                    : Collections.max(List.of(since, oldest, now.minus(OVERLAP)));
             limit = LogQuery.MAX_LINES;
             seen.addAll(fresh.lines());
             seen.removeIf(line -> line.at().isBefore(since));

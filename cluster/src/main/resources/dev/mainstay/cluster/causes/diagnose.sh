@@ -35,14 +35,15 @@ diagnose_unit() {
   return 1
 }
 
-# Reports the last exit of the static pod $1, unless it was before the time $2. Fails if there is none.
+# Reports the last exit of the static pod $1, unless it was before the time $2. Returns 1 if there is none, and 2 if containerd does not respond.
 report_exit() {
   local id code reason finished log message line='' kind=exited
   [ -n "$has_runtime" ] || return 1
-  id=$(timeout 5 crictl ps -aq --state exited --label "io.kubernetes.container.name=$1" --label io.kubernetes.pod.namespace=kube-system | head -n 1)
+  id=$(timeout 5 crictl ps -aq --state exited --label "io.kubernetes.container.name=$1" --label io.kubernetes.pod.namespace=kube-system) || return 2
+  id=${id%%$'\n'*}
   [ -n "$id" ] || return 1
   IFS='|' read -r code reason finished log message < <(timeout 5 crictl inspect -o go-template \
-    --template '{{with .status}}{{.exitCode}}|{{.reason}}|{{.finishedAt}}|{{.logPath}}|{{.message}}{{end}}' "$id")
+    --template '{{with .status}}{{.exitCode}}|{{.reason}}|{{.finishedAt}}|{{.logPath}}|{{.message}}{{end}}' "$id") || return 2
   finished=$(seconds_of "$finished")
   # A container that was stopped on purpose, or by a reboot, does not explain why no new one runs.
   [ "${finished:-0}" -gt "$2" ] && [ "$code" != 0 ] && [ "$reason" != Unknown ] || return 1
@@ -54,7 +55,7 @@ report_exit() {
   fi
   outage "$1" $kind "$(kubelet_errors "$1" | series_start "$finished")" "$code" "${line:-${message:-$(log_tail "$log" | decisive_line)}}"
 }
-kubelet_errors() { journal_lines -b -n 5000 -u kubelet.service | grep -E " E[0-9]{4} .*(kube-system/$1-|manifests/$1.yaml)" | grep -viE 'mirror pod|event|status'; }
+kubelet_errors() { journal_lines -b -n 5000 -u kubelet.service | grep -E " E[0-9]{4} .*(kube-system/$1-|manifests/$1.yaml)" | grep -vE 'mirror pod|(event|status_manager)[.]go:'; }
 
 # Fails if the static pod $1 does not run.
 diagnose_pod() {
@@ -65,7 +66,12 @@ diagnose_pod() {
     outage "$1" frozen "$(stat -c %Y "$(newest_log "$1")")"
   elif [ ! -f "/etc/kubernetes/manifests/$1.yaml" ]; then
     outage "$1" no-manifest "$(stat -c %Y /etc/kubernetes/manifests)"
-  elif ! report_exit "$1" "$(($(stat -c %Y "/etc/kubernetes/manifests/$1.yaml") - 1))"; then
+  else
+    report_exit "$1" "$(($(stat -c %Y "/etc/kubernetes/manifests/$1.yaml") - 1))"
+    case $? in
+      0) return 1 ;;
+      2) outage "$1" unknown "$(stat -c %Y "$(newest_log "$1")")" '' "$(log_tail "$(newest_log "$1")" | decisive_line)"; return 1 ;;
+    esac
     errors=$(kubelet_errors "$1")
     outage "$1" not-started "$(series_start "$(stat -c %Y "/etc/kubernetes/manifests/$1.yaml" "$(newest_log "$1")" 2> /dev/null | sort -n | tail -n 1)" <<< "$errors")" '' \
       "$(awk -v since=$((EPOCHSECONDS - 90)) '$1 > since' <<< "$errors" | last_line)"

@@ -1,11 +1,12 @@
 # Finds the cause of a failure in log lines of the form "SECONDS TEXT".
-# Prints the first fatal line, because a stack trace or a usage text follows it. Without one, prints the last error, or else the last line.
+# Prints the first fatal line, because a stack trace or a usage text follows it. Without one, prints a recent error, or else the last line.
 decisive_line() {
   awk '
-    {sub(/^[^ ]* /, ""); text = $0; sub(/^[^ ]+\[[0-9]+\]: /, "", text)}
+    NF && $1 - error_time > 60 {error = ""}
+    {time = $1; sub(/^[^ ]* /, ""); text = $0; sub(/^[^ ]+\[[0-9]+\]: /, "", text)}
     !NF {next}
     !fatal && text ~ /^(Error: |panic: |fatal error: |containerd: |flag provided but not defined|invalid value |unexpected fault|F[0-9]+ |\[ALERT\])|"command failed"|level[":=]+(fatal|panic)|Failed to (locate exec|execute)/ {fatal = text}
-    text ~ /^E[0-9]+ |level[":=]+error/ {error = text}
+    text ~ /^E[0-9]+ |level[":=]+error/ {error = text; error_time = time}
     last == "" || !/^systemd\[/ {last = text}
     END {print substr(fatal ? fatal : error ? error : last, 1, 3000)}'
 }

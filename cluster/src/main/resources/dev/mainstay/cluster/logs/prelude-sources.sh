@@ -17,8 +17,10 @@ container_lines() {
     }
     {partial[$2] = $3 == "P"}'
 }
-# Prints the journal entries that the options $@ select, in the same format.
+# Prints the journal entries that the options $@ select, oldest first and in the same format. With --since but without --reverse, some
+# versions of journalctl count --lines from the oldest entry.
 journal_lines() {
-  journalctl --quiet --no-pager --all --no-hostname --output short-unix "$@" |
-    awk '/^[0-9]+[.][0-9]+ / {time = $1; print} time && sub(/^ +/, "") {print time " " $0}'
+  journalctl --quiet --no-pager --all --no-hostname --output short-unix --reverse "$@" |
+    awk '/^[0-9]+[.][0-9]+ / {time = $1; entries[++count] = $0} time && sub(/^ +/, "") {entries[count] = entries[count] "\n" time " " $0}
+      END {while (count) print entries[count--]}'
 }

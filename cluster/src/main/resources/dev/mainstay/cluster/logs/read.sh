@@ -19,8 +19,7 @@ for source; do
   IFS=: read -r component kind pattern <<< "$source"
   read -ra matches <<< "$pattern"
   case $kind in
-    # With --since, some versions of journalctl count --lines from the oldest entry.
-    journal) journal_lines --reverse --since "@$since" --lines $((limit + 1)) "${matches[@]}" ;;
+    journal) journal_lines --since "@$since" --lines $((limit + 1)) "${matches[@]}" ;;
     pod) pod_lines "$pattern" ;;
   esac | awk -v since="$since" -v component="$component" '$1 >= since {
     text = substr($0, length($1) + 2)

@@ -14,6 +14,7 @@ other_manifests() {
 running_components() {
   local processes changed manifest component pid name cgroup image
   [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
+  for component in kube-controller-manager kube-scheduler; do [ -f /etc/kubernetes/manifests/$component.yaml ] || echo "stopped $component"; done
   processes=$(pgrep -lx 'etcd|kube-apiserver|kube-controller|kube-scheduler')
   stat -c '%Z %n' /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml | while read -r changed manifest; do
     component=${manifest##*/} component=${component%.yaml}

@@ -120,12 +120,17 @@ final class ExplainProblemsTest {
   }
 
   @Test
-  void aControllerIsAnErrorOnlyIfNoMasterRunsIt() {
-    List.of("m1", "m2", "m3").forEach(master -> reports(master, "kube-scheduler|exited|5|1|"));
-    reports("m1", "kube-controller-manager|exited|5|1|");
-    assertThat(roots()).hasSize(4);
+  void neitherTheKubeletNorAControllerIsBlamedForTheApi() {
+    reports("m1", "kubelet|stopped|5||", "kube-scheduler|exited|5|1|");
+    reports("m2", "kube-apiserver|exited|5|1|");
+    has(StatusError.API_UNAVAILABLE, "demo", "no API");
+    assertThat(roots())
+        .containsExactly(
+            "m2: kube-apiserver is down +1",
+            "m1: kubelet is not running +0",
+            "m1: kube-scheduler is down +0");
     assertThat(problems)
-        .allMatch(problem -> problem.isError() == problem.what().contains("scheduler"));
+        .noneMatch(problem -> problem.isError() && problem.what().contains("scheduler"));
   }
 
   @Test

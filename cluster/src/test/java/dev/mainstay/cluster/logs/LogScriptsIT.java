@@ -19,7 +19,7 @@ final class LogScriptsIT extends ScriptSandbox {
             echo '2024-02-29T16:00:02.123456789-08:00 stderr P first  part
             2024-03-01T00:00:03Z stderr F second part
             2024-03-01T00:00:04Z stdout F last' > 0.log
-            echo 'echo 1709251203.000001 one; echo "    two"; exit 1' > /usr/local/bin/journalctl
+            echo 'echo 1709251203.000001 three; echo 1709251203.000001 one; echo "    two"; exit 1' > /usr/local/bin/journalctl
             for limit in 9 1; do %s 1709251200 $limit 'etcd:pod:e*' kubelet:journal:-k | grep -v ^now; done
             """
                 .formatted(script("logs/read")));
@@ -32,6 +32,7 @@ final class LogScriptsIT extends ScriptSandbox {
             line 1709251202.123456 etcd first  part
             line 1709251203.000001 kubelet one
             line 1709251203.000001 kubelet two
+            line 1709251203.000001 kubelet three
             line 1709251204.000000 etcd last
             unreadable kubelet
             truncated -

@@ -110,7 +110,9 @@ public record SupportBundleOperation(ManagedCluster cluster, KnownSecrets secret
         attempt(new StatusOperation(cluster), StatusOperation::show, problems);
     status.ifPresent(seen ->
         archive.add(
-            "status.json", Json.text(StatusJson.of(seen, cluster.clock().instant())), LIMIT / 5));
+            "status.json",
+            withoutQuotations(StatusJson.of(seen, cluster.clock().instant())),
+            LIMIT / 5));
     // The values of add-ons are free text, which can hold any secret.
     archive.add("cluster.yaml", ClusterFileText.of(spec.withoutAddons()), LIMIT / 50);
     attempt(new RunHistory(cluster), RunHistory::list, problems)
@@ -120,7 +122,9 @@ public record SupportBundleOperation(ManagedCluster cluster, KnownSecrets secret
         .limit(RUNS)
         .forEach(run ->
             archive.add(
-                "runs/" + run.id() + ".json", Json.text(RunJson.detailed(run)), LIMIT / 50));
+                "runs/" + run.id() + ".json",
+                withoutQuotations(RunJson.detailed(run)),
+                LIMIT / 50));
     Set<String> failing =
         status.stream()
             .flatMap(seen -> seen.problems().stream())
@@ -188,6 +192,15 @@ public record SupportBundleOperation(ManagedCluster cluster, KnownSecrets secret
           });
       return reached;
     }
+  }
+
+  /**
+   * The detail of a step can quote the user's scripts. A shortened log line can have a part of a
+   * secret, which the redactor would not recognize.
+   */
+  private static String withoutQuotations(Object document) {
+    return Json.text(document)
+        .replaceAll("(?md)^( *\"(?:detail|logLine)\" ?: ?\").+\"", "$1(left out)\"");
   }
 
   private static <T, R> Optional<R> attempt(
