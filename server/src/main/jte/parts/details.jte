@@ -24,7 +24,7 @@
     @endif
   </div>
   @if(check.isEmpty())
-    <p class="empty">The first check is in progress.</p>
+    <p class="empty">The cluster has not been checked yet. After a guided setup, checks start when the first run has finished.</p>
   @elseif(check.get().error().isPresent())
     <p class="notice bad">@template.parts.text(frame = frame, text = check.get().error().get())</p>
   @elseif(problems.isEmpty())

@@ -6,7 +6,7 @@
 @param Setup view
 @template.setup.step(frame = frame, hosts = view.hosts(), setup = view, step = SetupStep.ADDONS, body = @`
   <h2>Choose add-ons</h2>
-  <p class="muted">All are optional, and you can add them later.@if(view.hosts().adopts()) You keep managing the add-ons that the cluster already has, so do not select those.@endif</p>
+  <p class="muted">All are optional, and you can add them later.@if(view.hosts().adopts()) Do not select add-ons that you have installed yourself. If Mainstay has managed this cluster before, it removes its earlier add-ons unless you select them here, or add them on the Change page before you approve a plan.@endif</p>
   @template.parts.form(frame = frame, action = view.path(SetupStep.ADDONS), button = "Review the plan", layout = "stack remembers", body = @`
     @for(BuiltInAddon addon : BuiltInAddon.values())
       !{String purpose = switch (addon) {
@@ -21,6 +21,6 @@
       @endif
     @endfor
     <label>Unused addresses for the load balancer, in the network of the nodes<input name="addresses" placeholder="192.0.2.100-192.0.2.120" autocomplete="off"></label>
-    <p class="muted">The next step adds the cluster to the server. No host is changed until you approve the plan. Health checks and alerts start after the plan has run.</p>
+    <p class="muted">The next step adds the cluster to the server. No host is changed until you approve the plan.</p>
   `)
 `)

@@ -7,7 +7,8 @@
 @param Setup view
 @template.setup.step(frame = frame, hosts = view.hosts(), setup = view, step = SetupStep.CHECKS, body = @`
   !{HostsReport report = view.report().get();}
-  <div class="heading"><h2>Check the hosts</h2><span class="muted small">Checked: @template.parts.time(at = Optional.of(report.at()))</span></div>
+  <div class="heading"><h2>Check the hosts</h2>
+  @if(view.hosts().adopts())<p class="muted">If a warning names the cluster file, edit that file on the Change page after this guide, before you approve a plan.</p>@endif<span class="muted small">Checked: @template.parts.time(at = Optional.of(report.at()))</span></div>
   <p class="muted">The checks cover root access, ${view.hosts().adopts() ? "versions, the container runtime, etcd, certificates and component settings" : "the operating system, CPUs, memory, disks, ports and the network between the hosts"}.</p>
   <ul class="list">
     @for(HostsReport.HostResult host : report.hosts())

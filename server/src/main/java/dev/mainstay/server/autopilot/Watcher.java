@@ -107,8 +107,8 @@ final class Watcher {
             round.task().orElseThrow(),
             new Failure.Failed(
                 WatchError.AUTOPILOT_RUN_FAILED,
-                "run " + run.number() + " failed: " + run.message(),
-                "Correct the cause. Autopilot tries again later."));
+                "run " + run.number() + " failed",
+                "Open the run, and correct the cause. Autopilot tries again later."));
       }
     }
     return queued.isEmpty() && alerts.stream().noneMatch(alert -> alert.code() instanceof SshError);

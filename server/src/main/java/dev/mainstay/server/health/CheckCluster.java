@@ -9,6 +9,7 @@ import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.operations.json.EtcdJson;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.json.StatusJson;
+import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.SharedHistory;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.clusters.Workspaces;
@@ -47,29 +48,46 @@ public record CheckCluster(
       return Optional.empty();
     }
     Instant start = workspaces.clock().instant();
-    Optional<ClusterStatus> status = Optional.empty();
-    Check check;
     try (Workspace workspace = workspaces.open(name)) {
       try (SharedLogins logins = new SharedLogins(workspace.cluster())) {
         StatusOperation operation = new StatusOperation(logins.cluster());
-        status = Optional.of(operation.show());
-        check = check(status.get(), operation, workspace);
+        ClusterStatus status = operation.show();
+        Check check = check(status, operation, workspace);
         workspace.saveAddresses();
-        EventStore events = new EventStore(observations.database());
-        new SharedHistory(logins.cluster())
-            .read(status.get(), events.cursors(name))
-            .forEach(history -> events.merge(name, history));
+        Optional<Instant> next = publish(name, start, check, Optional.of(status));
+        readHistory(name, logins.cluster(), status);
+        return next;
       } catch (Failure failure) {
-        check =
+        return publish(
+            name,
+            start,
             new Check(
                 start,
                 Health.of(failure),
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                Optional.of(workspace.describe(failure)));
+                Optional.of(workspace.describe(failure))),
+            Optional.empty());
       }
     }
+  }
+
+  private void readHistory(String name, ManagedCluster cluster, ClusterStatus status)
+      throws InterruptedException {
+    EventStore events = new EventStore(observations.database());
+    try {
+      new SharedHistory(cluster)
+          .read(status, events.cursors(name))
+          .forEach(history -> events.merge(name, history));
+    } catch (Failure unreadable) {
+      // This says nothing about the health. The next check reads the same period again.
+    }
+  }
+
+  /** Stores and reports a result, and returns the time of the next check. */
+  private Optional<Instant> publish(
+      String name, Instant start, Check check, Optional<ClusterStatus> status) {
     boolean isChanging = runs.wasRunningSince(name, start);
     Reported reported =
         isChanging && check.health().isExpectedDuringRun()

@@ -36,8 +36,11 @@ public final class NodeQueries {
   private static final long MAX_MINUTES = 365 * DEFAULT_MINUTES;
   private static final long DEFAULT_LINES = 500;
 
-  /** sshd drops connections if ten are logging in, and a run must still get through. */
-  private static final int PARALLEL = 4;
+  /**
+   * sshd drops connections if ten are logging in, and a run must still get through. Logs have their
+   * own permits, so that viewers cannot block them.
+   */
+  private static final int PARALLEL = 3;
 
   private final Workspaces workspaces;
   private final AuditLog audit;
@@ -140,7 +143,9 @@ public final class NodeQueries {
 
   private <T> T query(Call call, Class<T> type, Query<T> query) throws InterruptedException {
     String name = call.parameter("node");
-    Semaphore turn = permits.computeIfAbsent(call.cluster(), _ -> new Semaphore(PARALLEL, true));
+    Semaphore turn =
+        permits.computeIfAbsent(
+            call.cluster() + " " + type.getSimpleName(), _ -> new Semaphore(PARALLEL, true));
     if (!turn.tryAcquire(30, TimeUnit.SECONDS)) {
       throw Rejected.conflict(
           "too many requests are waiting for the nodes of this cluster", "Try again in a minute.");

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Postpones the checks of a cluster from the guide until its first run and the runs that follow it
- * have finished. Earlier checks would report empty hosts as an outage and as drift.
+ * Postpones the checks of a new cluster from the guide until its first run and the runs that follow
+ * it have finished. Earlier checks would report empty hosts as an outage and as drift.
  */
 public record FirstRuns(Database database, Clock clock) {
   /** The name of a state file without content, which is deleted together with its cluster. */
@@ -34,16 +34,9 @@ public record FirstRuns(Database database, Clock clock) {
     };
   }
 
-  /** A run succeeds without starting if the command line has already done its work. */
   private boolean haveFinished(String cluster) {
     return database.number(
-                "SELECT COUNT(*) AS n FROM runs WHERE cluster = ? AND finished_at > 0 AND"
-                    + " (started_at > 0 OR state = 'succeeded')",
-                cluster)
-            > 0
-        && database.number(
-                "SELECT finished_at AS n FROM runs WHERE cluster = ? ORDER BY number DESC LIMIT 1",
-                cluster)
-            > 0;
+            "SELECT COALESCE(MIN(finished_at), 0) AS n FROM runs WHERE cluster = ?", cluster)
+        > 0;
   }
 }

@@ -127,7 +127,9 @@ public record SetupForms(
         .database()
         .transaction(() -> {
           clusters.add(call, files, setup.secrets(), draft.knownHosts());
-          new FirstRuns(setups.database(), workspaces.clock()).expect(name);
+          if (!setup.hosts().adopts()) {
+            new FirstRuns(setups.database(), workspaces.clock()).expect(name);
+          }
           setups.delete(setup.id());
         });
     return Reply.redirect(runs.requestApply(call.about(name), 1).path());

@@ -174,13 +174,14 @@ final class SetupIT {
     assertThat(setups.list()).isEmpty();
     assertThat(hosts(Setup.PATH, "name", "first").statusCode()).isEqualTo(409);
 
-    api.post("/clusters/first/check");
     api.settled(api.get("/clusters/first/runs/1").path("run"), "plan-failed");
-    assertThat(api.get("/clusters").findValuesAsString("health")).containsExactly("unknown");
+    setups.database().update("UPDATE runs SET finished_at = 0");
+    setups.database().update("DELETE FROM state_files");
+    new FirstRuns(setups.database(), running.clock).expect("first");
     Jobs.Worker check =
         new FirstRuns(setups.database(), running.clock).postponing(_ -> Optional.empty());
     assertThat(check.run("first")).as("the time to which it is postponed").isPresent();
-    setups.database().update("UPDATE runs SET started_at = 1, state = 'failed'");
+    setups.database().update("UPDATE runs SET finished_at = 1");
     assertThat(check.run("first")).isEmpty();
   }
 
