@@ -52,14 +52,14 @@ final class AutopilotNamesE2E {
         work.resolve("cluster.yaml"),
         "name: named\nkubernetes: %s\nmasters: {m1: host-m1}\nworkers: {w1: host-w1}\nautopilot: %s\n"
             .formatted(DefaultBundle.VERSION, autopilot));
-    mainstay("apply --yes --accept-new-host-keys");
+    mainstay(0, "apply --yes --accept-new-host-keys");
   }
 
-  private Result mainstay(String command) {
+  private Result mainstay(int exit, String command) {
     Result result =
         Program.here(Map.of(SshConfig.VARIABLE, work.resolve("ssh_config").toString()))
             .run((command + " -f " + work.resolve("cluster.yaml")).split(" "));
-    assertThat(result.exit()).as(result.toString()).isZero();
+    assertThat(result.exit()).as(result.toString()).isEqualTo(exit);
     return result;
   }
 
@@ -73,11 +73,11 @@ final class AutopilotNamesE2E {
     HOSTS.playground.stop(WORKER);
     HOSTS.playground.move(Map.of(new NodeName("m1"), new Address(address)), false);
     nameHosts();
-    mainstay("autopilot --once");
+    mainstay(11, "autopilot --once");
     assertThat(HOSTS.kubectl("get nodes -o wide")).contains(address);
     HOSTS.playground.start(WORKER);
     assertThat(HOSTS.on("w1", "cat /etc/hosts")).doesNotContain(address);
-    mainstay("autopilot --once");
+    mainstay(0, "autopilot --once");
     assertThat(HOSTS.on("w1", "cat /etc/hosts")).contains(address);
 
     PackageRepository repository = new PackageRepository(HOSTS, NODES);
@@ -92,10 +92,10 @@ final class AutopilotNamesE2E {
     apply(
         "{maintenance: {osUpdates: true, window: '%s-%s UTC'}}"
             .formatted(end.minusHours(2).toLocalTime(), end.toLocalTime()));
-    mainstay("autopilot --once");
+    mainstay(0, "autopilot --once");
     assertThat(NODES).map(repository::installedVersion).containsExactly(2, 1);
-    assertThat(mainstay("autopilot status -o json").json().findValuesAsString("outcome"))
+    assertThat(mainstay(0, "autopilot status -o json").json().findValuesAsString("outcome"))
         .containsExactly("done", "done", "done");
-    mainstay("status");
+    mainstay(0, "status");
   }
 }

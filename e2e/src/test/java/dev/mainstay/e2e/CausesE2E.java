@@ -98,6 +98,7 @@ final class CausesE2E {
                 assertThat(found.path("component").asString("")).isEqualTo(component);
                 assertThat(found.path("reason").asString("")).contains(reason);
                 assertThat(found.path("logLine").asString("")).contains(line);
+                assertThat(found.has("since")).isTrue();
                 assertThat(Instant.parse(found.path("since").asString()))
                     .isBetween(created, Instant.now());
               });
@@ -224,19 +225,19 @@ final class CausesE2E {
   @Order(9)
   void aMasterThatIsOff() {
     CLUSTER.playground.stop(new NodeName("m3"));
-    JsonNode problems =
-        await()
-            .pollInSameThread()
-            .atMost(Duration.ofMinutes(2))
-            .until(
-                () -> CLUSTER.status().path("problems"),
-                all -> all.toString().contains("node-declared-dead"));
-    assertThat(problems.valueStream())
-        .as(problems.toString())
-        .filteredOn(problem ->
-            !problem.has("causedBy") && problem.path("severity").asString().equals("error"))
-        .map(problem -> problem.path("where").asString())
-        .containsExactly("m3");
+    await()
+        .pollInSameThread()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(() -> {
+          JsonNode problems = CLUSTER.status().path("problems");
+          assertThat(problems.toString()).contains("node-declared-dead");
+          assertThat(problems.valueStream())
+              .as(problems.toString())
+              .filteredOn(problem ->
+                  !problem.has("causedBy") && problem.path("severity").asString().equals("error"))
+              .map(problem -> problem.path("where").asString())
+              .containsExactly("m3");
+        });
   }
 
   @Test
@@ -259,6 +260,11 @@ final class CausesE2E {
         "m1",
         "systemd-run --wait --unit mainstay-virtual-ip bash -c 'echo \"$0\"; echo end of the leak' "
             + Shell.quote(secrets));
+    Files.writeString(
+        CLUSTER.runs().getLast().resolve("journal.jsonl"),
+        CLUSTER.journalOfLastRun().replace("\"detail\":\"", "\"detail\":\"planted-by-a-script"));
+    assertThat(CLUSTER.succeeds("runs", "show", "-o", "json").out())
+        .contains("planted-by-a-script");
     Path file = folder.resolve("bundle.zip");
     assertThat(CLUSTER.succeeds("support-bundle", "--out", file.toString()).out())
         .contains("3 of 4 nodes");
@@ -282,7 +288,7 @@ final class CausesE2E {
         .isEqualTo("degraded");
     assertThat(files.get("nodes/m1/mainstay.log")).contains("end of the leak");
     assertThat(
-            (secrets + "planted-in-a-secret")
+            (secrets + "planted-in-a-secret\nplanted-by-a-script")
                 .lines()
                 .filter(line -> line.length() > 8 && !line.startsWith("-----")))
         .noneMatch(String.join("\n", files.values())::contains);

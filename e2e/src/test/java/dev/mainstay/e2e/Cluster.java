@@ -235,6 +235,12 @@ final class Cluster {
         .valueStream()
         .filter(problem ->
             !problem.path("code").asString("").matches("kubernetes-end-of-life|node-returned"))
+        // A controller can still be in the back-off of an earlier fault.
+        .filter(problem ->
+            !problem
+                .at("/outage/component")
+                .asString("")
+                .matches("kube-(scheduler|controller-manager)"))
         .toList();
   }
 

@@ -216,19 +216,14 @@ final class GuidedE2E {
     }
   }
 
-  /**
-   * It ends with the plan, which compares the files with the cluster. AdoptE2E applies such a plan.
-   */
   @Test
   @Order(7)
-  void plansToAdoptTheClusterAfterItsRelease() throws IOException {
+  void adoptsTheClusterAfterItsRelease() throws IOException {
     open("/settings");
     page.getByLabel("Enter the name of the cluster").fill(NAME);
     follow(page.locator("form[action='" + BASE + "/delete'] button"));
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(() -> CLUSTER.kubectl("get --raw /readyz"));
+
+    CLUSTER.isHealthy(Duration.ofMinutes(3));
     CLUSTER.succeeds("release", "--yes");
 
     follow(link("Add a cluster"));
@@ -249,6 +244,8 @@ final class GuidedE2E {
     submit("Review the plan");
     awaitRun("awaiting-approval");
     assertThat(page.locator(".plan").innerText()).contains("adopt/");
+    approve();
+    assertThat(CLUSTER.on("w1", "ls /etc/mainstay")).contains("stage").doesNotContain("unmanaged");
   }
 
   private Page newViewer() {
