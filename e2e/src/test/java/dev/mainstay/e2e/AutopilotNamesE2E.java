@@ -94,8 +94,12 @@ final class AutopilotNamesE2E {
             .formatted(end.minusHours(2).toLocalTime(), end.toLocalTime()));
     mainstay(0, "autopilot --once");
     assertThat(NODES).map(repository::installedVersion).containsExactly(2, 1);
-    assertThat(mainstay(0, "autopilot status -o json").json().findValuesAsString("outcome"))
-        .containsExactly("done", "done", "done");
+    // The worker's new block has a higher generation, so the master is checked once more.
+    assertThat(mainstay(0, "autopilot status -o json").json().path("history").valueStream())
+        .allMatch(entry -> entry.path("outcome").asString().equals("done"))
+        .map(entry ->
+            entry.at("/changes/0/kind").asString() + " " + entry.at("/changes/0/node").asString())
+        .containsExactly("move m1", "catch-up w1", "catch-up m1", "update-os m1");
     mainstay(0, "status");
   }
 }

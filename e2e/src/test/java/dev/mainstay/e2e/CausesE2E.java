@@ -37,9 +37,8 @@ import tools.jackson.databind.json.JsonMapper;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(ReportEachTest.class)
 final class CausesE2E {
-  private static final String PASSWORD = "planted-in-the-environment";
-  private static final Cluster CLUSTER =
-      new Cluster("causes", Program.here(Map.of("REGISTRY", PASSWORD)));
+  private static final String PASSWORD = "planted-in-a-file";
+  private static final Cluster CLUSTER = new Cluster("causes", Program.here());
   private static final String API_SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
   private static Instant created = Instant.MAX;
@@ -49,9 +48,10 @@ final class CausesE2E {
     created = Instant.now();
     CLUSTER.down();
     CLUSTER.playground.up(PreparedHost.SPEC.withWorkers(1), PlaygroundProgress.SILENT);
+    Files.writeString(CLUSTER.playground.clusterFile().resolveSibling("password"), PASSWORD);
     CLUSTER.set("secrets", "{encrypt: true}");
     CLUSTER.set(
-        "containerd", "{registries: {example.com: {username: ci, password: {env: REGISTRY}}}}");
+        "containerd", "{registries: {example.com: {username: ci, password: {file: password}}}}");
     CLUSTER.succeeds("apply", "--yes");
     CLUSTER.on("m3", "cp " + API_SERVER + " /root/original");
   }
