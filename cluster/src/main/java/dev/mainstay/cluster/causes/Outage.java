@@ -11,6 +11,7 @@ import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.SuggestedCommand;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -166,6 +167,7 @@ public record Outage(
       return ClusterHealth.notRunning(
           node.value(), component == Component.PROXY ? "the local proxy" : component.word());
     }
+    SuggestedCommand logs = mainstay("logs " + node + " " + reporter().word());
     Message advice =
         switch (kind) {
           case OUT_OF_MEMORY ->
@@ -178,11 +180,13 @@ public record Outage(
               Message.from("Allow TCP port 2379 on this master's loopback interface.");
           case FROZEN -> Message.from("Send SIGCONT to the process, or reboot the host.");
           case STOPPED, NO_MANIFEST -> ClusterHealth.REPAIR;
-          case EXITED, KILLED, NOT_STARTED, UNKNOWN, NOT_READY ->
+          case NOT_READY ->
+              Message.of("It may be restarting. If the problem persists, run %s.", logs);
+          case EXITED, KILLED, NOT_STARTED, UNKNOWN ->
               Message.of(
                   "Fix the error in the log. The component then recovers by itself. For more lines,"
                       + " run %s.",
-                  mainstay("logs " + node + " " + reporter().word()));
+                  logs);
         };
     Problem problem =
         Problem.error(

@@ -101,7 +101,7 @@ diagnose_running_api_server() {
   # In a crash loop, the process runs for a part of the time.
   report_exit kube-apiserver $((${since:-$EPOCHSECONDS} - 5)) ||
     outage kube-apiserver not-ready "$since" "$(grep -oE '\[-\][a-zA-Z0-9/-]+' <<< "$answer" | cut -c4- | head -n 3 | paste -sd ' ')" \
-      "$(log_tail "$(newest_log kube-apiserver)" | tail -n 50 | decisive_line)"
+      "$(log_tail "$(newest_log kube-apiserver)" | tail -n 50 | grep -vE '^[^ ]* I[0-9]{4} ' | decisive_line)"
 }
 
 has_runtime=yes
