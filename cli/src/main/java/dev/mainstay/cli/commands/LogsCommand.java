@@ -88,7 +88,11 @@ public final class LogsCommand extends ClusterCommand {
     if (options.json()) {
       session.terminal().showJson(LogsJson.of(logs));
     } else if (logs.lines().isEmpty() && logs.failures().isEmpty()) {
-      session.terminal().tell("No log lines were found.");
+      session
+          .terminal()
+          .tell(
+              "No log lines were found in this period. If the component should be running, check"
+                  + " the log of the kubelet.");
     } else {
       show(logs);
     }

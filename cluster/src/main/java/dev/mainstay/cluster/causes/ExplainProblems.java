@@ -149,9 +149,8 @@ public final class ExplainProblems {
 
   private Problem add(Outage outage) {
     Problem problem = outage.problem();
-    if (!byPlace.getOrDefault(problem.where(), List.of()).contains(problem)) {
-      problems.add(problem);
-    }
+    outage.symptom().ifPresent(problems::remove);
+    problems.add(problem);
     return problem;
   }
 

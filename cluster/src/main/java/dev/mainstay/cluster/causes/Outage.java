@@ -162,11 +162,15 @@ public record Outage(
     return kind == Kind.NOT_STARTED ? Component.KUBELET : component;
   }
 
+  /** What the status reports for a systemd unit without knowing why it is not running. */
+  Optional<Problem> symptom() {
+    return Optional.of(
+            ClusterHealth.notRunning(
+                node.value(), component == Component.PROXY ? "the local proxy" : component.word()))
+        .filter(_ -> !component.isOnlyOnMasters() && kind != Kind.NOT_READY && kind != Kind.FROZEN);
+  }
+
   Problem problem() {
-    if (!component.isOnlyOnMasters() && kind != Kind.NOT_READY && kind != Kind.FROZEN) {
-      return ClusterHealth.notRunning(
-          node.value(), component == Component.PROXY ? "the local proxy" : component.word());
-    }
     SuggestedCommand logs = mainstay("logs " + node + " " + reporter().word());
     Message advice =
         switch (kind) {
@@ -184,13 +188,20 @@ public record Outage(
               Message.of("It may be restarting. If the problem persists, run %s.", logs);
           case EXITED, KILLED, NOT_STARTED, UNKNOWN ->
               Message.of(
-                  "Fix the error in the log. The component then recovers by itself. For more lines,"
-                      + " run %s.",
+                  "Fix the error in the log, or undo the edit that caused it. The component then"
+                      + " recovers by itself. For more lines, run %s.",
                   logs);
         };
     Problem problem =
-        Problem.error(
-            StatusError.COMPONENT_DOWN, node.value(), component.word() + " is down", advice);
+        symptom()
+            .map(known ->
+                new Problem(known.severity(), known.code(), known.where(), known.what(), advice))
+            .orElse(
+                Problem.error(
+                    StatusError.COMPONENT_DOWN,
+                    node.value(),
+                    component.word() + " is down",
+                    advice));
     // Controllers have never affected the exit code of a status, which scripts depend on.
     return isController() ? problem.asWarning() : problem;
   }

@@ -56,7 +56,9 @@ public record LogQuery(List<NodeSpec> nodes, List<Component> components, Instant
                                 .map(Component::word)
                                 .collect(
                                     Collectors.joining(
-                                        ", ", "Use one of these components: ", ".")))));
+                                        ", ",
+                                        "Nodes are named in the cluster file. The components are ",
+                                        ".")))));
     List<NodeSpec> nodes =
         node.map(List::of).orElse(spec.nodes()).stream()
             .filter(one -> components.stream().anyMatch(component -> component.runsOn(one)))

@@ -34,7 +34,7 @@ public final class SecretPatterns {
               // a PEM key
               "\\b[a-z0-9]{6}\\.[a-z0-9]{16}\\b(?![.-]\\w)", // a bootstrap token
               "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{20,}+={1,2}+(?![\\w\"\\\\/\\[{-])", // padded base64
-              "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{43}=" // a key of 32 bytes
+              "(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{43}=(?!true|false)" // a key of 32 bytes
               ));
 
   private static final Pattern LONG_WORD = Pattern.compile("[A-Za-z0-9+/]{40,}+");

@@ -166,4 +166,14 @@ final class ExplainProblemsTest {
     }
     assertThat(hosts.scripts()).containsExactly("w1 causes/diagnose");
   }
+
+  @Test
+  void anApplyIsNotAdvisedForAUnitThatCrashes() {
+    problems.add(ClusterHealth.notRunning("w1", "kubelet"));
+    reports("w1", "kubelet|exited|5|1|invalid maxPods");
+    assertThat(roots()).containsExactly("w1: kubelet is not running +0");
+    assertThat(problems.getFirst().advice())
+        .contains("mainstay logs w1 kubelet")
+        .doesNotContain("apply");
+  }
 }

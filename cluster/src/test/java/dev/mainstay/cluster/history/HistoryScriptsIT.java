@@ -24,7 +24,7 @@ final class HistoryScriptsIT extends ScriptSandbox {
     RunRecord run = new RunRecord("new", 5, "ann@desk", "apply", "a \"b\"\nc", "done");
     assertThat(
             read("touch /etc/mainstay/stage; { seq -f '2000 {\"id\":\"%g\"}' 500; printf '2000"
-                     + " {\"i'; } > /var/lib/mainstay/runs\n"
+                    + " {\"i'; } > /var/lib/mainstay/runs\n"
                     + script("history/record")
                     + " demo '"
                     + JsonMapper.shared().writeValueAsString(run)
