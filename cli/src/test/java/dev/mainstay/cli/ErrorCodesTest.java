@@ -103,8 +103,12 @@ final class ErrorCodesTest {
             sources().entrySet().stream()
 
                 // scripts that stay on hosts, and the reference of keys, are not about one user's
-                // command line
-                .filter(source -> !source.getKey().toString().matches(".*(/host/.*|Keys.java)"))
+                // command line. The pages match commands in order to replace them.
+                .filter(source ->
+                    !source
+                        .getKey()
+                        .toString()
+                        .matches(".*(/host/.*|Keys.java|/pages/Advice.java)"))
                 .flatMap(source ->
                     literal
                         .matcher(source.getValue())

@@ -95,7 +95,7 @@ final class SignInIT {
             && route.contract().isEmpty()
             && route.access() != Access.PUBLIC
             && !route.path().contains("{cluster}")) {
-          assertThat(browser.post(route.path().replace("{id}", "1"), "csrf=wrong").body())
+          assertThat(browser.post(route.path().replaceAll("\\{\\w+}", "1"), "csrf=wrong").body())
               .as(route.path())
               .contains("cross-site-request");
         }

@@ -11,7 +11,7 @@ is_frozen() { grep -qs '^State:.T' "/proc/$1/status"; }
 
 # $1: the component. $2: its unit. Fails if the unit is down.
 diagnose_unit() {
-  local key value events failures last kind=exited code=unknown
+  local key value events failures last kind=exited status=unknown
   local -A unit=()
   while IFS='=' read -r key value; do unit[$key]=$value; done < <(TZ=UTC systemctl show -p ActiveState,SubState,MainPID,NRestarts,StateChangeTimestamp "$2")
   if is_frozen "${unit[MainPID]:-0}"; then outage "$1" frozen ''; return 1; fi
@@ -26,11 +26,11 @@ diagnose_unit() {
   # In a crash loop, the unit is active for a part of the time.
   [[ ${unit[SubState]} =~ failed|auto-restart ]] || [ $((EPOCHSECONDS - ${last:-0})) -lt 8 ] || return 0
   if [[ $(grep 'process exited' <<< "$events" | tail -n 1) =~ code=([a-z]+),\ status=([0-9]+) ]]; then
-    code=${BASH_REMATCH[2]}
+    status=${BASH_REMATCH[2]}
     [ "${BASH_REMATCH[1]}" = exited ] || kind=killed
   fi
   [[ $(tail -n 1 <<< "$failures") != *oom-kill* ]] || kind=out-of-memory
-  outage "$1" $kind "${last:+$(series_start "$last" <<< "$failures")}" "$code" "$(journal_lines -b -n 2000 -u "$2" |
+  outage "$1" $kind "${last:+$(series_start "$last" <<< "$failures")}" "$status" "$(journal_lines -b -n 2000 -u "$2" |
     awk '/ systemd\[1\]: Start(ed|ing) / {run = ""} {run = run $0 "\n"} /Failed with result/ {failed = run} END {print failed}' | decisive_line)"
   return 1
 }
