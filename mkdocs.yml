@@ -131,6 +131,7 @@ nav:
       - bench/node-loss/RESULTS.md
       - bench/provision/RESULTS.md
       - bench/scale/RESULTS.md
+      - bench/status/RESULTS.md
       - bench/start/RESULTS.md
       - bench/upgrade/RESULTS.md
       - bench/virtual-ip/RESULTS.md
