@@ -10,7 +10,6 @@ import dev.mainstay.model.ProblemSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +43,16 @@ final class CauseText {
         groups.keySet().stream().filter(problem -> !examples.contains(problem)).toList();
     this.shown =
         Stream.concat(examples.stream(), (everyNode ? others : ProblemSummary.of(others)).stream())
-            // The cause with the most consequences comes first.
-            .sorted(Comparator.comparingInt(one -> -groups.getOrDefault(one, List.of()).size()))
+            .sorted(Causes.mainFirst(this::hasError, one -> consequences(one).size()))
             .toList();
+  }
+
+  private List<Problem> consequences(Problem problem) {
+    return groups.getOrDefault(problem, List.of());
+  }
+
+  private boolean hasError(Problem problem) {
+    return problem.isError() || consequences(problem).stream().anyMatch(Problem::isError);
   }
 
   boolean isSummary() {
@@ -60,7 +66,7 @@ final class CauseText {
   private Message report(Problem problem) {
     List<CharSequence> lines =
         new ArrayList<>(List.of(problem.report(), evidence(problem, "    ")));
-    List<Problem> consequences = groups.getOrDefault(problem, List.of());
+    List<Problem> consequences = consequences(problem);
     lines.add(consequences.isEmpty() ? "" : "    Consequences:");
     for (Problem consequence : consequences) {
       lines.add(

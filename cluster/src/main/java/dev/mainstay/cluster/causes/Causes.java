@@ -3,10 +3,13 @@ package dev.mainstay.cluster.causes;
 import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +41,11 @@ public record Causes(Map<Problem, Problem> roots, Map<Problem, Outage> outages) 
    */
   public static boolean keepsAdvice(String code) {
     return Stream.of(FailoverError.values()).anyMatch(error -> error.id().equals(code));
+  }
+
+  /** The order of root causes for a reader: errors first, then those that explain the most. */
+  public static <T> Comparator<T> mainFirst(Predicate<T> hasError, ToIntFunction<T> consequences) {
+    return Comparator.comparing(hasError::test).thenComparingInt(consequences).reversed();
   }
 
   /** Each root cause with its consequences, in the order of {@code problems}. */

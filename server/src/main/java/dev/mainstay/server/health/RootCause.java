@@ -1,8 +1,8 @@
 package dev.mainstay.server.health;
 
+import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.operations.json.ProblemJson;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,9 +14,7 @@ import java.util.stream.Stream;
  * causedBy}.
  */
 public record RootCause(ProblemJson problem, List<ProblemJson> consequences) {
-  /**
-   * Groups a whole list of problems. Errors come first, and among them those that explain the most.
-   */
+  /** Groups a whole list of problems, with the main cause first. */
   public static List<RootCause> of(List<ProblemJson> problems) {
     Map<Integer, List<ProblemJson>> groups = new TreeMap<>();
     for (int i = 0; i < problems.size(); i++) {
@@ -38,10 +36,7 @@ public record RootCause(ProblemJson problem, List<ProblemJson> consequences) {
     }
     return groups.entrySet().stream()
         .map(group -> new RootCause(problems.get(group.getKey()), group.getValue()))
-        .sorted(
-            Comparator.comparing(RootCause::isError)
-                .thenComparingInt(cause -> cause.consequences().size())
-                .reversed())
+        .sorted(Causes.mainFirst(RootCause::isError, cause -> cause.consequences().size()))
         .toList();
   }
 
