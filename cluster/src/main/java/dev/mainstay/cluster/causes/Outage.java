@@ -7,6 +7,7 @@ import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.logs.LogLine;
 import dev.mainstay.cluster.logs.SecretPatterns;
+import dev.mainstay.cluster.remote.Excerpt;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -87,10 +88,7 @@ public record Outage(
                       Kind.valueOf(fields[1].toUpperCase(Locale.ROOT).replace('-', '_')),
                       seconds(fields[2]).map(seconds -> Instant.ofEpochSecond(seconds + offset)),
                       fields[3],
-                      Optional.of(
-                              text.length() > LONGEST_LINE
-                                  ? text.substring(0, LONGEST_LINE) + "..."
-                                  : text)
+                      Optional.of(Excerpt.of(text, LONGEST_LINE))
                           .filter(shown -> !shown.isBlank()))));
     }
     return outages.stream()

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.remote.Excerpt;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -37,10 +38,7 @@ public record EtcdCrash(String error) {
             .map(field -> field.group(1).replace("\\\"", "\""))
             .collect(Collectors.joining(": "));
     String error = (fields.isEmpty() ? line : fields).replaceAll("\\p{Cntrl}", " ");
-    return new EtcdCrash(
-        error.length() > LONGEST
-            ? error.substring(0, LONGEST).replaceFirst(" \\S*$", " ") + "..."
-            : error);
+    return new EtcdCrash(Excerpt.of(error, LONGEST));
   }
 
   /** Whether the error points at the member's data, and not at its host or its flags. */

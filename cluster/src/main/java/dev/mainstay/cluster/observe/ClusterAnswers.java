@@ -5,6 +5,7 @@ import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterApi.Member;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterApi.Workload;
+import dev.mainstay.cluster.remote.Excerpt;
 import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.DnsSpec;
@@ -287,7 +288,7 @@ public final class ClusterAnswers {
             .filter(ClusterAnswers::acceptsDns)
             .map(ApiJson::name)
             .collect(Collectors.toCollection(TreeSet::new)),
-        text("dns-trouble"),
+        Excerpt.of(text("dns-trouble"), 300),
         resources);
   }
 

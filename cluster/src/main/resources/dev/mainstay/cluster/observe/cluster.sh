@@ -21,12 +21,11 @@ ask dns "$system/pods?labelSelector=k8s-app%3Dkube-dns&fieldSelector=status.phas
 # tells of those that live, and fails when one does not
 etcdctl_here endpoint status --cluster --command-timeout 3s -w json > "$answers/etcd-status" 2> /dev/null &
 wait
-# The last log line of a crashing CoreDNS pod. A long line is cut between words, because a part of a secret would not be recognized.
+# The last log line of a crashing CoreDNS pod.
 if grep -qs CrashLoopBackOff "$answers/dns"; then
   failing=$(kubectl_here --request-timeout 5s -n kube-system get pods -l k8s-app=kube-dns \
     -o 'jsonpath={range .items[*]}{.metadata.name} {.status.containerStatuses[0].state.waiting.reason}{"\n"}{end}' 2> /dev/null |
     awk '$2 == "CrashLoopBackOff" {print $1; exit}')
-  [ -z "$failing" ] || kubectl_here --request-timeout 5s -n kube-system logs "$failing" --previous --tail 1 2> /dev/null |
-    awk 'length > 300 {$0 = substr($0, 1, 300); sub(/[^ ]*$/, "...")} 1' > "$answers/dns-trouble"
+  [ -z "$failing" ] || kubectl_here --request-timeout 5s -n kube-system logs "$failing" --previous --tail 1 2> /dev/null | cut -c1-3000 > "$answers/dns-trouble"
 fi
 for answer in "$answers"/*; do printf '%s %s\n' "${answer##*/}" "$(base64 -w0 < "$answer")"; done
