@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.causes;
 
-import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.SingleFlight;
@@ -100,7 +99,10 @@ public final class FindOutages {
       throws InterruptedException {
     List<String> arguments =
         Stream.concat(
-                Stream.of(node.role().word(), isNotReady(spec, facts, node) ? "not-ready" : "-"),
+                Stream.of(
+                    node.role().word(),
+                    isNotReady(spec, facts, node) ? "not-ready" : "-",
+                    facts.isReady(node) ? "ready" : "-"),
                 facts.members(spec).stream()
                     .filter(other -> !other.equals(node))
                     .map(other -> spec.dnsName(other).value()))
@@ -109,12 +111,7 @@ public final class FindOutages {
     try {
       String output =
           scripts.read(node, "finding the cause", "causes/diagnose", arguments, DEADLINE);
-      // The script gives a slow API server less time than the status does.
-      return Optional.of(
-          Outage.parse(node.name(), output, start).stream()
-              .filter(
-                  outage -> !(outage.isUnready(Component.KUBE_APISERVER) && facts.isReady(node)))
-              .toList());
+      return Optional.of(Outage.parse(node.name(), output, start));
     } catch (Failure unknown) {
       // The status still reports the symptoms.
       return Optional.empty();

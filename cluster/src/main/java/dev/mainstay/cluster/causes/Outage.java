@@ -102,11 +102,7 @@ public record Outage(
 
   /** A master's kubelet is not ready without its API server. */
   private boolean isUnreadyKubelet() {
-    return isUnready(Component.KUBELET);
-  }
-
-  boolean isUnready(Component which) {
-    return component == which && kind == Kind.NOT_READY;
+    return component == Component.KUBELET && kind == Kind.NOT_READY;
   }
 
   boolean isController() {

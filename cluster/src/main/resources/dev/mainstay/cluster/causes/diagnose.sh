@@ -1,5 +1,6 @@
 # Prints "outage COMPONENT|KIND|SINCE|DETAIL|LOG LINE" for each component that is down, and "now SECONDS". Changes nothing. Outage.Kind
-# describes the kinds. $1: master or worker. $2: not-ready if the Node is not Ready. The other arguments are the other masters.
+# describes the kinds. $1: master or worker. $2: not-ready if the Node is not Ready. $3: ready if the status found the API server
+# ready, for which it waits longer than this script does. The other arguments are the other masters.
 # Needs: health node status/backends logs/sources causes/evidence
 set +e
 echo "now $EPOCHSECONDS"
@@ -83,15 +84,16 @@ diagnose_pod() {
 
 connects() { timeout 2 bash -c ': > "/dev/tcp/$1/$2"' - "$1" "$2" 2> /dev/null; }
 diagnose_running_etcd() {
-  local lines name peers since
+  local lines lost name peers since
   case $(etcd_says /metrics | grep '^etcd_server_has_leader ') in
     *' 1') connects 127.0.0.1 2379 || outage etcd port-blocked "$(unready_since)" '' "$(log_tail "$(newest_log kube-apiserver)" | grep ':2379' | last_line)" ;;
     *' 0')
       lines=$(log_tail "$(newest_log etcd)")
       peers=$(for name; do connects "$name" 2380 || echo "${name%%.*}" & done | sort | paste -sd ' ')
-      since=$(grep 'lost leader' <<< "$lines" | tail -n 1 | cut -d. -f1)
+      lost=$(grep 'lost leader' <<< "$lines" | tail -n 1)
+      since=${lost%%.*}
       outage etcd no-leader "${since:-$(unready_since)}" "$peers" \
-        "$({ grep -E 'lost leader' <<< "$lines"; tail -n 300 <<< "$lines" | grep -E '"error":"[^"]*(:2380|tls|x509)'; } | last_line)"
+        "$({ echo "$lost"; tail -n 300 <<< "$lines" | grep -E '"error":"[^"]*(:2380|tls|x509)'; } | last_line)"
       ;;
     *) report_exit etcd $((EPOCHSECONDS - 330)) ;;
   esac
@@ -117,8 +119,8 @@ if diagnose_unit kubelet kubelet.service && [ "$2" = not-ready ]; then
   outage kubelet not-ready "$since" '' "$(last_line <<< "$errors")"
 fi
 if [ "$1" = master ]; then
-  api=$(relay)
-  { diagnose_pod etcd && [ "$api" != 200 ] && diagnose_running_etcd "${@:3}"; } &
+  if [ "$3" = ready ]; then api=200; else api=$(relay); fi
+  { diagnose_pod etcd && [ "$api" != 200 ] && diagnose_running_etcd "${@:4}"; } &
   { diagnose_pod kube-apiserver && [ "$api" != 200 ] && diagnose_running_api_server; } &
   diagnose_pod kube-controller-manager &
   diagnose_pod kube-scheduler &

@@ -169,20 +169,22 @@ final class ExplainProblemsTest {
   }
 
   @Test
-  void aSlowApiServerIsNotDownAndAFailedInspectionKeepsTheLastResult() throws InterruptedException {
+  void aReadyApiServerIsNotProbedAgainAndAFailedInspectionKeepsTheLastResult()
+      throws InterruptedException {
     Bundle bundle = Fixture.bundle(folder);
     FakeHost master = new FakeHost(SPEC.masters().getFirst()).at(Stage.PROVISIONED, SPEC, bundle);
     master.units.put("containerd", "failed enabled");
     ClusterFacts facts = Fixture.facts(List.of(master.facts()), Optional.empty());
     FakeHosts hosts = new FakeHosts();
     FindOutages finder = new FindOutages(hosts, Clock.systemUTC());
-    String found = "outage containerd|stopped|||\noutage kube-apiserver|not-ready|||\n";
+    String found = "outage containerd|stopped|||\n";
     for (Output output : List.of(new Output(0, found, ""), new Output(1, "", "failed"))) {
       hosts.answer("causes/diagnose", output);
       assertThat(finder.find(SPEC, facts, Duration.ofMinutes(1)))
           .extracting(outage -> outage.component().word())
           .containsExactly("containerd");
     }
+    assertThat(hosts.ran.getFirst().arguments()).startsWith("master", "-", "ready");
   }
 
   @Test
