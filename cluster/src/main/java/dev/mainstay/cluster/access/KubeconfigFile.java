@@ -358,7 +358,7 @@ public final class KubeconfigFile {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
           "cannot write " + file + ": " + FileErrors.reason(broken),
-          "Check the free space and the permissions of the directory.");
+          FileErrors.WRITE_ADVICE);
     }
   }
 

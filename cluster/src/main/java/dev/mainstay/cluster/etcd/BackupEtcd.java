@@ -142,7 +142,7 @@ public final class BackupEtcd {
         throw new Failure.Failed(
             GeneralError.LOCAL_IO,
             "cannot write the backup " + file + ": " + FileErrors.reason(broken),
-            "Check the free space and the permissions of the target directory.");
+            FileErrors.WRITE_ADVICE);
       }
     }
     throw new Failure.Failed(

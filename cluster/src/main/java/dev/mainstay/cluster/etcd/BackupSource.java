@@ -198,7 +198,7 @@ public final class BackupSource implements AutoCloseable {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
           "cannot download the backup to " + home.directory() + ": " + FileErrors.reason(broken),
-          "Check the free space and the permissions of the directory.");
+          FileErrors.WRITE_ADVICE);
     }
   }
 

@@ -10,6 +10,10 @@ import java.nio.file.NotDirectoryException;
 
 /** Describes failed file operations. The JDK's own message is often only the path of the file. */
 public final class FileErrors {
+  /** What to do about a file that cannot be written. */
+  public static final String WRITE_ADVICE =
+      "Check that the directory exists, is writable and has free space.";
+
   private FileErrors() {}
 
   /**

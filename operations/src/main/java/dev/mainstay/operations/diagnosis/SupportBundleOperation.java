@@ -108,7 +108,7 @@ public record SupportBundleOperation(
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
           "cannot write " + file + ": " + FileErrors.reason(unwritable),
-          "Check that the directory exists, is writable and has free space.");
+          FileErrors.WRITE_ADVICE);
     }
   }
 

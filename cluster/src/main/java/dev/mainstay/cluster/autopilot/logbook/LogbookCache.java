@@ -66,7 +66,7 @@ public record LogbookCache(ClusterHome home) {
       throw new Failure.Failed(
           GeneralError.LOCAL_IO,
           "cannot write " + home.autopilot() + ": " + FileErrors.reason(unwritable),
-          "Check the permissions of the directory, and the free disk space.");
+          FileErrors.WRITE_ADVICE);
     }
   }
 }
