@@ -157,6 +157,8 @@ final class NodesAndTimelineIT {
     assertThat(get(API + "/audit")).contains("logs.read", "m1: etcd");
     assertThatThrownBy(() -> get(API + "/nodes/{node}/logs", "minutes", "0"))
         .hasMessageContaining("from 1 to");
+    assertThatThrownBy(() -> get(CLUSTER + "/nodes/{node}", "component", "etdc"))
+        .hasMessageContaining("no component named etdc");
     node = "etcd";
     assertThatThrownBy(() -> get(API + "/nodes/{node}/logs"))
         .hasMessageContaining("node etcd does not exist");

@@ -5,6 +5,7 @@ import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.server.health.RootCause;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
+import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.nodes.NodeQueries;
@@ -99,13 +100,20 @@ public record NodePages(Templates templates, NodesApi nodes, NodeQueries queries
 
   private Reply node(Call call) {
     NodesApi.NodeReport report = nodes.report(call);
+    Optional<String> component = call.input().optional("component");
+    List<String> known = NodeQueries.components(report.node().isMaster());
+    if (component.isPresent() && !known.contains(component.get())) {
+      throw Rejected.invalid(
+          "this node has no component named " + component.get(),
+          "Choose one of: " + String.join(", ", known) + ".");
+    }
     return templates.page(
         "node",
         call,
         new NodeView(
             report,
             state(call, report),
-            call.input().optional("component"),
+            component,
             call.input().number("minutes").orElse(NodeQueries.DEFAULT_MINUTES)));
   }
 
