@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -77,9 +78,11 @@ final class CausesE2E {
 
   /**
    * Waits until the only error of {@code node} without a cause has {@code code}, and its component
-   * is down as described.
+   * is down as described. {@code line} is a regular expression. Returns the start of the outage.
    */
-  private void awaitOutage(String node, String code, String component, String reason, String line) {
+  private Instant awaitOutage(
+      String node, String code, String component, String reason, String line) {
+    List<Instant> starts = new ArrayList<>();
     await()
         .pollInSameThread()
         .atMost(Duration.ofSeconds(100))
@@ -104,12 +107,13 @@ final class CausesE2E {
               .anySatisfy(found -> {
                 assertThat(found.path("component").asString("")).isEqualTo(component);
                 assertThat(found.path("reason").asString("")).contains(reason);
-                assertThat(found.path("logLine").asString("")).containsIgnoringCase(line);
+                assertThat(found.path("logLine").asString("")).containsPattern(line);
                 assertThat(found.has("since")).isTrue();
-                assertThat(Instant.parse(found.path("since").asString()))
-                    .isBetween(earliest, Instant.now());
+                starts.add(Instant.parse(found.path("since").asString()));
+                assertThat(starts.getLast()).isBetween(earliest, Instant.now());
               });
         });
+    return starts.getLast();
   }
 
   @Test
@@ -157,12 +161,16 @@ final class CausesE2E {
     try {
       await().atMost(Duration.ofMinutes(1)).until(() -> Files.size(follow.out()) > 0);
       editApiServer("s/--allow-privileged/--allow-everything/");
-      awaitOutage(
-          "m3",
-          "component-down",
-          "kube-apiserver",
-          "exited with code 1",
-          "unknown flag: --allow-everything");
+      Instant edited = Instant.now();
+      assertThat(
+              awaitOutage(
+                  "m3",
+                  "component-down",
+                  "kube-apiserver",
+                  "exited with code 1",
+                  "unknown flag: --allow-everything"))
+          .as("the outage begins with the edit, and not with the first crash")
+          .isBeforeOrEqualTo(edited);
       await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() ->
@@ -195,7 +203,7 @@ final class CausesE2E {
   @Order(6)
   void anOutOfMemoryKill() {
     editApiServer("s/^    resources:/&\\n      limits: {memory: 40Mi}/");
-    awaitOutage("m3", "component-down", "kube-apiserver", "out of memory", "OOM");
+    awaitOutage("m3", "component-down", "kube-apiserver", "out of memory", "TaskOOM|oom-kill");
   }
 
   @Test
