@@ -1,5 +1,7 @@
 package dev.mainstay.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,7 +25,10 @@ final class FirstRelease {
 
   private FirstRelease() {}
 
-  /** Its launcher builds it, once per machine. */
+  /**
+   * Builds it and its bundle, once per machine. Call this before starting hosts, which would slow
+   * the build down.
+   */
   static Program program() {
     Path cache = Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
     Path checkout = cache.resolve(COMMIT);
@@ -47,6 +52,11 @@ final class FirstRelease {
         throw new UncheckedIOException(broken);
       }
     }
-    return new Program(Map.of(), command -> List.of(checkout.resolve("mainstay").toString()));
+    Program first =
+        new Program(Map.of(), command -> List.of(checkout.resolve("mainstay").toString()));
+    System.out.println("e2e: building the first release and its bundle, unless they are cached");
+    Program.Result bundle = first.run("bundle", "build");
+    assertThat(bundle.exit()).as(bundle.toString()).isZero();
+    return first;
   }
 }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class GrowE2E {
   private static final String NAME = "grow";
   private static final Cluster CLUSTER = new Cluster(NAME, Program.here());
+  private static final Program FIRST = FirstRelease.program();
 
   @BeforeAll
   static void makeHosts() throws IOException {
@@ -82,13 +83,10 @@ final class GrowE2E {
   @Test
   @Order(1)
   void aClusterOfTheFirstReleaseGoesOnAndIsUpgraded() throws IOException {
-    Program first = FirstRelease.program();
-    Result itsBundle = first.run("bundle", "build");
-    assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
     Path network = CLUSTER.playground.clusterFile().resolveSibling("network/mine.yaml");
 
     Files.writeString(network, network(FirstRelease.FLANNEL_IMAGE));
-    Result made = first.run(CLUSTER.with("apply", "--yes"));
+    Result made = FIRST.run(CLUSTER.with("apply", "--yes"));
     assertThat(made.exit()).as(made.toString()).isZero();
     String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");
     assertThat(CLUSTER.status().path("state").asString("")).isIn("healthy", "degraded");

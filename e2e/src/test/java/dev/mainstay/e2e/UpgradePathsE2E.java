@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +24,7 @@ final class UpgradePathsE2E {
   private static final String PATCH = DefaultBundle.VERSION;
   private static final Cluster CLUSTER = new Cluster("minors");
 
-  @BeforeEach
-  void makeHosts() {
+  private static void makeHosts() {
     CLUSTER.down();
     CLUSTER.playground.up(PlaygroundSpec.DEFAULT.withWorkers(1), PlaygroundProgress.SILENT);
   }
@@ -55,6 +53,7 @@ final class UpgradePathsE2E {
     for (String version : List.of(FIRST, "1.35.12", PATCH, UpgradeE2E.NEXT)) {
       DefaultBundle.of(version);
     }
+    makeHosts();
     upgradeTo(FIRST);
     assertThat(CLUSTER.kubectl("get nodes --no-headers").lines())
         .hasSize(4)
@@ -64,11 +63,9 @@ final class UpgradePathsE2E {
 
   @Test
   void threeMastersOfTheFirstReleaseGetAPatchVersion() throws IOException {
-    DefaultBundle.of(PATCH);
-    CLUSTER.set("kubernetes", FirstRelease.KUBERNETES);
     Program first = FirstRelease.program();
-    Result itsBundle = first.run("bundle", "build");
-    assertThat(itsBundle.exit()).as(itsBundle.toString()).isZero();
+    makeHosts();
+    CLUSTER.set("kubernetes", FirstRelease.KUBERNETES);
     Result made = first.run(CLUSTER.with("apply", "--yes"));
     assertThat(made.exit()).as(made.toString()).isZero();
     upgradeInUse(PATCH);
