@@ -22,6 +22,13 @@ final class FirstRelease {
   static final String KUBERNETES = "1.36.3";
 
   private static final String COMMIT = "b0fa952";
+  private static final Path CACHE =
+      Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
+  private static final Path CHECKOUT = CACHE.resolve(COMMIT);
+
+  /** Available after {@link #build}. */
+  static final Program PROGRAM =
+      new Program(Map.of(), command -> List.of(CHECKOUT.resolve("mainstay").toString()));
 
   private FirstRelease() {}
 
@@ -29,17 +36,15 @@ final class FirstRelease {
    * Builds it and its bundle, once per machine. Call this before starting hosts, which would slow
    * the build down.
    */
-  static Program program() {
-    Path cache = Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
-    Path checkout = cache.resolve(COMMIT);
-    if (!Files.isDirectory(checkout)
+  static void build() {
+    if (!Files.isDirectory(CHECKOUT)
         && Program.local("git", "rev-parse", "--is-shallow-repository").strip().equals("true")) {
       Program.local("git", "fetch", "--quiet", "--unshallow");
     }
-    if (!Files.isDirectory(checkout)) {
+    if (!Files.isDirectory(CHECKOUT)) {
       try {
-        Files.createDirectories(cache);
-        Path part = Files.createTempDirectory(cache, COMMIT);
+        Files.createDirectories(CACHE);
+        Path part = Files.createTempDirectory(CACHE, COMMIT);
         Program.local(
             "bash",
             "-c",
@@ -47,16 +52,13 @@ final class FirstRelease {
             "mainstay",
             COMMIT,
             part.toString());
-        Files.move(part, checkout, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(part, CHECKOUT, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException broken) {
         throw new UncheckedIOException(broken);
       }
     }
-    Program first =
-        new Program(Map.of(), command -> List.of(checkout.resolve("mainstay").toString()));
     System.out.println("e2e: building the first release and its bundle, unless they are cached");
-    Program.Result bundle = first.run("bundle", "build");
+    Program.Result bundle = PROGRAM.run("bundle", "build");
     assertThat(bundle.exit()).as(bundle.toString()).isZero();
-    return first;
   }
 }

@@ -33,10 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class GrowE2E {
   private static final String NAME = "grow";
   private static final Cluster CLUSTER = new Cluster(NAME, Program.here());
-  private static final Program FIRST = FirstRelease.program();
 
   @BeforeAll
   static void makeHosts() throws IOException {
+    FirstRelease.build();
     DefaultBundle.of(FirstRelease.KUBERNETES);
     DefaultBundle.of(UpgradeE2E.NEXT);
     CLUSTER.down();
@@ -86,7 +86,7 @@ final class GrowE2E {
     Path network = CLUSTER.playground.clusterFile().resolveSibling("network/mine.yaml");
 
     Files.writeString(network, network(FirstRelease.FLANNEL_IMAGE));
-    Result made = FIRST.run(CLUSTER.with("apply", "--yes"));
+    Result made = FirstRelease.PROGRAM.run(CLUSTER.with("apply", "--yes"));
     assertThat(made.exit()).as(made.toString()).isZero();
     String authority = CLUSTER.on("m1", "md5sum /etc/kubernetes/pki/ca.crt");
     assertThat(CLUSTER.status().path("state").asString("")).isIn("healthy", "degraded");

@@ -63,10 +63,10 @@ final class UpgradePathsE2E {
 
   @Test
   void threeMastersOfTheFirstReleaseGetAPatchVersion() throws IOException {
-    Program first = FirstRelease.program();
+    FirstRelease.build();
     makeHosts();
     CLUSTER.set("kubernetes", FirstRelease.KUBERNETES);
-    Result made = first.run(CLUSTER.with("apply", "--yes"));
+    Result made = FirstRelease.PROGRAM.run(CLUSTER.with("apply", "--yes"));
     assertThat(made.exit()).as(made.toString()).isZero();
     upgradeInUse(PATCH);
   }
