@@ -231,8 +231,21 @@ final class FailoverE2E {
   @Test
   @Order(4)
   void withoutFastFailoverAPersonFencesANode() throws IOException {
+    // The service fails while it stops, which must not leave a failed unit behind.
+    String dropIns = "/run/systemd/system/mainstay-node-failover.service.d";
+    CLUSTER.on(
+        "m1",
+        """
+        set -e
+        mkdir %1$s
+        printf '[Service]\\nExecStopPost=/bin/false\\n' > %1$s/fault.conf
+        systemctl daemon-reload
+        """
+            .formatted(dropIns));
     CLUSTER.set("failover", "{fast: false}");
     CLUSTER.succeeds("apply", "--yes");
+    assertThat(CLUSTER.on("m1", "rm -r " + dropIns + "; journalctl -u mainstay-node-failover"))
+        .contains("Failed with result");
     assertThat(
             CLUSTER.on(
                 "m1",

@@ -78,6 +78,8 @@ while read -r mode path data; do
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     case $path in */mainstay-*-failover.service) systemctl disable -q --now "${path##*/}" && forget_failover ;; esac
+    # A service that did not stop cleanly would stay listed as a failed unit.
+    case $path in */mainstay-*.service) systemctl reset-failed "${path##*/}" 2> /dev/null || true ;; esac
     # what it said of its last run would raise alarms for ever; one that runs would say it once more
     case $path in */mainstay-etcd-backup.timer) forget_metrics mainstay-etcd-backup ;; esac
     echo "$path" >> $unsettled
