@@ -275,6 +275,7 @@ final class ConfigureHostIT extends ScriptSandbox {
             systemctl disable -q --now mainstay-etcd-backup.timer
             systemctl stop mainstay-etcd-backup.service
             systemctl reset-failed mainstay-etcd-backup.timer mainstay-etcd-backup.service
+            systemctl reset-failed mainstay-etcd-backup.service
             """);
   }
 }
