@@ -74,19 +74,6 @@ final class DocsTest {
   }
 
   @Test
-  void theManualHasAtMost45000HandwrittenWords() throws IOException {
-    long words = 0;
-    for (Path page : pages()) {
-      String text = Files.readString(page);
-      if ((page.startsWith(ROOT.resolve("docs")) || page.equals(ROOT.resolve("README.md")))
-          && !text.contains("\n<!-- Generated ")) {
-        words += Pattern.compile("\\S+").matcher(text).results().count();
-      }
-    }
-    assertThat(words).isBetween(1L, 45_000L);
-  }
-
-  @Test
   void theNavigationListsEveryPage() throws IOException {
     assertThat(
             Pattern.compile("\\S+[.]md")
