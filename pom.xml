@@ -23,6 +23,7 @@
     <module>engine</module>
     <module>ssh</module>
     <module>endpoint</module>
+    <module>controller</module>
     <module>bundle</module>
     <module>cluster</module>
     <module>operations</module>
@@ -131,6 +132,11 @@
         <artifactId>mainstay-endpoint</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.mainstay</groupId>
+        <artifactId>mainstay-controller</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.mainstay</groupId>

@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-controller</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
       <artifactId>mainstay-bundle</artifactId>
     </dependency>
     <dependency>

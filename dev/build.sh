@@ -1,5 +1,5 @@
 # Sourced by ./mainstay: builds the program when a source is newer than the last build.
-MODULES="model engine ssh endpoint bundle cluster operations server playground cli"
+MODULES="model engine ssh endpoint controller bundle cluster operations server playground cli"
 
 # Only ./check checks the format and the dependencies.
 UNCHECKED="-Denforcer.skip -Dspotless.check.skip"
