@@ -1,0 +1,44 @@
+package dev.mainstay.controller.api;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import static java.util.Objects.requireNonNullElse;
+/** A Node. */
+public record Node(Metadata metadata, Spec spec, Status status) {
+  public static final String ZONE = "topology.kubernetes.io/zone";
+
+  /** {@code unschedulable} means that the node is cordoned. */
+  public record Spec(boolean unschedulable, List<Taint> taints) {
+    public Spec {
+      taints = requireNonNullElse(taints, List.of());
+    }
+  }
+
+  /** It has all fields, because a patch replaces the whole list of taints. */
+  public record Taint(
+      String key, @Nullable String value, String effect, @Nullable String timeAdded) {}
+
+  /** What the kubelet has reported last. */
+  public record Status(List<Condition> conditions, Info nodeInfo) {
+    public Status {
+      conditions = requireNonNullElse(conditions, List.of());
+      nodeInfo = requireNonNullElse(nodeInfo, new Info(""));
+    }
+  }
+
+  /** The ID changes with each boot. */
+  public record Info(@JsonProperty("bootID") String bootId) {}
+
+  /** A condition of a Node. */
+  public record Condition(String type, String status, @Nullable String message) {}
+
+  public Optional<Condition> ready() {
+    return status.conditions().stream().filter(one -> one.type().equals("Ready")).findFirst();
+  }
+
+  public boolean isReady() {
+    return ready().filter(ready -> ready.status().equals("True")).isPresent();
+  }
+}

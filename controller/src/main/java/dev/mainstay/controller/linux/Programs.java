@@ -1,0 +1,75 @@
+package dev.mainstay.controller.linux;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+/** Runs programs of the host. */
+final class Programs {
+  private Programs() {}
+
+  /** The exit status and both outputs of a program. */
+  record Result(int status, String output, String errors) {}
+
+  /** Throws {@link IllegalStateException} if the program cannot start, or exceeds {@code timeout}. */
+  static Result run(Duration timeout, String input, String... command) {
+    Process process = start(new ProcessBuilder(command));
+    try {
+      Future<byte[]> output = readAll(process.getInputStream());
+      Future<byte[]> errors = readAll(process.getErrorStream());
+      try (OutputStream in = process.getOutputStream()) {
+        in.write(input.getBytes(UTF_8));
+      }
+      if (!process.waitFor(timeout)) {
+        throw new TimeoutException();
+      }
+      return new Result(process.exitValue(), new String(output.get(5, TimeUnit.SECONDS), UTF_8), new String(errors.get(5, TimeUnit.SECONDS), UTF_8));
+    } catch (TimeoutException late) {
+      throw new IllegalStateException(command[0] + " did not finish within " + timeout.toSeconds() + " s", late);
+    } catch (IOException | ExecutionException failed) {
+      throw new IllegalStateException("cannot run " + command[0] + ": " + failed.getMessage(), failed);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(command[0] + " was interrupted", interrupted);
+    } finally {
+      if (process.isAlive()) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+      }
+    }
+  }
+
+  /** The standard output. Also throws if the exit status is not 0. */
+  static String output(Duration timeout, String input, String... command) {
+    Result result = run(timeout, input, command);
+    if (result.status() != 0) {
+      throw new IllegalStateException(command[0] + " exited with status " + result.status() + ": " + result.errors());
+    }
+    return result.output();
+  }
+
+  static Process start(ProcessBuilder program) {
+    try {
+      return program.start();
+    } catch (IOException failed) {
+      throw new IllegalStateException(failed.getMessage(), failed);
+    }
+  }
+
+  private static Future<byte[]> readAll(InputStream stream) {
+    FutureTask<byte[]> task =
+        new FutureTask<>(() -> {
+          try (stream) {
+            return stream.readAllBytes();
+          }
+        });
+    Thread.ofPlatform().daemon().start(task);
+    return task;
+  }
+}
