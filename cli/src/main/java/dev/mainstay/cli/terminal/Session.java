@@ -1,5 +1,6 @@
 package dev.mainstay.cli.terminal;
 
+import java.time.temporal.ChronoUnit;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -26,5 +27,10 @@ public record Session(Terminal terminal, Map<String, String> environment, Clock 
   @Override
   public String toString() {
     return "Session";
+  }
+
+  /** Who pauses something, for the status. */
+  public String userAndTime() {
+    return System.getProperty("user.name") + " at " + clock.instant().truncatedTo(ChronoUnit.SECONDS);
   }
 }

@@ -5,9 +5,7 @@ import dev.mainstay.model.ErrorCode;
 /** Error codes for what autopilot cannot or may not do. */
 public enum AutopilotError implements ErrorCode {
   AUTOPILOT_OFF,
-  AUTOPILOT_CANNOT_REPLACE,
   AUTOPILOT_LIMIT_REACHED,
-  AUTOPILOT_NODE_MISSING,
   AUTOPILOT_MAINTENANCE_WAITING,
   AUTOPILOT_PLAN_NOT_ALLOWED,
   AUTOPILOT_RANGE_NOT_ALLOWED,

@@ -1,5 +1,16 @@
 package dev.mainstay.cluster.autopilot;
 
+import java.time.Clock;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.autopilot.replacement.Evidence;
+import dev.mainstay.cluster.discovery.FindNodes;
+import java.util.HashMap;
+import java.util.HashSet;
+import dev.mainstay.cluster.autopilot.replacement.LiveEvidence;
+import java.util.Map;
+import dev.mainstay.cluster.autopilot.replacement.ReplacementError;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import java.util.Set;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
@@ -51,11 +62,7 @@ public final class AutopilotFeature implements Feature {
     if (wanted.get(OWN_CHANGES).isEmpty()) {
       OutdatedFile.refuse(hosts, wanted, logbook);
     }
-    return wanted
-        .get(OWN_CHANGES)
-        .flatMap(changes -> Change.find(changes, Change.Kind.REPLACE))
-        .map(change -> logbook.retire(change.nodeName()))
-        .orElse(logbook);
+    return logbook.retire(wanted.get(OWN_CHANGES).orElse(List.of()));
   }
 
   @Override
@@ -101,7 +108,7 @@ public final class AutopilotFeature implements Feature {
     if (!spec.get(FailoverKeys.FAILOVER).isFast() || spec.masters().size() < 2) {
       return List.of(
           Problem.warning(
-              AutopilotError.AUTOPILOT_CANNOT_REPLACE,
+              ReplacementError.AUTOPILOT_CANNOT_REPLACE,
               "autopilot.replace",
               "has no effect, because no node can be declared dead",
               spec.masters().size() < 2 ? "Use three masters." : "Set `failover.fast` to true."));
@@ -109,7 +116,7 @@ public final class AutopilotFeature implements Feature {
     return spec.spares().isEmpty()
         ? List.of(
             Problem.warning(
-                AutopilotError.AUTOPILOT_CANNOT_REPLACE,
+                ReplacementError.AUTOPILOT_CANNOT_REPLACE,
                 "autopilot.replace",
                 "has no effect, because the cluster has no spare",
                 "Add a machine under `spares`."))
@@ -191,9 +198,42 @@ public final class AutopilotFeature implements Feature {
           .forEach(problems::add);
       RetiredNodes.query(hosts, cluster, logbook)
           .ifPresent(nodes -> problems.addAll(nodes.problems()));
+      problems.addAll(outlooks(hosts, cluster, reading));
       return problems;
     } catch (Failure unknown) {
       return List.of(unknown.asProblem().asWarning());
     }
+  }
+
+  /** What will become of each missing node. A healthy cluster needs no query for this. */
+  private static List<Problem> outlooks(Hosts hosts, ClusterState cluster, LogbookStore.Reading reading) throws InterruptedException {
+    ClusterFacts facts = cluster.facts();
+    Logbook logbook = reading.logbook();
+    if (!logbook.exists()
+        || (facts.unreachable().isEmpty() && facts.api().stream().flatMap(api -> api.nodes().stream()).allMatch(ClusterApi.KubeNode::ready))) {
+      return List.of();
+    }
+    AppliedSpec applied = new AppliedSpec(logbook, cluster.file());
+    ClusterSpec spec = applied.toObserve(logbook.pending());
+    if (spec.get(AutopilotKeys.AUTOPILOT).replace().isEmpty()) {
+      return List.of();
+    }
+    // The status has already waited for the nodes that are unreachable at these addresses.
+    Map<NodeName, Integer> present = new HashMap<>();
+    Set<NodeName> missing = new HashSet<>();
+    Map<NodeName, Failure> unknown = new HashMap<>();
+    for (NodeSpec node : spec.nodes()) {
+      Failure failure = facts.unreachable().get(node.name());
+      if (failure == null || cluster.spec().node(node.name()).filter(own -> own.address().equals(node.address())).isEmpty()) {
+        present.put(node.name(), 0);
+      } else if (failure.isRetryable() || failure.isOtherMachine()) {
+        missing.add(node.name());
+      } else {
+        unknown.put(node.name(), failure);
+      }
+    }
+    Clock clock = Clock.systemUTC();
+    Evidence evidence = new LiveEvidence(hosts, spec, () -> applied.toPlan(logbook.pending()), new FindNodes.Presence(present, missing, unknown), clock);
+    return Replacements.explain(spec, logbook, reading.pause().paused(), evidence, clock.instant());
   }
 }

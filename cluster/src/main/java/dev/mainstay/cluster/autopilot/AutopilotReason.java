@@ -1,11 +1,18 @@
 package dev.mainstay.cluster.autopilot;
 
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.engine.Reason;
 
 /** The reasons for autopilot's own steps. */
-public enum AutopilotReason implements Reason {
+public enum AutopilotReason implements ClusterReason {
   LOGBOOK_DIFFERS,
   NODE_RETIRED,
   NODE_DEAD,
-  MAINTENANCE_DUE
+  MAINTENANCE_DUE;
+
+@Override
+public Autonomy autonomy() {
+return Autonomy.ALWAYS;
+}
 }

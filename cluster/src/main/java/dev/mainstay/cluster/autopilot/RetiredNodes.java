@@ -121,7 +121,7 @@ record RetiredNodes(List<String> retired, List<String> blocked, List<String> kep
                         + " host is not reset",
                     Disruption.NODE,
                     policy,
-                    new ApiScript("retiring " + name, "autopilot/retire", List.of(node))));
+                    new RetireNodeObject(node)));
       }
     }
   }

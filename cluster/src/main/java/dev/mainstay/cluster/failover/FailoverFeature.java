@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.failover;
 
+import java.util.ArrayList;
+import dev.mainstay.cluster.observe.Observe;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -58,11 +60,11 @@ public final class FailoverFeature implements Feature {
           Problem.warning(
               FailoverError.FENCING_ENABLED,
               "failover.fence",
-              "after this apply, the masters power off a node that stays unreachable",
+              "after this apply, the masters power off a node that stays unreachable and has stateful pods",
               Message.of("Test the script with %s.", mainstay("drill node-down NODE --fence"))));
     }
     if ((failover.isFast() && input.spec().masters().size() > 1)
-        || (failover.fence().isEmpty()
+        || (failover.fence().isEmpty() && failover.deadAfter().isEmpty()
             && failover.evictAfter().equals(FailoverSpec.DEFAULT.evictAfter()))) {
       return List.of();
     }
@@ -70,7 +72,7 @@ public final class FailoverFeature implements Feature {
         Problem.warning(
             FailoverError.FAILOVER_KEYS_IGNORED,
             "failover",
-            "`evictAfter` and `fence` have no effect, because no node can be declared dead",
+            "`deadAfter`, `evictAfter` and `fence` have no effect, because no node can be declared dead",
             "Set `failover.fast` to true, and use three masters."));
   }
 
@@ -110,7 +112,21 @@ public final class FailoverFeature implements Feature {
   }
 
   @Override
-  public List<Problem> probe(Hosts hosts, ClusterState cluster) {
-    return Verdicts.query(new Queries(hosts), cluster.spec(), cluster.facts());
+  public List<Problem> probe(Hosts hosts, ClusterState cluster) throws InterruptedException {
+    ClusterSpec spec = cluster.spec();
+    ClusterFacts facts = cluster.facts();
+    if (facts.api().isEmpty() || (!spec.get(FailoverKeys.FAILOVER).isFast() && Verdicts.tainted(facts).findAny().isEmpty())) {
+      return List.of();
+    }
+    Queries queries = new Queries(hosts);
+    ControllerReports reports = ControllerReports.query(queries, spec, Observe.ready(spec, facts.hosts()));
+    List<Problem> problems = new ArrayList<>();
+    try {
+      problems.addAll(new Verdicts(spec, FailoverRecords.query(queries, spec, facts), reports).problems(facts.unreachable().keySet()));
+    } catch (Failure unknown) {
+      problems.add(unknown.asProblem().asWarning());
+    }
+    reports.byMaster().forEach((master, controller) -> problems.addAll(ControllerHealth.problems(master, controller)));
+    return problems;
   }
 }

@@ -1,5 +1,9 @@
 package dev.mainstay.cluster.failover;
 
+import java.time.Duration;
+import dev.mainstay.controller.api.Json;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.controller.host.Settings;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.network.proxy.FailoverChecks;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
 
 /** The failover services, and the fence script with its secrets. */
 final class FailoverFiles {
+  /** The shell service of earlier releases needed it. */
   private static final String RUNNER = "/etc/mainstay/fence/fence-node.sh";
   static final String SCRIPT = "/etc/mainstay/fence/script";
   private static final String VARIABLES = "/etc/mainstay/fence/env";
@@ -33,6 +38,15 @@ final class FailoverFiles {
       OOMScoreAdjust=-900
       """;
 
+  /** A child process sends the notifications. The JVM exits with 143 after SIGTERM. */
+  private static final String WATCHDOG =
+      """
+      WatchdogSec=60s
+      WatchdogSignal=SIGKILL
+      NotifyAccess=all
+      SuccessExitStatus=143
+      """;
+
   private FailoverFiles() {}
 
   /** The fence files are left out if a secret is unavailable, so that {@code status} needs none. */
@@ -42,20 +56,15 @@ final class FailoverFiles {
         failover.isFast() ? apiService(spec, "masters") : HostService.API_FAILOVER.absent();
     List<HostFile> ofMasters =
         Stream.of(
-                failover.isFast()
-                    ? apiService(spec, "apiservers")
-                    : HostService.API_FAILOVER.absent(),
-                failover.isFast()
-                    ? nodeService(spec, failover)
-                    : HostService.NODE_FAILOVER.absent(),
+                failover.isFast() ? apiService(spec, "apiservers") : HostService.API_FAILOVER.absent(),
+                List.of(HostFile.absent(RUNNER)),
                 fenceIfAvailable(failover, environment))
             .flatMap(List::stream)
             .toList();
     return (node, host) ->
-        (node.isMaster() ? ofMasters : ofWorkers)
-            .stream()
-                .filter(file -> !file.isAbsent() || host.installed().hasFile(file.path()))
-                .toList();
+        (node.isMaster() ? Stream.concat(ofMasters.stream(), nodeService(spec, node).stream()) : ofWorkers.stream())
+            .filter(file -> !file.isAbsent() || host.installed().hasFile(file.path()))
+            .toList();
   }
 
   private static List<HostFile> apiService(ClusterSpec spec, String backend) {
@@ -67,15 +76,28 @@ final class FailoverFiles {
         PRIORITY + HostService.QUICK_STOP);
   }
 
-  private static List<HostFile> nodeService(ClusterSpec spec, FailoverSpec failover) {
-    return HostService.NODE_FAILOVER.files(
-        "detect dead nodes",
-        Scripts.onHost("failover/node-failover")
-            .replace("@EVICT_AFTER@", String.valueOf(failover.evictAfter().toSeconds()))
-            .replace(
-                "@TIMEOUT@",
-                String.valueOf(FailoverChecks.probeIntervalMillis(spec) + GRACE_MILLIS)),
-        PRIORITY + HostService.QUICK_STOP);
+  private static List<HostFile> nodeService(ClusterSpec spec, NodeSpec master) {
+    return spec.get(FailoverKeys.FAILOVER).isFast()
+        ? HostService.NODE_FAILOVER.files(
+            "node controller",
+            Scripts.onHost("failover/node-failover")
+                .replace("@ROLE@\n", Scripts.resource("failover/role.yaml"))
+                .replace("@SETTINGS@", Json.write(settings(spec, master))),
+            PRIORITY + HostService.QUICK_STOP + WATCHDOG)
+        : HostService.NODE_FAILOVER.absent();
+  }
+
+  /** All texts in it are DNS names, which need no quoting. */
+  static Settings settings(ClusterSpec spec, NodeSpec master) {
+    FailoverSpec failover = spec.get(FailoverKeys.FAILOVER);
+    return new Settings(
+        spec.name().value(),
+        master.name().value(),
+        spec.nodeNames().suffix(spec.domain()),
+        spec.domain().value(),
+        Math.max(failover.deadAfter().orElse(Duration.ZERO).toMillis(), FailoverChecks.probeIntervalMillis(spec) + GRACE_MILLIS),
+        failover.evictAfter().toMillis(),
+        failover.fence().map(FailoverSpec.Fence::maxNodes).orElse(0));
   }
 
   private static List<HostFile> fenceIfAvailable(
@@ -90,7 +112,7 @@ final class FailoverFiles {
   /** Throws {@link Failure.InvalidFile} if the script or a secret cannot be used. */
   static List<HostFile> fence(FailoverSpec failover, Map<String, String> environment) {
     if (!failover.fences()) {
-      return FENCE_PATHS.stream().map(HostFile::absent).toList();
+      return List.of(HostFile.absent(SCRIPT), HostFile.absent(VARIABLES));
     }
     FailoverSpec.Fence fence = failover.fence().orElseThrow();
     String script = LocalFile.asScript(LocalFile.read(fence.script()));
@@ -112,7 +134,6 @@ final class FailoverFiles {
                             .reveal("failover.fence.env." + name, environment)
                             .replace("'", "'\\''"))));
     return List.of(
-        new HostFile(RUNNER, "755", Scripts.onHost("failover/fence-node")),
         new HostFile(SCRIPT, "600", script, HostFile.BYTES),
         new HostFile(VARIABLES, "600", variables.toString()));
   }

@@ -1,11 +1,18 @@
 package dev.mainstay.cluster.failover;
 
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.engine.Reason;
 
 /** Why a plan changes the verdict on a node. */
-enum FailoverReason implements Reason {
+enum FailoverReason implements ClusterReason {
   /** The user confirms that a machine is off. */
   FENCE_ASKED,
   /** A Node has the taints of a verdict that no master would revert. */
-  VERDICT_OBSOLETE
+  VERDICT_OBSOLETE;
+
+@Override
+public Autonomy autonomy() {
+return Autonomy.NEVER;
+}
 }

@@ -21,7 +21,7 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   public static final HostService API_FAILOVER =
       new HostService("api-failover", "API failover for pods", false);
   public static final HostService NODE_FAILOVER =
-      new HostService("node-failover", "the detection of dead nodes", false);
+      new HostService("node-failover", "the node controller", false);
   public static final HostService SHUTDOWN =
       new HostService("shutdown", "pod deletion at shutdown", false);
   public static final List<HostService> ALL =

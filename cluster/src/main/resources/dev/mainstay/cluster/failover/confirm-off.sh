@@ -1,5 +1,5 @@
 # Marks the Node $1 as fenced, after a person has confirmed that its machine is off.
-# Needs: failover/fencing
+# Needs: failover/taints
 node=$1
 read_lease || die "cannot read the node's Lease (HTTP status $http_status)"
 last_renewal=$renewed
@@ -9,4 +9,8 @@ for _ in {1..15}; do
   read_lease || die "cannot read the node's Lease (HTTP status $http_status)"
   [ "$renewed" = "$last_renewal" ] || die "the node still renews its Lease, so its machine is running; nothing was changed"
 done
-mark_fenced "$last_renewal" "A person" || die "cannot mark the node as fenced (HTTP status $http_status)"
+mark_fenced() { read_lease && [ "$renewed" = "$last_renewal" ] && update_lease fenced "$prefix/verdict=$renewed"; }
+retry_conflicts mark_fenced && retry_conflicts set_taints fenced || die "cannot mark the node as fenced (HTTP status $http_status)"
+# The masters may have reverted the verdict just before the taint was added.
+if read_lease && [ "$state" != fenced ]; then retry_conflicts set_taints "$state"; fi
+record_event Warning NodeFenced "A person confirmed that the machine is off. Its stateful pods can move." || true

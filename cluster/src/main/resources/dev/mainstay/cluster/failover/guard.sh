@@ -2,7 +2,7 @@
 #   forbid NODE SECONDS  forbids fencing for that long, and prints that deadline
 #   allow NODE           fails if fencing is forbidden
 #   restore NODE UNTIL   waits until the node has returned, and removes the deadline if it is still UNTIL, or if UNTIL is "any"
-# Needs: failover/decision failover/lease
+# Needs: failover/lease
 node=$2
 # A cluster with the host tools of an earlier release has no fast failover.
 [ -x /usr/local/lib/mainstay/tools/libexec/curl ] || [ -e /etc/mainstay/node-failover.sh ] || exit 0

@@ -1,4 +1,4 @@
-# Reads and changes the record of the Node $node. It is kept on the node's Lease, so a verdict cannot overtake a renewal.
+# For scripts that change the record on the Lease of the Node $node once, and also work without the node controller.
 # Needs: api-requests
 prefix=failover.mainstay.dev
 leases=/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases
@@ -14,11 +14,6 @@ send_all() (
   echo "$1" > "$input"
   send_requests $request_timeout 2> /dev/null
 )
-# Sends the changes in $1. An object that is gone or was replaced is no failure.
-change_all() {
-  local responses
-  responses=$(send_all "$1") && ! grep '^--' <<< "$responses" | grep -qvE '^--(20.|404|409|422)$'
-}
 # Sends one request, and sets $response and $http_status. It has the arguments of format_request.
 call_api() {
   response=$(send_all "$(format_request "$@")") || response=--000
@@ -30,22 +25,14 @@ json_string() {
   local pattern="\"$2\":\"(${3:-[0-9A-Za-z:.-]*})\""
   if [[ $response =~ $pattern ]]; then printf -v "$1" %s "${BASH_REMATCH[1]}"; else printf -v "$1" %s ''; fi
 }
-version='' renewed='' state='' verdict='' moved='' returns='' no_fence_until='' voters=()
-# A vote and a verdict name the renewal that they follow, so the next renewal invalidates them.
+version='' renewed='' state='' verdict='' no_fence_until=''
+is_verdict() { [[ $1 = @(dead|shutdown|fenced|fence-failed) ]]; }
 parse_lease() {
-  local rest=$response vote
   json_string version resourceVersion
   json_string renewed renewTime
   json_string state $prefix/state
   json_string verdict $prefix/verdict
-  json_string moved $prefix/moved
-  json_string returns $prefix/returns '([1-9][0-9]{9} ?)*'
   json_string no_fence_until $prefix/no-fence-until '[1-9][0-9]{9}'
-  voters=() vote="\"vote.$prefix/([a-z0-9-]+)\":\"$renewed\"(.*)"
-  while [[ $rest =~ $vote ]]; do
-    voters+=("${BASH_REMATCH[1]}")
-    rest=${BASH_REMATCH[2]}
-  done
 }
 read_lease() { call_api GET "$leases/$node" && parse_lease; }
 # Sets the state $1, which may be empty, and the annotations "KEY=VALUE" that follow. An empty value removes its key. Fails if the Lease
@@ -55,11 +42,6 @@ update_lease() {
   for pair in "${@:2}"; do annotations+=",\"${pair%%=*}\":\"${pair#*=}\""; done
   patch="{\"metadata\":{\"resourceVersion\":\"$version\",\"labels\":{\"$prefix/state\":\"$1\"},\"annotations\":{${annotations#,}}}}"
   call_api PATCH "$leases/$node" merge-patch+json "${patch//\"\"/null}" && parse_lease
-}
-# Prints the names of the Nodes that have a state.
-nodes_with_state() {
-  call_api GET "$leases?labelSelector=$prefix/state" || return
-  grep -o '"metadata":{"name":"[a-z0-9.-]*' <<< "$response" | cut -d'"' -f6
 }
 api_time() { TZ=UTC printf '%(%FT%TZ)T' -1; }
 # Logs the message $3, and records it as an Event with the type $1 and the reason $2. Its name follows from the verdict, so several

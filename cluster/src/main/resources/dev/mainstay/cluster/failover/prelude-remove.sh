@@ -3,7 +3,7 @@
 # Deletes what a master's stopped service leaves behind.
 forget_failover() {
   nft delete table inet mainstay-node-failover 2> /dev/null || true
-  rm -f /run/mainstay-mass-failure
+  rm -f /run/mainstay-{mass-failure,dead-nodes,node-failover.json} /var/lib/mainstay/node-failover.json
   forget_metrics mainstay-failover
 }
 remove_failover() {

@@ -1,5 +1,5 @@
 # Makes the Node $node match a state of its Lease.
-# Needs: failover/decision failover/lease
+# Needs: failover/lease
 # $1: the state. An out-of-service taint with another value than "mainstay" belongs to the user, and stays.
 set_taints() {
   local pattern='"taints":\[([^]]*)\]' old='' new node_version='' out=node.kubernetes.io/out-of-service

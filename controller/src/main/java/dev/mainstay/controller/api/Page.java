@@ -12,6 +12,12 @@ public record Page<T>(Position metadata, List<T> items) {
     }
   }
 
+  /** Throws {@link IllegalArgumentException} if {@code json} is not a list of {@code type}. */
+  @SuppressWarnings("unchecked") // The class of the items is the type's parameter.
+  public static <T> Page<T> read(byte[] json, Class<T> type) {
+    return Json.read(json, Page.class, type);
+  }
+
   public Page {
     items = requireNonNullElse(items, List.of());
   }

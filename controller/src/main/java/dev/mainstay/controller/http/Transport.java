@@ -189,9 +189,8 @@ public final class Transport {
     do {
       byte[] body =
           send(Request.get(what, next.isEmpty() ? path : path + "&continue=" + URLEncoder.encode(next, UTF_8)));
-      @SuppressWarnings("unchecked") // The class of the items is the type's parameter.
-      Page<T> page = Json.read(body, Page.class, type);
-      pages.accept(page);
+      Page<T> page = Page.read(body, type);
+pages.accept(page);
       next = page.metadata().next();
     } while (!next.isEmpty());
   }

@@ -1,7 +1,14 @@
 package dev.mainstay.controller.report;
 
+import static java.util.Objects.requireNonNull;
 /** What one master knows about one node. Each decision has its own part. */
 public record NodeReport(Contact contact, long silentSeconds, Progress progress, Absence absence) {
+  public NodeReport {
+    requireNonNull(contact);
+    requireNonNull(progress);
+    requireNonNull(absence);
+  }
+
   /** What this master receives from the node's address. */
   public enum Contact {
     /** The kubelet's port accepts connections. */

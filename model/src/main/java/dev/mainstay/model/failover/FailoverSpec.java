@@ -12,16 +12,31 @@ import java.util.TreeMap;
  * What the cluster does when a node fails.
  *
  * @param fast empty if the cluster file leaves it to the cluster's default
+ * @param deadAfter how long a node must send no packet; empty for the shortest time that is safe
  * @param evictAfter how long a node must be unreachable before it is fenced and its pods are
  *     evicted
  */
-public record FailoverSpec(Optional<Boolean> fast, Duration evictAfter, Optional<Fence> fence) {
+public record FailoverSpec(Optional<Boolean> fast, Optional<Duration> deadAfter, Duration evictAfter, Optional<Fence> fence) {
   public static final FailoverSpec DEFAULT =
       new FailoverSpec(Optional.empty(), Duration.ofSeconds(30), Optional.empty());
 
-  /** The user's script that powers a machine off, and its environment variables. */
-  public record Fence(Path script, Map<String, SecretSource> env) {
-    public Fence {
+  public FailoverSpec(Optional<Boolean> fast, Duration evictAfter, Optional<Fence> fence) {
+    this(fast, Optional.empty(), evictAfter, fence);
+  }
+
+  /**
+   * The user's script that powers a machine off, and its environment variables.
+   *
+   * @param maxNodes how many nodes may be fenced before one returns or a person acknowledges one
+   */
+  public record Fence(Path script, Map<String, SecretSource> env, int maxNodes) {
+    public static final int DEFAULT_MAX_NODES = 1;
+
+    public Fence(Path script, Map<String, SecretSource> env) {
+      this(script, env, DEFAULT_MAX_NODES);
+    }
+
+public Fence {
       env = Collections.unmodifiableMap(new TreeMap<>(env));
     }
   }
@@ -37,6 +52,6 @@ public record FailoverSpec(Optional<Boolean> fast, Duration evictAfter, Optional
 
   /** The same for a cluster whose default is {@code fast: true}. */
   public FailoverSpec fastByDefault() {
-    return new FailoverSpec(Optional.of(fast.orElse(true)), evictAfter, fence);
+    return new FailoverSpec(Optional.of(fast.orElse(true)), deadAfter, evictAfter, fence);
   }
 }

@@ -81,7 +81,7 @@ public final class Autopilot {
               logbook.sequence(),
               seen.absent().stream().map(NodeName::value).collect(Collectors.toSet()),
               cluster.clock().instant(),
-              logbook.movesDuringUpgrade(decision.changes()));
+              logbook.repairsDuringUpgrade(decision.changes()));
       if (task.changes().isEmpty()) {
         if (alerts.isEmpty()) {
           checkReadiness(cluster, logbook, task).ifPresent(alerts::add);

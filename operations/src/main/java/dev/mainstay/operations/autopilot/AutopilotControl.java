@@ -1,10 +1,13 @@
 package dev.mainstay.operations.autopilot;
 
+import java.util.ArrayList;
+import java.util.List;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
-import dev.mainstay.cluster.autopilot.run.KnownAbsent;
+import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
 import dev.mainstay.cluster.autopilot.run.LocatedCluster;
 import dev.mainstay.cluster.autopilot.run.Searches;
 import dev.mainstay.cluster.lock.ClusterLock;
@@ -29,10 +32,20 @@ import java.util.stream.Stream;
  * cluster file.
  */
 public record AutopilotControl(ManagedCluster cluster) {
-  /** The state and the history, without a decision. */
+  /** The state, the history, and what will become of each missing node. */
   public Round status() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      return Round.of(locate(hosts), cluster.spec());
+      LocatedCluster located = locate(hosts);
+      Round round = Round.of(located, cluster.spec());
+      if (located.isOff()) {
+        return round;
+      }
+      LogbookStore.Reading reading = located.reading();
+      List<Problem> problems = new ArrayList<>(round.alerts());
+      reading.logbook().progress().ifPresent(problems::add);
+      problems.addAll(
+          Replacements.explain(located.spec(), reading.logbook(), reading.pause().paused(), located.evidence(hosts, cluster.spec(), cluster.clock()), cluster.clock().instant()));
+      return round.with(Optional.empty(), problems);
     }
   }
 
@@ -92,7 +105,8 @@ public record AutopilotControl(ManagedCluster cluster) {
                   .map(NodeSpec::name)
                   .collect(Collectors.toSet()));
       LogbookStore store = new LogbookStore(present);
-      if (!paused && located.reading().logbook().halt() != Logbook.Halt.NONE) {
+      Logbook logbook = located.reading().logbook();
+      if (!paused && !logbook.resume().equals(logbook)) {
         try (ClusterLock lock = ClusterLock.take(spec, present, Owner.thisProcess(clock), clock)) {
           lock.requireMajority();
           store.update(spec, Logbook::resume, clock.instant());

@@ -4,7 +4,7 @@ import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
-import dev.mainstay.cluster.autopilot.run.KnownAbsent;
+import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
 import dev.mainstay.cluster.autopilot.run.LocatedCluster;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.engine.StopSignal;

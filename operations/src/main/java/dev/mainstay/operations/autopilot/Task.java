@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param sequence identifies the logbook that the decision is based on
  * @param absent the names of the machines that were not found
- * @param onlyMoves whether the unfinished upgrade among the changes keeps waiting
+ * @param onlyMoves whether the unfinished upgrade among the changes keeps waiting, while moves and replacements are made; the server stores this name
  */
 public record Task(
     List<Change> changes, long sequence, Set<String> absent, Instant at, boolean onlyMoves) {
@@ -24,7 +24,7 @@ public record Task(
   /** The changes that the run makes. */
   public List<Change> current() {
     return changes.stream()
-        .filter(change -> !onlyMoves || change.kind() == Change.Kind.MOVE)
+        .filter(change -> !onlyMoves || change.kind() != Change.Kind.UPGRADE)
         .toList();
   }
 

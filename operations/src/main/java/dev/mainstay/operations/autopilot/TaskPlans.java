@@ -1,5 +1,6 @@
 package dev.mainstay.operations.autopilot;
 
+import java.util.stream.Collectors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.BundleException;
@@ -75,9 +76,8 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
   /** The next plan, which the policy allows. Its checks call {@code suspend} to stop the run. */
   Changes next(Consumer<String> suspend) throws InterruptedException {
     Changes changes = ordinaryPlan();
-    Plan<Action> plan =
-        new StepPolicy(target.spec(), task.changes())
-            .check(task.onlyMoves() ? StepPolicy.withoutUpgrade(changes.plan()) : changes.plan());
+    StepPolicy policy = new StepPolicy(target.spec(), task.changes());
+    Plan<Action> plan = policy.check(task.onlyMoves() ? policy.withoutUpgrade(changes.plan()) : changes.plan());
     Optional<NodeSpec> rebooted =
         Change.find(applied.logbook().pending(), Kind.UPDATE_OS)
             .map(Change::nodeName)
@@ -88,27 +88,28 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
     if (window().isPresent()) {
       plan = new MaintenanceGates(window().orElseThrow(), suspend).addTo(plan);
     }
-    Optional<Change> replacement = Change.find(task.changes(), Kind.REPLACE);
-    // A plan leaves out an unreachable host, and would only remove the dead node.
-    replacement
-        .map(change -> changes.unreachable().get(new NodeName(change.to())))
-        .ifPresent(unreachable -> {
-          throw unreachable;
-        });
-    if (replacement.isPresent()
-        && !new LogbookStore(hosts)
-            .read(target.spec().masters())
-            .requireMajorityOf(target.spec())
-            .logbook()
-            .retired()
-            .contains(replacement.get().node())) {
-      ClusterSpec before = applied.toObserve(List.of());
-      plan =
-          new RetireDeadNode(
-                  before, before.node(replacement.get().nodeName()).orElseThrow(), suspend)
-              .addTo(plan, replacement.get().to());
+    return changes.with(withRetirement(plan, changes, suspend));
+  }
+
+  private Plan<Action> withRetirement(Plan<Action> plan, Changes changes, Consumer<String> suspend) throws InterruptedException {
+    List<Change> replacements = task.changes().stream().filter(change -> change.kind() == Kind.REPLACE).toList();
+    if (replacements.isEmpty()) {
+      return plan;
     }
-    return changes.with(plan);
+    // A plan leaves out an unreachable host, and would only remove the dead node.
+    for (Change change : replacements) {
+      Failure unreachable = changes.unreachable().get(new NodeName(change.to()));
+      if (unreachable != null) {
+        throw unreachable;
+      }
+    }
+    Set<String> retired = new LogbookStore(hosts).read(target.spec().masters()).requireMajorityOf(target.spec()).logbook().retired();
+    List<Change> open = replacements.stream().filter(change -> !retired.contains(change.node())).toList();
+    ClusterSpec before = applied.toObserve(applied.logbook().pending());
+    return open.isEmpty()
+        ? plan
+        : new RetireDeadNode(before, open.stream().map(change -> before.node(change.nodeName()).orElseThrow()).toList(), suspend)
+            .addTo(plan, open.stream().map(Change::to).collect(Collectors.toSet()));
   }
 
   private Changes ordinaryPlan() throws InterruptedException {

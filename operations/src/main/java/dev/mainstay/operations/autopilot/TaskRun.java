@@ -58,9 +58,9 @@ final class TaskRun {
 
   RunResult run(Approval approval) throws InterruptedException {
     requireCurrent();
-    Optional<String> hopeless = plans.applied().logbook().unfinished().flatMap(this::whyHopeless);
+    Optional<String> hopeless = whyHopeless(plans.applied().logbook());
     if (hopeless.isPresent()) {
-      Problem halt = update(logbook -> logbook.fail(hopeless.get())).failure().orElseThrow();
+      Problem halt = update(logbook -> logbook.fail(hopeless.get(), isRepair())).failure().orElseThrow();
       throw new Failure.Failed(halt.code(), halt.where(), halt.what(), halt.remedy());
     }
     PlanRunner runner = new PlanRunner(plans.target(), approval, observer, stop);
@@ -77,7 +77,7 @@ final class TaskRun {
       }
     } catch (Failure failure) {
       if (hasStarted && !isInterrupted()) {
-        update(logbook -> logbook.fail(String.valueOf(failure.getMessage())));
+        update(logbook -> logbook.fail(String.valueOf(failure.getMessage()), isRepair()));
       }
       throw failure;
     }
@@ -93,15 +93,19 @@ final class TaskRun {
     }
   }
 
-  private Optional<String> whyHopeless(Entry entry) {
-    if (entry.attempts() >= Logbook.ATTEMPTS) {
-      return Optional.of("it was interrupted " + entry.attempts() + " times");
-    }
-    return spec.nodes().stream()
-        .map(node -> node.name().value())
-        .filter(name -> entry.has(Kind.UPDATE_OS) && plans.task().absent().contains(name))
-        .findFirst()
-        .map(name -> name + " has not come back");
+  private boolean isRepair() {
+    return plans.task().onlyMoves();
+  }
+
+  private Optional<String> whyHopeless(Logbook logbook) {
+    return logbook
+        .whyHopeless(isRepair())
+        .or(() ->
+            spec.nodes().stream()
+                .map(node -> node.name().value())
+                .filter(name -> Change.find(logbook.pending(), Kind.UPDATE_OS, Kind.PREPARE).isPresent() && plans.task().absent().contains(name))
+                .findFirst()
+                .map(name -> name + " has not come back"));
   }
 
   private LockedPlan nextPlan() throws InterruptedException {
@@ -154,20 +158,20 @@ final class TaskRun {
       start();
       update(logbook ->
           plans.task().onlyMoves()
-              ? logbook.suspend("the addresses are changed, but not all nodes are upgraded")
+              ? logbook.suspend("the repairs are finished, but not all nodes are upgraded")
               : logbook.finish());
-      Change.find(plans.task().changes(), Kind.REPLACE)
+      plans.task().changes().stream().filter(change -> change.kind() == Kind.REPLACE)
           .map(Change::nodeName)
-          .ifPresent(new KnownHosts(plans.target().home().knownHosts())::forget);
+          .forEach(new KnownHosts(plans.target().home().knownHosts())::forget);
     } else if (suspension.isPresent() && failure.isEmpty()) {
       String why = suspension.orElseThrow();
       observer.note(Message.of("Autopilot has postponed the remaining steps, because %s.", why));
-      update(logbook -> isHalfUpgraded ? logbook.suspend(why) : logbook.withdraw());
+      update(logbook -> logbook.postpone(why, isHalfUpgraded));
     } else if (hasStarted && !isInterrupted()) {
       String why = failure.orElse("its run has failed");
       boolean isHarmless =
           Change.find(plans.task().changes(), Kind.UPGRADE).isPresent() && !isHalfUpgraded;
-      update(logbook -> isHarmless ? logbook.failMaintenance(why) : logbook.fail(why));
+      update(logbook -> isHarmless ? logbook.failMaintenance(why) : logbook.fail(why, isRepair()));
     }
   }
 

@@ -49,14 +49,9 @@ final class ControlCommands {
       return ExitCode.DONE;
     }
 
-    String user() {
-      return System.getProperty("user.name")
-          + " at "
-          + session.clock().instant().truncatedTo(ChronoUnit.SECONDS);
-    }
   }
 
-  @Command(name = "status", description = "Show whether autopilot may act, and what it has done.")
+  @Command(name = "status", description = "Show whether autopilot may act, what it has done, and what will become of each missing node.")
   static final class Status extends Control {
     Status(Session session) {
       super(session);
@@ -80,7 +75,7 @@ final class ControlCommands {
 
     @Override
     int run(AutopilotControl control) throws InterruptedException {
-      control.pause(user());
+      control.pause(session.userAndTime());
       return show(control);
     }
   }
@@ -93,7 +88,7 @@ final class ControlCommands {
 
     @Override
     int run(AutopilotControl control) throws InterruptedException {
-      control.resume(user());
+      control.resume(session.userAndTime());
       return show(control);
     }
   }

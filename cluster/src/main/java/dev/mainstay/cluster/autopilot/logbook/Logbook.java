@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot.logbook;
 
+import java.time.Duration;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.logbook.Entry.Outcome;
@@ -38,7 +39,7 @@ public record Logbook(
   public static final Logbook NONE =
       new Logbook(0, new Applied("", ""), List.of(), Set.of(), Map.of(), Halt.NONE);
 
-  /** How often one action may start. */
+  /** How often one action may start. A replacement is then tried every 30 minutes. */
   public static final int ATTEMPTS = 3;
 
   /** For each kind of action, so that frequent ones do not displace a replacement. */
@@ -88,14 +89,34 @@ public record Logbook(
     return entries.stream().filter(entry -> entry.has(kinds) && entry.at().isAfter(time)).count();
   }
 
+  /** The replacements that have retired their nodes, and have started after {@code time}; oldest first. */
+  public List<Change> replacementsSince(Instant time) {
+    return entries.stream()
+        .filter(entry -> entry.at().isAfter(time))
+        .flatMap(entry -> (entry.outcome() == Outcome.UNFINISHED ? pending() : entry.changes()).stream())
+        .filter(change -> change.kind() == Kind.REPLACE)
+        .toList();
+  }
+
+  /** The earliest time at which an unfinished action is tried again after a failure. */
+  public Instant nextAttempt() {
+    // The sequence is at least the time of the last write.
+    return unfinished()
+        .filter(entry -> entry.attempts() > 0 && !entry.detail().isEmpty())
+        .map(entry -> Instant.ofEpochMilli(sequence).plus(Duration.ofMinutes(entry.attempts() < ATTEMPTS ? 1 : 30)))
+        .orElse(Instant.MIN);
+  }
+
   /** Records the start of an action, or another attempt of the unfinished one. */
   public Logbook start(List<Change> changes, Instant now) {
     Optional<Entry> resumed =
         unfinished().filter(entry -> !pending().isEmpty() || entry.changes().equals(changes));
     if (resumed.isPresent()) {
+      // The daily limits count a replacement from the time of its entry.
+      boolean isNew = pending().isEmpty() || changes.stream().anyMatch(change -> change.kind() == Kind.REPLACE && !retired.contains(change.node()));
       return withLast(
           new Entry(
-              pending().isEmpty() ? now : resumed.get().at(),
+              isNew ? now : resumed.get().at(),
               changes,
               Outcome.UNFINISHED,
               resumed.get().attempts() + 1,
@@ -125,10 +146,10 @@ public record Logbook(
             sequence, applied, entries.subList(0, entries.size() - 1), retired, updated, halt);
   }
 
-  /** From now on, the replacement of {@code node} is finished even if its machine returns. */
-  public Logbook retire(NodeName node) {
+  /** From now on, the replacements among {@code changes} are finished even if their machines return. */
+  public Logbook retire(List<Change> changes) {
     Set<String> all = new HashSet<>(retired);
-    all.add(node.value());
+    changes.stream().filter(change -> change.kind() == Kind.REPLACE).forEach(change -> all.add(change.node()));
     return new Logbook(sequence, applied, entries, all, updated, halt);
   }
 
@@ -147,17 +168,44 @@ public record Logbook(
   }
 
   /**
-   * Only address changes are tried again, because hosts that are still booting can make them fail.
+   * Records a run that has stopped by its own decision. The action is forgotten if it has changed no
+   * node, and a replacement is forgotten if it has not retired its node.
    */
-  public Logbook fail(String why) {
+  public Logbook postpone(String why, boolean hasUpgradedNode) {
     Entry entry = entries.getLast();
-    if (!entry.has(Kind.REPLACE, Kind.UPGRADE, Kind.PREPARE, Kind.UPDATE_OS)
-        && entry.attempts() < ATTEMPTS) {
-      return this;
+    if (entry.has(Kind.REPLACE) && !pending().isEmpty()) {
+      return withLast(new Entry(entry.at(), pending(), Outcome.UNFINISHED, 1, ""), halt);
     }
-    return entry.has(Kind.PREPARE, Kind.UPDATE_OS)
-        ? failMaintenance(why)
-        : withLast(entry.with(Outcome.FAILED, why), Halt.ALL);
+    return hasUpgradedNode ? suspend(why) : withdraw();
+  }
+
+  /**
+   * A replacement is tried until it succeeds. Address changes get a few attempts, because hosts that
+   * are still booting can make them fail. A failed upgrade stops only maintenance.
+   *
+   * @param isRepair whether the run has left an unfinished upgrade alone
+   */
+  public Logbook fail(String why, boolean isRepair) {
+    Entry entry = entries.getLast();
+    if (entry.has(Kind.UPGRADE) && !isRepair) {
+      return withLast(entry.with(Outcome.UNFINISHED, why), Halt.MAINTENANCE);
+    }
+    if (entry.has(Kind.REPLACE)) {
+      return pending().isEmpty()
+          ? withdraw()
+          : withLast(new Entry(entry.at(), pending(), Outcome.UNFINISHED, entry.attempts(), why), halt);
+    }
+    if (entry.has(Kind.PREPARE, Kind.UPDATE_OS)) {
+      return failMaintenance(why);
+    }
+    return entry.attempts() < ATTEMPTS ? this : withLast(entry.with(Outcome.FAILED, why), Halt.ALL);
+  }
+
+  /** Why the unfinished action must not start again; empty if it may. */
+  public Optional<String> whyHopeless(boolean isRepair) {
+    return unfinished()
+        .filter(entry -> entry.attempts() >= ATTEMPTS && !entry.has(Kind.REPLACE) && !(isRepair && entry.has(Kind.UPGRADE)))
+        .map(entry -> "it was interrupted " + entry.attempts() + " times");
   }
 
   /** Records a failure after which repairs are still safe. */
@@ -166,15 +214,15 @@ public record Logbook(
   }
 
   /**
-   * Whether {@code changes} add moves to an unfinished upgrade, or such a run was interrupted. The
+   * Whether {@code changes} add repairs to an unfinished upgrade, or such a run was interrupted. The
    * upgrade itself waits then.
    */
-  public boolean movesDuringUpgrade(List<Change> changes) {
+  public boolean repairsDuringUpgrade(List<Change> changes) {
     return unfinished()
         .filter(entry ->
             entry.has(Kind.UPGRADE)
                 && (!entry.changes().equals(changes)
-                    || (entry.attempts() > 0 && entry.has(Kind.MOVE))))
+                    || (entry.attempts() > 0 && entry.has(Kind.MOVE, Kind.REPLACE))))
         .isPresent();
   }
 
@@ -185,8 +233,12 @@ public record Logbook(
             entry -> entry.outcome() == Outcome.DONE && entry.changes().stream().anyMatch(change));
   }
 
-  /** Ends a halt. A failed repair or upgrade continues where it stopped. */
+  /** Ends a halt, and the wait after a failure. A failed repair or upgrade continues where it stopped. */
   public Logbook resume() {
+    if (!nextAttempt().equals(Instant.MIN)) {
+      Entry entry = entries.getLast();
+      return withLast(new Entry(entry.at(), entry.changes(), Outcome.UNFINISHED, 1, ""), Halt.NONE);
+    }
     return last(Outcome.FAILED)
         .filter(_ -> halt == Halt.ALL)
         .map(failed -> withLast(failed.with(Outcome.UNFINISHED, ""), Halt.NONE))
@@ -221,7 +273,7 @@ public record Logbook(
     }
     String cause =
         entries.reversed().stream()
-            .filter(entry -> entry.outcome() != Outcome.UNFINISHED && !entry.detail().isEmpty())
+            .filter(entry -> (entry.outcome() != Outcome.UNFINISHED || entry.has(Kind.UPGRADE)) && !entry.detail().isEmpty())
             .findFirst()
             .map(
                 entry -> "it could not " + Change.describe(entry.changes()) + ": " + entry.detail())
@@ -252,7 +304,7 @@ public record Logbook(
                     mainstay("autopilot update-file"), mainstay("apply"))));
   }
 
-  Logbook numbered(long other) {
+  public Logbook numbered(long other) {
     return new Logbook(other, applied, entries, retired, updated, halt);
   }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.autopilot.policy;
 
+import dev.mainstay.cluster.autopilot.replacement.Outlook;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
@@ -42,6 +44,7 @@ public final class Decide {
   private final AutopilotSpec allowed;
   private final Logbook logbook;
   private final Observations seen;
+  private final FindNodes.Presence presence;
   private final Instant now;
   private final Set<Problem> alerts = new LinkedHashSet<>();
 
@@ -50,6 +53,7 @@ public final class Decide {
     this.allowed = spec.get(AutopilotKeys.AUTOPILOT);
     this.logbook = logbook;
     this.seen = seen;
+    this.presence = seen.evidence().presence();
     this.now = now;
   }
 
@@ -63,37 +67,28 @@ public final class Decide {
   }
 
   private List<Change> action() throws InterruptedException {
-    seen.presence()
-        .unknown()
-        .values()
-        .forEach(failure -> alerts.add(failure.asProblem().asWarning()));
-    List<NodeSpec> missing =
-        spec.nodes().stream()
-            .filter(node -> seen.presence().missing().contains(node.name()))
-            .toList();
-    Replacements replacements = new Replacements(spec, logbook, seen, alerts::add);
-    List<NodeSpec> dead = replacements.dead(missing);
-    Optional<Change> replacement =
-        logbook.pending().isEmpty() ? replacements.choose(dead, now) : Optional.empty();
+    presence.unknown().values().forEach(failure -> alerts.add(failure.asProblem().asWarning()));
+    List<Outlook> outlooks = Replacements.due(spec, logbook, seen.evidence(), now);
+    List<Change> chosen = Replacements.choose(outlooks);
     // A node that has moved looks dead.
-    FindNodes.Found found = seen.search(replacement.isPresent());
+    FindNodes.Found found = seen.search(!chosen.isEmpty());
     found.inconclusive().values().forEach(problem -> alerts.add(problem.asWarning()));
     List<Change> moves = allowed.addresses().isPresent() ? moves(found) : List.of();
-    missing.stream()
-        .filter(node -> moves.isEmpty() && !dead.contains(node))
-        .forEach(node -> alerts.add(missing(node).asProblem().asWarning()));
+    outlooks.stream()
+        .filter(_ -> moves.isEmpty())
+        .map(outlook -> outlook instanceof Outlook.Planned ? unlessFound(outlook, found) : outlook)
+        .filter(outlook -> !(outlook instanceof Outlook.Planned))
+        .forEach(outlook -> alerts.add(outlook.problem()));
+    List<Change> replacements =
+        moves.isEmpty() && chosen.stream().map(Change::nodeName).noneMatch(name -> mayBeElsewhere(name, found)) ? chosen : List.of();
     if (!logbook.pending().isEmpty()) {
-      return resume(moves);
+      return resume(moves, replacements);
     }
     if (!moves.isEmpty()) {
       return limited(moves);
     }
-    if (replacement
-        .map(Change::nodeName)
-        .filter(
-            name -> !found.addresses().containsKey(name) && !found.inconclusive().containsKey(name))
-        .isPresent()) {
-      return List.of(replacement.orElseThrow());
+    if (!replacements.isEmpty()) {
+      return replacements;
     }
     List<Change> behind = behind();
     if (!behind.isEmpty()) {
@@ -102,7 +97,8 @@ public final class Decide {
     if (logbook.halt() != Logbook.Halt.NONE) {
       return List.of();
     }
-    List<Change> spare = missing.isEmpty() ? outdatedSpare() : List.of();
+    boolean isComplete = spec.nodes().stream().noneMatch(node -> presence.missing().contains(node.name()));
+    List<Change> spare = isComplete ? outdatedSpare() : List.of();
     return spare.isEmpty() ? maintenance() : spare;
   }
 
@@ -112,21 +108,24 @@ public final class Decide {
     return spec.spares().stream()
         .filter(_ ->
             logbook.hasDone(change -> change.kind() == Kind.UPGRADE && change.to().equals(version)))
-        .filter(spare -> seen.presence().present().containsKey(spare.name()))
+        .filter(spare -> presence.present().containsKey(spare.name()))
         .map(spare -> new Change(Kind.PREPARE, spare.name().value(), "", version))
         .filter(change -> !logbook.hasDone(change::equals))
         .limit(1)
         .toList();
   }
 
-  /** The failure of a machine that is not at its address. */
-  public static Failure missing(NodeSpec machine) {
-    return new Failure.Unreachable(
-        AutopilotError.AUTOPILOT_NODE_MISSING,
-        machine.label(),
-        "does not respond at this address",
-        "Check its power and its network. Autopilot keeps watching it.",
-        true);
+  private static boolean mayBeElsewhere(NodeName node, FindNodes.Found found) {
+    return found.addresses().containsKey(node) || found.inconclusive().containsKey(node);
+  }
+
+  private static Outlook unlessFound(Outlook planned, FindNodes.Found found) {
+    return mayBeElsewhere(planned.node().name(), found)
+        ? new Outlook.Blocked(
+            planned.node(),
+            "it may be running at another address",
+            Message.of("If it is, set that address in the cluster file and run %s.", mainstay("apply")))
+        : planned;
   }
 
   /** A machine that is still missing gets a vacated address if another one has taken its own. */
@@ -153,7 +152,7 @@ public final class Decide {
 
   /** The nodes that were off during a repair. */
   private List<Change> behind() {
-    Map<NodeName, Integer> generations = seen.presence().present();
+    Map<NodeName, Integer> generations = presence.present();
     List<NodeName> nodes =
         spec.nodes().stream()
             .map(NodeSpec::name)
@@ -185,17 +184,22 @@ public final class Decide {
     return List.of();
   }
 
-  private List<Change> resume(List<Change> moves) throws InterruptedException {
+  /** Repairs join the unfinished action, and never wait for maintenance. */
+  private List<Change> resume(List<Change> moves, List<Change> replacements) throws InterruptedException {
     Entry entry = logbook.unfinished().orElseThrow();
-    List<Change> changes = Stream.concat(logbook.pending().stream(), moves.stream()).toList();
-    boolean waits =
-        entry.has(Kind.UPGRADE)
-            ? !logbook.movesDuringUpgrade(changes)
-                && (window().isEmpty() || isHeldBy(seen.whyIncomplete()))
-            : entry.has(Kind.UPDATE_OS)
-                && moves.isEmpty()
-                && !isOverdue(entry, now)
-                && seen.whyIncomplete().isPresent();
+    // An update that a replacement cannot wait for is given up when it is resumed.
+    boolean isUpdate = entry.has(Kind.UPDATE_OS, Kind.PREPARE);
+    List<Change> changes = Stream.of(logbook.pending(), moves, isUpdate ? List.<Change>of() : replacements).flatMap(List::stream).toList();
+    boolean waits;
+    if (!moves.isEmpty() || !replacements.isEmpty()) {
+      waits = false;
+    } else if (entry.has(Kind.UPGRADE) && !logbook.repairsDuringUpgrade(changes)) {
+      waits = logbook.halt() != Logbook.Halt.NONE || window().isEmpty() || isHeldBy(seen.whyIncomplete());
+    } else if (entry.has(Kind.UPDATE_OS)) {
+      waits = !isOverdue(entry, now) && seen.whyIncomplete().isPresent();
+    } else {
+      waits = now.isBefore(logbook.nextAttempt());
+    }
     if (waits) {
       logbook.progress().ifPresent(alerts::add);
       return List.of();

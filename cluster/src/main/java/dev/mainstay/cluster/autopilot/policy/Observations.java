@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot.policy;
 
+import dev.mainstay.cluster.autopilot.replacement.Evidence;
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.cluster.failover.DeadVotes;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -14,24 +15,14 @@ import java.util.Optional;
  * {@code Failure}.
  */
 public interface Observations {
-  /** Which nodes and spares respond at their known addresses. */
-  FindNodes.Presence presence();
+  /** The facts about missing nodes. */
+  Evidence evidence();
 
   /**
    * Looks for the missing machines. Unless it is urgent, a search may be left to a later round, and
    * then finds nothing.
    */
   FindNodes.Found search(boolean isUrgent) throws InterruptedException;
-
-  /** How long each master has seen {@code node} dead. */
-  DeadVotes votes(NodeSpec node) throws InterruptedException;
-
-  /** The members of etcd; empty if the API is down. */
-  List<ClusterApi.Member> members() throws InterruptedException;
-
-  List<String> localVolumes(NodeSpec node);
-
-  List<NodeName> readySpares() throws InterruptedException;
 
   /** One of the reasons why the status is not healthy. */
   Optional<String> whyDegraded() throws InterruptedException;

@@ -1,5 +1,12 @@
 package dev.mainstay.cluster.autopilot.policy;
 
+import java.util.ArrayList;
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.cluster.nodes.join.PlanJoins;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.nodes.settings.UploadConfig;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
@@ -60,9 +67,9 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
 
   /**
    * {@code plan} without its upgrade, and without storing the version that the cluster has not
-   * reached yet.
+   * reached yet. A spare joins with the new version.
    */
-  public static Plan<Action> withoutUpgrade(Plan<Action> plan) {
+  public Plan<Action> withoutUpgrade(Plan<Action> plan) {
     Set<Reason> later =
         Set.of(
             StepReason.VERSION_DIFFERS,
@@ -72,7 +79,31 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
             StepReason.ARTIFACTS_MISSING,
             StepReason.DESCRIPTION_DIFFERS,
             AutopilotReason.LOGBOOK_DIFFERS);
-    return plan.without(step -> later.contains(step.reason()));
+    Plan<Action> repairs = plan.without(step -> later.contains(step.reason()) && !(isOnSpare(step) && step.reason() == StepReason.ARTIFACTS_MISSING));
+    return repairs.phases().stream().anyMatch(phase -> phase.path().equals(PlanJoins.MASTERS) && !phase.steps().isEmpty())
+        ? withNewVersionStored(repairs)
+        : repairs;
+  }
+
+  /** kubeadm gives a joining master the stored version. The first master may have died before it stored the new one. */
+  private Plan<Action> withNewVersionStored(Plan<Action> plan) {
+    List<Phase<Action>> phases = new ArrayList<>();
+    for (Phase<Action> phase : plan.phases()) {
+      List<Step<Action>> steps = new ArrayList<>(phase.steps());
+      if (phase.path().equals(PlanJoins.MASTERS)) {
+        Step<Action> store =
+            Steps.onCluster(
+                PlanSettings.SETTINGS + "/join-version",
+                StepReason.SETTINGS_DIFFER,
+                "store the version " + spec.kubernetes() + " for joining nodes in the ConfigMap kubeadm-config",
+                steps.getFirst().after(),
+                new UploadConfig(UploadConfig.Settings.NODES, List.of()));
+        steps.replaceAll(step -> step.alsoAfter(Set.of(store.id())));
+        steps.addFirst(store);
+      }
+      phases.add(new Phase<>(phase.path(), phase.title(), steps));
+    }
+    return new Plan<>(phases);
   }
 
   /**
@@ -92,51 +123,36 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   }
 
   private boolean allows(Step<Action> step) {
-    if (changes.stream()
-        .anyMatch(change -> change.kind() == Kind.REPLACE && change.to().equals(step.node()))) {
+    if (isOnSpare(step)) {
       return step.reason() != StepReason.CLUSTER_MISSING;
     }
-    if (step.action() instanceof ConfigureHost host && step.reason() == StepReason.HOST_DIFFERS) {
-      return (has(Kind.UPGRADE) || !host.drift().changesNode())
-          && host.writtenFiles().stream()
-              .noneMatch(file -> USER_FILES.stream().anyMatch(file.path()::startsWith));
-    }
-    // The names of reasons are part of the JSON output, so they are stable.
-    return switch (step.reason().name()) {
-      case "CLUSTER_CHANGED",
-          "CLUSTER_NOT_WELL",
-          "DESCRIPTION_DIFFERS",
-          "LOGBOOK_DIFFERS",
-          "NODE_RETIRED",
-          "LABELS_DIFFER",
-          "DNS_ON_ONE_NODE",
-          "NO_NAMESERVER",
-          "VIRTUAL_IP_DIFFERS",
-          "NODE_UNINITIALIZED",
-          "CERTIFICATE_REQUESTED",
-          "RECOVERY_TOKEN_MISSING" ->
-          true;
-      case "CERTIFICATE_DUE", "CERTIFICATE_ENDED", "CERTIFICATE_NOT_IN_USE" ->
-          spec.certificates().renewal() == CertificateSpec.Renewal.AUTOMATIC;
-      case "HOST_DIFFERS" -> step.id().startsWith(PlanPermissions.PHASE);
+    Autonomy autonomy = step.reason() instanceof ClusterReason reason ? reason.autonomy() : Autonomy.NEVER;
+    return switch (autonomy) {
+      case NEVER -> false;
+      case ALWAYS -> true;
+      case WITH_AUTOMATIC_RENEWAL -> spec.certificates().renewal() == CertificateSpec.Renewal.AUTOMATIC;
+      case IF_HARMLESS_TO_HOST ->
+          step.action() instanceof ConfigureHost host
+              ? (has(Kind.UPGRADE) || !host.drift().changesNode())
+                  && host.writtenFiles().stream().noneMatch(file -> USER_FILES.stream().anyMatch(file.path()::startsWith))
+              : step.id().startsWith(PlanPermissions.PHASE);
       // A new network can bring the first nameserver.
-      case "SETTINGS_DIFFER" ->
+      case IF_IMPLIED ->
           step.id().equals(Planning.API_PHASE + "/dns")
-              || (has(Kind.UPGRADE)
-                  && Stream.of(PlanUpgrade.MASTERS, PlanSettings.SETTINGS)
-                      .anyMatch(step.id()::startsWith));
-      case "ADDRESS_CHANGED" -> has(Kind.MOVE, Kind.CATCH_UP);
-      case "STATIC_POD_DIFFERS" ->
-          has(Kind.MOVE, Kind.CATCH_UP) && step.action().writtenFiles().isEmpty();
-      case "NODE_UNWANTED" ->
-          concerns(step, Kind.REPLACE) && step.action() instanceof RemovalAction.RemoveMember;
-      case "ARTIFACTS_MISSING" -> has(Kind.UPGRADE) || step.disrupts() == Disruption.NONE;
-      case "VERSION_DIFFERS", "NETWORK_DIFFERS", "POLICIES_DIFFER" -> has(Kind.UPGRADE);
-      case "SPARE_NOT_PREPARED" -> concerns(step, Kind.PREPARE);
-      case "OS_UPDATE_ASKED" -> concerns(step, Kind.UPDATE_OS);
-      case "REMOVAL_ABANDONED" -> has(Kind.UPGRADE) || concerns(step, Kind.UPDATE_OS);
-      default -> false;
+              || (has(Kind.UPGRADE) && Stream.of(PlanUpgrade.MASTERS, PlanSettings.SETTINGS).anyMatch(step.id()::startsWith));
+      case FOR_MOVE -> has(Kind.MOVE, Kind.CATCH_UP);
+      case FOR_MOVE_WITHOUT_FILES -> has(Kind.MOVE, Kind.CATCH_UP) && step.action().writtenFiles().isEmpty();
+      case FOR_REPLACED_MEMBER -> concerns(step, Kind.REPLACE) && step.action() instanceof RemovalAction.RemoveMember;
+      case FOR_UPGRADE -> has(Kind.UPGRADE);
+      case FOR_UPGRADE_OR_IF_HARMLESS -> has(Kind.UPGRADE) || step.disrupts() == Disruption.NONE;
+      case FOR_SPARE -> concerns(step, Kind.PREPARE);
+      case FOR_OS_UPDATE -> concerns(step, Kind.UPDATE_OS);
+      case FOR_MAINTENANCE -> has(Kind.UPGRADE) || concerns(step, Kind.UPDATE_OS);
     };
+  }
+
+  private boolean isOnSpare(Step<Action> step) {
+    return changes.stream().anyMatch(change -> change.kind() == Kind.REPLACE && change.to().equals(step.node()));
   }
 
   private boolean has(Kind... kinds) {
@@ -144,8 +160,6 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   }
 
   private boolean concerns(Step<Action> step, Kind kind) {
-    return Change.find(changes, kind)
-        .filter(change -> change.node().equals(step.node()))
-        .isPresent();
+    return changes.stream().anyMatch(change -> change.kind() == kind && change.node().equals(step.node()));
   }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.autopilot.run;
 
+import dev.mainstay.cluster.autopilot.replacement.Evidence;
+import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
 import dev.mainstay.cluster.addons.FindLocalVolumes;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.policy.Observations;
@@ -34,6 +36,7 @@ public final class LiveObservations implements Observations {
   private final Searches searches;
   private final FanOut.Task<KubernetesVersion, KubernetesVersion> patches;
   private final Clock clock;
+  private final Evidence evidence;
   private Optional<FindNodes.Found> found;
 
   /** {@code patches} finds the newest patch release of a version. */
@@ -51,6 +54,7 @@ public final class LiveObservations implements Observations {
     this.searches = searches;
     this.patches = patches;
     this.clock = clock;
+    this.evidence = cluster.evidence(hosts, file, clock);
     this.found = cluster.found();
   }
 
@@ -62,7 +66,11 @@ public final class LiveObservations implements Observations {
   }
 
   @Override
-  public FindNodes.Presence presence() {
+  public Evidence evidence() {
+    return evidence;
+  }
+
+  private FindNodes.Presence presence() {
     return cluster.presence();
   }
 
@@ -75,32 +83,6 @@ public final class LiveObservations implements Observations {
                   hosts, cluster.spec(), file, presence().missing(), isUrgent, clock.instant()));
     }
     return found.get();
-  }
-
-  @Override
-  public DeadVotes votes(NodeSpec node) throws InterruptedException {
-    return DeadVotes.query(
-        new RemoteScripts(present), cluster.spec().masters(), cluster.spec().kubernetesName(node));
-  }
-
-  @Override
-  public List<ClusterApi.Member> members() throws InterruptedException {
-    return Observe.askAny(
-            cluster.reading().masters(), Duration.ZERO, new Observe(present, clock)::ask)
-        .map(ClusterApi::members)
-        .orElse(List.of());
-  }
-
-  @Override
-  public List<String> localVolumes(NodeSpec node) {
-    return new FindLocalVolumes(present)
-        .byNode(cluster.reading().masters())
-        .getOrDefault(cluster.spec().kubernetesName(node).value(), List.of());
-  }
-
-  @Override
-  public List<NodeName> readySpares() throws InterruptedException {
-    return new InspectSpares(present, clock).ready(applied());
   }
 
   @Override

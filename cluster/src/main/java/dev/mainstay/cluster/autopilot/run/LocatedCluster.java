@@ -1,5 +1,9 @@
 package dev.mainstay.cluster.autopilot.run;
 
+import java.time.Clock;
+import dev.mainstay.cluster.autopilot.replacement.Evidence;
+import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
+import dev.mainstay.cluster.autopilot.replacement.LiveEvidence;
 import dev.mainstay.cluster.autopilot.AutopilotError;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
@@ -135,5 +139,11 @@ public record LocatedCluster(
   /** Whether the applied configuration asks for nothing. */
   public boolean isOff() {
     return !reading.logbook().exists() || spec.get(AutopilotKeys.AUTOPILOT).isOff();
+  }
+
+  /** The facts about its missing nodes, which are queried when they are needed. */
+  public Evidence evidence(Hosts hosts, ClusterSpec file, Clock clock) {
+    Logbook logbook = reading.logbook();
+    return new LiveEvidence(hosts, spec, () -> new AppliedSpec(logbook, file).toPlan(logbook.pending()), presence, clock);
   }
 }

@@ -1,131 +1,137 @@
 package dev.mainstay.cluster.autopilot.run;
 
-import dev.mainstay.cluster.autopilot.AutopilotReason;
-import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.cluster.failover.DeadVotes;
-import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.Steps;
-import dev.mainstay.cluster.steps.RunnableAction;
-import dev.mainstay.cluster.steps.StepContext;
-import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Phase;
-import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.Step;
-import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.GoDuration;
-import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.autopilot.AutopilotSpec;
-import dev.mainstay.model.file.AutopilotKeys;
-import dev.mainstay.model.file.FailoverKeys;
-import java.time.Duration;
 import java.util.ArrayList;
+import dev.mainstay.model.file.AutopilotKeys;
+import dev.mainstay.cluster.autopilot.AutopilotReason;
+import dev.mainstay.model.autopilot.AutopilotSpec;
+import dev.mainstay.model.ClusterSpec;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import java.util.function.Consumer;
+import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.engine.Disruption;
+import java.time.Duration;
+import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.Failure;
+import dev.mainstay.controller.report.Fencing;
+import dev.mainstay.model.GoDuration;
 import java.util.HashSet;
 import java.util.List;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.model.NodeSpec;
+import java.util.Optional;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.cluster.nodes.remove.PlanRemovals;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import dev.mainstay.cluster.steps.RunnableAction;
 import java.util.Set;
-import java.util.function.Consumer;
-
+import dev.mainstay.engine.Step;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.cluster.plan.Steps;
+import java.util.stream.Stream;
 /**
  * The first step of a replacement. It is the last point at which a returning node stays in the
  * cluster.
  *
- * @param applied the configuration that still has the node
+ * @param applied the configuration that still has the nodes
+ * @param nodes one worker, or all masters that are replaced together
  * @param cancel stops the run for a reason
  */
-public record RetireDeadNode(ClusterSpec applied, NodeSpec node, Consumer<String> cancel)
-    implements RunnableAction {
+public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer<String> cancel) implements RunnableAction {
   private static final String PHASE = "nodes/dead";
 
+  /** A count that has not reached its goal by then has been interrupted. */
+  private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
+
   /**
-   * {@code plan}, in which every step waits for this one. The etcd member stays until the host of
-   * {@code spare} is prepared.
+   * {@code plan}, in which every step waits for this one. The etcd members stay until the hosts of
+   * {@code spares} are prepared.
    */
-  public Plan<Action> addTo(Plan<Action> plan, String spare) {
+  public Plan<Action> addTo(Plan<Action> plan, Set<String> spares) {
     Step<Action> first =
         Steps.onNode(
             PHASE,
-            node,
+            nodes.getFirst(),
             AutopilotReason.NODE_DEAD,
-            "wait until a majority of the masters has seen the node dead for "
-                + GoDuration.text(limits().after())
-                + (fences() ? ", then power it off with the fence script" : ""),
+            "wait until a majority of the masters has seen no sign of life from %s for %s%s"
+                .formatted(names(), GoDuration.text(limits().after()), fences() ? "; then run the fence script if that frees stateful pods" : ""),
             Disruption.NODE,
             Set.of(),
             this);
-    List<Phase<Action>> phases =
-        new ArrayList<>(
-            List.of(new Phase<>(PHASE, "confirm that the node is dead", List.of(first))));
+    List<Phase<Action>> phases = new ArrayList<>(List.of(new Phase<>(PHASE, "confirm that the node is dead", List.of(first))));
     Set<String> preparation = new HashSet<>(Set.of(first.id()));
     for (Phase<Action> phase : plan.phases()) {
-      Set<String> after =
-          phase.path().equals(PlanRemovals.REMOVE) ? preparation : Set.of(first.id());
-      phases.add(
-          new Phase<>(
-              phase.path(),
-              phase.title(),
-              phase.steps().stream().map(step -> step.alsoAfter(after)).toList()));
-      phase.steps().stream()
-          .filter(step -> step.node().equals(spare))
-          .map(Step::id)
-          .forEach(preparation::add);
+      Set<String> after = phase.path().equals(PlanRemovals.REMOVE) ? preparation : Set.of(first.id());
+      phases.add(new Phase<>(phase.path(), phase.title(), phase.steps().stream().map(step -> step.alsoAfter(after)).toList()));
+      phase.steps().stream().filter(step -> spares.contains(step.node())).map(Step::id).forEach(preparation::add);
     }
     return new Plan<>(phases);
+  }
+
+  private String names() {
+    return nodes.stream().map(node -> node.name().value()).collect(Collectors.joining(" and "));
   }
 
   private boolean fences() {
     return applied.get(FailoverKeys.FAILOVER).fence().isPresent();
   }
 
-  @Override
-  public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    int masters = applied.masters().size();
-    if (!staysDead(context, progress)) {
-      cancel.accept("the masters no longer report " + node.name() + " as dead");
-      return false;
-    }
-    if (fences()) {
-      context
-          .remote()
-          .run(
-              context.controlPlane().readyMaster(),
-              "fencing " + node.name(),
-              "failover/fence",
-              List.of(
-                  applied.kubernetesName(node).value(),
-                  node.address().value(),
-                  String.valueOf(masters)),
-              Duration.ofMinutes(5));
-    }
-    new LogbookStore(context.remote())
-        .update(
-            context.spec(),
-            logbook -> logbook.retire(node.name()),
-            context.observe().clock().instant());
-    return true;
-  }
-
   private AutopilotSpec.Replace limits() {
     return applied.get(AutopilotKeys.AUTOPILOT).replace().orElseThrow();
   }
 
-  /** The wait is short: each master's count either grows or restarts at zero. */
-  private boolean staysDead(StepContext context, Progress progress) throws InterruptedException {
-    progress.at("waiting for the votes of the masters");
-    while (!context.remote().endsWaits()) {
-      DeadVotes votes =
-          DeadVotes.query(
-              context.remote(),
-              context.facts().reachable(applied.masters()),
-              applied.kubernetesName(node));
-      if (votes.agreeOn(limits().after(), applied.masters().size())) {
-        return true;
+  @Override
+  public boolean run(StepContext context, Progress progress) throws InterruptedException {
+    Optional<ControllerReports> reports = awaitAbsence(context, progress);
+    if (reports.isPresent() && fences()) {
+      for (NodeSpec node : nodes) {
+        fence(context, node, reports.get(), progress);
       }
-      if (!votes.agreeOn(limits().plannedAfter(), applied.masters().size())) {
+      // A node may have returned while the script was failing.
+      reports = awaitAbsence(context, progress);
+    }
+    if (reports.isEmpty()) {
+      cancel.accept("the masters no longer report " + names() + " as dead");
+      return false;
+    }
+    new LogbookStore(context.remote())
+        .update(context.spec(), logbook -> logbook.retire(logbook.unfinished().orElseThrow().changes()), context.observe().clock().instant());
+    return true;
+  }
+
+  /** A node that is not fenced is replaced anyway. Its Node then keeps its stateful pods, and the status warns. */
+  private void fence(StepContext context, NodeSpec node, ControllerReports reports, Progress progress) throws InterruptedException {
+    progress.at("fencing " + node.name());
+    String renewal = reports.about(node.name()).stream().map(report -> report.absence().renewal()).max(Comparator.naturalOrder()).orElse("");
+    try {
+      String result =
+          context.remote().run(context.controlPlane().readyMaster(), "fencing " + node.name(), "failover/fence", List.of(node.name().value(), renewal), Duration.ofMinutes(5));
+      Stream.of(Fencing.values())
+          .filter(fencing -> fencing != Fencing.DONE && result.strip().endsWith(fencing.name()))
+          .forEach(fencing -> progress.at(node.name() + " is not fenced, because " + fencing.reason()));
+    } catch (Failure failed) {
+      progress.at(node.name() + " is not fenced: " + failed.what());
+    }
+  }
+
+  /** Empty if a node has given a sign of life, or if the masters' evidence was interrupted. */
+  private Optional<ControllerReports> awaitAbsence(StepContext context, Progress progress) throws InterruptedException {
+    progress.at("waiting for the evidence of the masters");
+    long giveUp = System.nanoTime() + LONGEST_WAIT.toNanos();
+    while (!context.remote().endsWaits() && System.nanoTime() < giveUp) {
+      ControllerReports reports = ControllerReports.query(new Queries(context.remote()), applied, context.facts().reachable(applied.masters()));
+      Duration remaining = Replacements.untilAllAreDue(applied, nodes, reports);
+      if (!remaining.isPositive()) {
+        return Optional.of(reports);
+      }
+      if (remaining.compareTo(limits().lead()) > 0) {
         break;
       }
       Thread.sleep(Duration.ofSeconds(1));
     }
-    return false;
+    return Optional.empty();
   }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.network.virtualip;
 
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Artifact;
@@ -145,7 +147,12 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
     return new Step<>(id, node, Why.VIRTUAL_IP_DIFFERS, what, Disruption.NONE, Set.of(), action);
   }
 
-  private enum Why implements Reason {
-    VIRTUAL_IP_DIFFERS
+  private enum Why implements ClusterReason {
+    VIRTUAL_IP_DIFFERS;
+
+@Override
+public Autonomy autonomy() {
+return Autonomy.ALWAYS;
+}
   }
 }

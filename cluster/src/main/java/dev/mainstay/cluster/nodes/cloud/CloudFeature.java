@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes.cloud;
 
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.cluster.certificates.serving.ApproveRequests;
 import dev.mainstay.cluster.certificates.serving.ServingRequests;
 import dev.mainstay.cluster.hosts.Stage;
@@ -29,8 +31,13 @@ import java.util.Set;
 public final class CloudFeature implements Feature {
   private static final String PHASE = "cluster/cloud";
 
-  private enum Why implements Reason {
-    NODE_UNINITIALIZED
+  private enum Why implements ClusterReason {
+    NODE_UNINITIALIZED;
+
+@Override
+public Autonomy autonomy() {
+return Autonomy.ALWAYS;
+}
   }
 
   @Override

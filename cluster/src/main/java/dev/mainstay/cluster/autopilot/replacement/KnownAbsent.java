@@ -1,6 +1,6 @@
-package dev.mainstay.cluster.autopilot.run;
+package dev.mainstay.cluster.autopilot.replacement;
 
-import dev.mainstay.cluster.autopilot.policy.Decide;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Host;
@@ -16,11 +16,17 @@ public record KnownAbsent(Hosts hosts, Set<NodeName> absent) implements Hosts {
   @Override
   public Host login(NodeSpec node) throws InterruptedException {
     if (absent.contains(node.name())) {
-      throw Decide.missing(node);
+      throw missing(node);
     }
     return hosts.login(node);
   }
 
   @Override
   public void close() {}
+
+  /** The failure of a machine that is not at its address. */
+  private static Failure missing(NodeSpec machine) {
+    return new Failure.Unreachable(
+        ReplacementError.AUTOPILOT_NODE_MISSING, machine.label(), "does not respond at this address", "Check its power and its network.", true);
+  }
 }

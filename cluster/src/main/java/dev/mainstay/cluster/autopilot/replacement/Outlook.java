@@ -1,0 +1,45 @@
+package dev.mainstay.cluster.autopilot.replacement;
+
+import java.time.Duration;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+/** What will become of one missing node. */
+public sealed interface Outlook {
+  NodeSpec node();
+
+  /** It will be replaced after {@code remaining} if it stays absent. */
+  record Planned(NodeSpec node, Duration remaining, NodeName spare) implements Outlook {}
+
+  /** It has not been absent for long enough, and the other conditions were not checked. */
+  record Waiting(NodeSpec node, Duration after) implements Outlook {}
+
+  /** A condition is not met. {@code why} is a clause. */
+  record Blocked(NodeSpec node, String why, Message advice) implements Outlook {}
+
+  default Problem problem() {
+    return switch (this) {
+      case Planned(NodeSpec node, Duration remaining, NodeName spare) ->
+          missing(node, "will be replaced with the spare %s %s, if autopilot is running".formatted(spare, remaining.isPositive() ? "in about " + roughly(remaining) : "now"));
+      case Waiting(NodeSpec node, Duration after) ->
+          missing(node, "is missing, and may be replaced when it has been absent for " + GoDuration.text(after));
+      case Blocked(NodeSpec node, String why, Message advice) ->
+          Problem.warning(ReplacementError.AUTOPILOT_CANNOT_REPLACE, node.label(), "is not replaced, because " + why, advice);
+    };
+  }
+
+  private static Problem missing(NodeSpec node, String what) {
+    return Problem.warning(
+        ReplacementError.AUTOPILOT_NODE_MISSING,
+        node.label(),
+        what,
+        Message.of("Check its power and its network. To keep the node, cordon it or run %s.", mainstay("autopilot pause")));
+  }
+
+  private static String roughly(Duration time) {
+    return time.toSeconds() < 120 ? time.toSeconds() + " s" : Math.ceilDiv(time.toSeconds(), 60) + " minutes";
+  }
+}

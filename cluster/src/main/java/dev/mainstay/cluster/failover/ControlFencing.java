@@ -1,0 +1,65 @@
+package dev.mainstay.cluster.failover;
+
+import dev.mainstay.controller.fencing.Budget;
+import java.time.Clock;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.Hosts;
+import tools.jackson.databind.json.JsonMapper;
+import java.util.List;
+import dev.mainstay.model.Message;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import java.util.Set;
+import dev.mainstay.cluster.steps.StepContext;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+/**
+ * What a person does about automatic fencing. These are single writes to the API that must work
+ * during any other run, so they take no lock.
+ */
+public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
+  /** {@code by} appears in the status. */
+  public void pause(String by) throws InterruptedException {
+    change(observe(), Budget.PAUSED, by);
+  }
+
+  public void resume() throws InterruptedException {
+    change(observe(), Budget.PAUSED, null);
+  }
+
+  /** Frees the place of a node in the budget. The node may have left the cluster. */
+  public void acknowledge(String node) throws InterruptedException {
+    ClusterFacts facts = observe();
+    Set<String> fenced = FailoverRecords.query(new Queries(hosts), spec, facts).budget().map(budget -> budget.nodes().keySet()).orElse(Set.of());
+    if (!fenced.contains(node)) {
+      throw new Failure.Usage(
+          FailoverError.FENCE_TARGET_UNKNOWN,
+          node + " does not count toward the limit `failover.fence.maxNodes`",
+          fenced.isEmpty() ? "No node needs an acknowledgment." : "Name one of these nodes: " + String.join(", ", fenced) + ".");
+    }
+    change(facts, Budget.NODE + node, null);
+  }
+
+  private ClusterFacts observe() throws InterruptedException {
+    ClusterFacts facts = new Observe(hosts, clock).all(spec.withNodes(spec.masters()));
+    facts.requireManaged(spec);
+    if (facts.api().isEmpty()) {
+      throw new Failure.Refused(
+          FailoverError.FENCE_NEEDS_API,
+          "cannot change fencing, because no API server responds",
+          Message.of("Nothing was changed. Run %s to find the cause.", mainstay("status")));
+    }
+    return facts;
+  }
+
+  private void change(ClusterFacts facts, String key, @Nullable String value) throws InterruptedException {
+    ObjectNode patch = JsonMapper.shared().createObjectNode();
+    patch.putObject("data").put(key, value);
+    new RemoteScripts(hosts)
+        .run(Observe.ready(spec, facts.hosts()).getFirst(), "changing the limits of fencing", "failover/limit", List.of(patch.toString()), StepContext.API_DEADLINE);
+  }
+}
