@@ -168,3 +168,4 @@ nav:
           - docs/decisions/0032-adoption.md
           - docs/decisions/0033-manual.md
           - docs/decisions/0034-autopilot.md
+          - docs/decisions/0036-java-runtime.md

@@ -22,6 +22,12 @@
       <groupId>dev.mainstay</groupId>
       <artifactId>mainstay-model</artifactId>
     </dependency>
+    <!-- Its classes are packaged for the masters. -->
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-controller</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -59,7 +59,7 @@ final class Licences {
       text.addAll(packages);
       text.add("");
       text.add("Their licences are in share/doc of the archives in " + TOOLS + "-*.jar, and on each host in");
-      text.add("/usr/local/lib/mainstay/tools/share/doc.");
+      text.add("/usr/local/lib/mainstay/tools/share/doc and /usr/local/lib/mainstay/java/share/doc.");
     }
     Files.write(folder.resolve("LICENCES"), text);
   }
@@ -81,15 +81,20 @@ final class Licences {
   private static ArrayNode addHostTools(ArrayNode components) throws IOException {
     ObjectNode tools = new ObjectMapper().createObjectNode();
     ArrayNode packages = tools.put("type", "application").put("group", "dev.mainstay").put("name", TOOLS).putArray("components");
-    for (String architecture : List.of("amd64", "arm64")) {
+    Set<String> listed = new TreeSet<>();
+    for (String name : List.of("host-tools-amd64", "host-tools-arm64", "java-runtime-amd64", "java-runtime-arm64")) {
+      String architecture = name.substring(name.lastIndexOf('-') + 1);
       InputStream archive =
-          Licences.class.getClassLoader().getResourceAsStream("dev/mainstay/bundle/tools/packed/" + architecture + ".tar.gz");
+          Licences.class.getClassLoader().getResourceAsStream("dev/mainstay/bundle/tools/packed/" + name + ".tar.gz");
       if (archive == null) {
         return packages;
       }
       try (TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(archive))) {
         while (!tar.getNextEntry().getName().equals("share/doc/packages")) {}
         for (String line : new String(tar.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
+          if (!listed.add(line + " " + architecture)) {
+            continue;
+          }
           String[] words = line.split(" ");
           packages
               .addObject()

@@ -46,7 +46,7 @@ build_program() {
   cp "$source/cli/target/sbom.json" "$work"
   if ! run_class "$1" bundle.tools.PackedTools "$1/lib/mainstay-host-tools-$version.jar"; then
     rm -f "$1"/lib/mainstay-host-tools-*.jar
-    echo "package: built without the host tools, so users of this package need apt to fetch a bundle" >&2
+    echo "package: built without the host tools and the masters' Java runtime, so users of this package must download them from Debian" >&2
   fi
 }
 

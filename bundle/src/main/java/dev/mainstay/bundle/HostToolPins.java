@@ -43,8 +43,8 @@ public final class HostToolPins {
   }
 
   /** The class path resource with the packed archive; descriptions of it add a suffix. */
-  public static String packedResource(Architecture architecture) {
-    return "dev/mainstay/bundle/tools/packed/" + architecture.word() + ".tar.gz";
+  public static String packedResource(String artifact, Architecture architecture) {
+    return "dev/mainstay/bundle/tools/packed/" + artifact + "-" + architecture.word() + ".tar.gz";
   }
 
   /** Changes whenever a new bundle from {@code source} must get other tools. */
@@ -75,7 +75,8 @@ public final class HostToolPins {
     if (source != Source.FETCH) {
       return Optional.empty();
     }
-    try (InputStream in = classes.getResourceAsStream(packedResource(architecture) + suffix)) {
+    try (InputStream in =
+        classes.getResourceAsStream(packedResource(ARTIFACT, architecture) + suffix)) {
       return in == null
           ? Optional.empty()
           : Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));

@@ -30,6 +30,7 @@ final class ReleaseChoiceTest {
                 + "kubernetes: 1.36.77\n"
                 + "masters: {m1: 192.0.2.11}\n"
                 + "workers: {w1: 192.0.2.21}\n"
+                + "failover: {fast: false}\n"
                 + more)
         .toString();
   }

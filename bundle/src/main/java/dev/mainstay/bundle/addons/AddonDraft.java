@@ -9,7 +9,6 @@ import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.image.ImageName;
-import dev.mainstay.bundle.tools.DebianPack;
 import dev.mainstay.bundle.tools.HostTools;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Role;
@@ -101,19 +100,20 @@ final class AddonDraft {
         Set.of(Role.MASTER));
   }
 
-  /** Moves the archive of {@code pack} into the entry, for masters. */
-  void addDebian(DebianPack pack, Architecture architecture, HostTools.Archive archive)
+  /** Moves {@code archive} into the entry. Masters unpack it at {@code destination}. */
+  void addArchive(
+      String name, String destination, Architecture architecture, HostTools.Archive archive)
       throws IOException {
-    String file = pack.name() + ".tar.gz";
+    String file = archive.file().getFileName().toString();
     Files.move(archive.file(), directory.resolve(file));
     add(
-        pack.name(),
+        name,
         archive.version(),
         architecture.word(),
         archive.origin(),
         Kind.ARCHIVE,
         file,
-        pack.directory(),
+        destination,
         Set.of(Role.MASTER));
   }
 

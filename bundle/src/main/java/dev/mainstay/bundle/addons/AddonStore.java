@@ -31,6 +31,11 @@ record AddonStore(
     return new AddonStore(other, lock, listener, network);
   }
 
+  /** The same without progress reports, for entries that take no noticeable time. */
+  AddonStore silent() {
+    return new AddonStore(bundles, lock, AddonListener.NONE, network);
+  }
+
   AddonCache cache() {
     return new AddonCache(bundles);
   }

@@ -226,6 +226,17 @@ public final class CachedAddons implements AddonSupply {
     return bundle.withAddons(artifacts);
   }
 
+  /** {@code bundle} together with the packs of fast failover, for an unknown cluster. */
+  public synchronized Bundle extendForFailover(Bundle bundle) {
+    Map<Artifact, Path> artifacts = new LinkedHashMap<>();
+    for (Pack pack : Pack.FAILOVER) {
+      for (AddonFiles files : packs.get(pack, bundle.architectures(), Source.FETCH)) {
+        files.artifacts().forEach(artifact -> artifacts.put(artifact, files.directory()));
+      }
+    }
+    return bundle.withAddons(artifacts);
+  }
+
   @Override
   public synchronized PackContents contents(Pack pack, Architecture architecture) {
     AddonFiles files = packs.get(pack, architecture);

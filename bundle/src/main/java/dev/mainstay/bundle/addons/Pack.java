@@ -7,7 +7,9 @@ import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +34,14 @@ public enum Pack {
   /** Cilium's chart. */
   CILIUM,
   /** keepalived for masters. */
-  KEEPALIVED;
+  KEEPALIVED,
+  /** The Java runtime of the node controller, for masters. */
+  JAVA_RUNTIME,
+  /** The node controller, for masters. */
+  NODE_CONTROLLER;
+
+  /** The packs that fast failover needs. They are the same for fetched and built bundles. */
+  public static final List<Pack> FAILOVER = List.of(JAVA_RUNTIME, NODE_CONTROLLER);
 
   /** Where masters have Helm. It is not on {@code PATH}, so a user's own Helm stays in use. */
   public static final String HELM_ON_MASTERS = "/usr/local/lib/mainstay/helm";
@@ -50,7 +59,7 @@ public enum Pack {
   /** The version of Cilium's chart. */
   public static final String CILIUM_VERSION = PackSources.CILIUM_VERSION;
 
-  /** The packs that the cluster needs. */
+  /** The packs that the cluster needs. The default of {@code failover.fast} must be applied. */
   public static Set<Pack> usedBy(ClusterSpec spec) {
     Set<Pack> packs = EnumSet.noneOf(Pack.class);
     for (AddonSpec addon : spec.addons()) {
@@ -66,6 +75,9 @@ public enum Pack {
       packs.add(NETWORK_POLICY);
     }
     spec.endpoints().virtualIp().ifPresent(_ -> packs.add(KEEPALIVED));
+    if (spec.get(FailoverKeys.FAILOVER).isFast()) {
+      packs.addAll(FAILOVER);
+    }
     return packs;
   }
 

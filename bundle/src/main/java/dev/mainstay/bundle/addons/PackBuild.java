@@ -96,8 +96,9 @@ final class PackBuild {
       case CILIUM -> cilium();
       default -> {
         DebianPack content = pack.debian().orElseThrow();
-        draft.addDebian(
-            content,
+        draft.addArchive(
+            content.name(),
+            content.directory(),
             architecture,
             draft.parts().run(content.name(), _ -> content.download(debian, architecture, folder)));
       }

@@ -109,8 +109,9 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
     Parts parts = draft.parts();
     AptFirst debian = new AptFirst(upstream, environment, downloads, parts);
     String what = pack.name() + "'s packages";
-    draft.addDebian(
-        pack,
+    draft.addArchive(
+        pack.name(),
+        pack.directory(),
         architecture,
         parts.run(
             pack.name(),

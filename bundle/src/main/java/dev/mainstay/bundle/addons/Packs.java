@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -39,7 +40,7 @@ final class Packs {
    * @param mayBuild whether a pack that is built from source is acceptable
    */
   List<AddonFiles> get(Pack pack, List<Architecture> architectures, boolean mayBuild) {
-    if (!mayBuild || isCached(pack, architectures, Source.FETCH)) {
+    if (!mayBuild || Pack.FAILOVER.contains(pack) || isCached(pack, architectures, Source.FETCH)) {
       return get(pack, architectures, Source.FETCH);
     }
     if (!isUpstreamUnreachable && !isCached(pack, architectures, Source.BUILD)) {
@@ -68,6 +69,14 @@ final class Packs {
   }
 
   private AddonFiles get(Pack pack, Architecture architecture, Source source) {
+    if (Pack.FAILOVER.contains(pack)) {
+      ControllerPacks controller =
+          new ControllerPacks(
+              store, upstream, environment, Objects.requireNonNull(Packs.class.getClassLoader()));
+      return pack == Pack.JAVA_RUNTIME
+          ? controller.runtime(architecture)
+          : controller.program(architecture);
+    }
     AddonCache.Key key = key(pack, architecture, source);
     String name = pack.word() + " for " + architecture;
     return switch (source) {

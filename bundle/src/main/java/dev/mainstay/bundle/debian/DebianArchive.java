@@ -42,7 +42,11 @@ import java.util.stream.Stream;
  * </ol>
  */
 record DebianArchive(
-    Downloads downloads, Upstream upstream, Architecture architecture, Parts.Part part)
+    Downloads downloads,
+    Upstream upstream,
+    Architecture architecture,
+    Parts.Part part,
+    boolean withDependencies)
     implements DebianSource {
   /** The signing keys of Debian 13: archive, security archive and stable release. */
   private static final Set<String> FINGERPRINTS =
@@ -58,6 +62,16 @@ record DebianArchive(
 
   private record Entry(
       String name, String version, List<String> dependencies, String url, String sha256) {}
+
+  DebianArchive(
+      Downloads downloads, Upstream upstream, Architecture architecture, Parts.Part part) {
+    this(downloads, upstream, architecture, part, true);
+  }
+
+  @Override
+  public DebianSource withoutDependencies() {
+    return new DebianArchive(downloads, upstream, architecture, part, false);
+  }
 
   @Override
   public DebianPackages.Downloaded download(String suite, List<String> names, Path work)
@@ -84,8 +98,10 @@ record DebianArchive(
       Entry entry = required(index, pending.removeFirst());
       if (!packages.containsKey(entry.name())) {
         packages.put(entry.name(), deb(entry));
-        // A dependency that is not in the index is a virtual package.
-        entry.dependencies().stream().filter(index::containsKey).forEach(pending::add);
+        if (withDependencies) {
+          // A dependency that is not in the index is a virtual package.
+          entry.dependencies().stream().filter(index::containsKey).forEach(pending::add);
+        }
       }
     }
     return new DebianPackages.Downloaded(suite, packages);

@@ -28,10 +28,22 @@ public final class DebianPackages implements DebianSource {
 
   private final Map<String, String> environment;
   private final Architecture architecture;
+  private final boolean withDependencies;
 
   public DebianPackages(Architecture architecture, Map<String, String> environment) {
+    this(architecture, environment, true);
+  }
+
+  private DebianPackages(
+      Architecture architecture, Map<String, String> environment, boolean withDependencies) {
     this.architecture = architecture;
     this.environment = Map.copyOf(environment);
+    this.withDependencies = withDependencies;
+  }
+
+  @Override
+  public DebianSource withoutDependencies() {
+    return new DebianPackages(architecture, environment, false);
   }
 
   /**
@@ -57,7 +69,7 @@ public final class DebianPackages implements DebianSource {
    * All packages that were downloaded together.
    *
    * @param suite {@code bookworm}
-   * @param packages by name, with all dependencies, down to the C library
+   * @param packages by name, including the dependencies that were downloaded
    */
   public record Downloaded(String suite, Map<String, Deb> packages) {
     /** The package {@code name}, which is there because it was asked for. */
@@ -111,14 +123,15 @@ public final class DebianPackages implements DebianSource {
             List.of(apt("apt-get"), "-q", "-o", "APT::Update::Error-Mode=any", "update"), root, env)
         .lines(advice);
 
-    List<String> line =
-        new ArrayList<>(List.of(apt("apt-get"), "-q", "-y", "--download-only", "install"));
+    Path archives = root.resolve("var/cache/apt/archives");
+    List<String> line = new ArrayList<>(List.of(apt("apt-get"), "-q"));
+    line.addAll(
+        withDependencies ? List.of("-y", "--download-only", "install") : List.of("download"));
     line.addAll(names);
-    new Command(line, root, env).lines(advice);
+    new Command(line, archives, env).lines(advice);
 
     Map<String, Deb> packages = new TreeMap<>();
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(root.resolve("var/cache/apt/archives"), "*.deb")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(archives, "*.deb")) {
       for (Path file : files) {
         Deb found = describe(file, root);
         packages.put(found.name(), found);

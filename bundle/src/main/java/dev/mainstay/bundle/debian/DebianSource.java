@@ -13,4 +13,7 @@ public interface DebianSource {
    */
   DebianPackages.Downloaded download(String suite, List<String> names, Path work)
       throws IOException, InterruptedException;
+
+  /** The same source, which downloads only the packages that are named. */
+  DebianSource withoutDependencies();
 }

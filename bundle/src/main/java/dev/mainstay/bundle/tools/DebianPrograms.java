@@ -113,14 +113,21 @@ final class DebianPrograms {
     addLicenses(taken, layer);
   }
 
-  /** All libraries that {@code programs} cannot start without, the loader among them. */
+  /**
+   * All libraries that {@code programs} cannot start without, including the loader. Libraries that
+   * are among {@code programs} are left out.
+   */
   private Set<String> needed(List<String> programs) throws IOException {
     Set<String> libraries = new TreeSet<>(List.of(library(UNWINDER)));
     Deque<String> pending = new ArrayDeque<>(programs);
     pending.addAll(libraries);
     while (!pending.isEmpty()) {
       new ElfFile(files.content(pending.removeFirst()))
-          .needed().stream().map(this::library).filter(libraries::add).forEach(pending::add);
+          .needed().stream()
+              .filter(name -> programs.stream().noneMatch(path -> path.endsWith("/" + name)))
+              .map(this::library)
+              .filter(libraries::add)
+              .forEach(pending::add);
     }
     return libraries;
   }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +23,10 @@ final class ElfFile {
   private static final int MAGIC = 0x464c457f;
   private static final int CLASS_64_LITTLE_ENDIAN = 0x0102;
   private static final int E_PHOFF = 32;
+  private static final int E_SHOFF = 40;
   private static final int E_PHNUM = 56;
+  private static final int E_SHNUM = 60;
+  private static final int E_SHSTRNDX = 62;
   private static final int HEADER_SIZE = 56;
   private static final int TAG_SIZE = 16;
   private static final int PT_LOAD = 1;
@@ -117,6 +121,17 @@ final class ElfFile {
       out.putLong(header.fileSize()).putLong(header.memorySize()).putLong(header.align());
     }
     return out.array();
+  }
+
+  /** The file's content without what no segment covers: the symbol table and section headers. */
+  byte[] stripped() {
+    long end =
+        segments.stream().mapToLong(one -> one.offset() + one.fileSize()).max().orElseThrow();
+    return ByteBuffer.wrap(Arrays.copyOf(bytes.array(), Math.toIntExact(end)))
+        .putLong(E_SHOFF, 0)
+        .putShort(E_SHNUM, (short) 0)
+        .putShort(E_SHSTRNDX, (short) 0)
+        .array();
   }
 
   private int slotForLibraryPath() throws IOException {

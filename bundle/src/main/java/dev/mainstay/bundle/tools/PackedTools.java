@@ -14,25 +14,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
 /**
- * The host tools that Mainstay's packages include in a separate jar. An installed package therefore
- * needs neither apt nor Linux.
+ * The host tools and the Java runtime for masters, which Mainstay's packages include in a separate
+ * jar. An installed package therefore needs neither apt nor Linux.
  */
 public final class PackedTools {
   /** The same jar from the same files. */
   private static final LocalDateTime TIME = LocalDateTime.of(1980, 1, 1, 0, 0);
 
   private final ClassLoader classes;
+  private final String artifact;
 
-  /** Those in a jar that {@code classes} may have. */
+  /** The host tools in a jar that {@code classes} may have. */
   public PackedTools(ClassLoader classes) {
+    this(classes, HostTools.NAME);
+  }
+
+  /** The same for the artifact with the name {@code artifact}. */
+  public PackedTools(ClassLoader classes, String artifact) {
     this.classes = classes;
+    this.artifact = artifact;
   }
 
   /** Makes the jar, for {@code ./package}; the argument is where. */
@@ -41,12 +48,16 @@ public final class PackedTools {
     Path work = Files.createTempDirectory(jar.getParent(), "tools");
     Map<String, String> environment = System.getenv();
     try {
-      List<HostTools.Archive> archives = new ArrayList<>();
+      Map<String, HostTools.Archive> archives = new TreeMap<>();
       for (Architecture architecture : Architecture.values()) {
         Path folder = Files.createDirectory(work.resolve(architecture.word()));
-        archives.add(
-            HostTools.download(new DebianPackages(architecture, environment), architecture, folder)
-                .write(work.resolve(architecture.word() + ".tar.gz")));
+        DebianPackages debian = new DebianPackages(architecture, environment);
+        archives.put(
+            HostToolPins.packedResource(HostTools.NAME, architecture),
+            HostTools.download(debian, architecture, folder).write(folder.resolve("tools.tar.gz")));
+        archives.put(
+            HostToolPins.packedResource(JavaRuntime.NAME, architecture),
+            JavaRuntime.download(debian, architecture, folder.resolve("java")));
       }
       write(jar, archives);
     } catch (BundleException failed) {
@@ -57,13 +68,13 @@ public final class PackedTools {
     }
   }
 
-  /** Writes a jar with {@code archives}, whose files are named after their architectures. */
-  static void write(Path jar, List<HostTools.Archive> archives) throws IOException {
+  /** Writes a jar with {@code archives}, each under the name of its resource. */
+  static void write(Path jar, Map<String, HostTools.Archive> archives) throws IOException {
     try (JarOutputStream out =
         new JarOutputStream(new BufferedOutputStream(Files.newOutputStream(jar)))) {
-      for (HostTools.Archive archive : archives) {
-        String word = archive.file().getFileName().toString().replace(".tar.gz", "");
-        String name = name(Architecture.of(word).orElseThrow());
+      for (Map.Entry<String, HostTools.Archive> named : archives.entrySet()) {
+        String name = named.getKey();
+        HostTools.Archive archive = named.getValue();
         out.putNextEntry(timed(name + ".about"));
         out.write((archive.version() + "\n" + archive.origin()).getBytes(StandardCharsets.UTF_8));
         out.putNextEntry(timed(name + ".sha256"));
@@ -85,6 +96,16 @@ public final class PackedTools {
     return classes.getResource(name(Architecture.here())) != null;
   }
 
+  /** The SHA-256 digest of the archive; empty unless Mainstay runs from a package. */
+  public Optional<String> digest(Architecture architecture) throws IOException {
+    if (!isThere()) {
+      return Optional.empty();
+    }
+    try (InputStream digest = open(name(architecture) + ".sha256")) {
+      return Optional.of(new String(digest.readAllBytes(), StandardCharsets.UTF_8));
+    }
+  }
+
   /** Writes the archive for hosts of {@code architecture} to {@code file}. */
   public HostTools.Archive copy(Architecture architecture, Path file) throws IOException {
     String name = name(architecture);
@@ -96,8 +117,8 @@ public final class PackedTools {
     }
   }
 
-  private static String name(Architecture architecture) {
-    return HostToolPins.packedResource(architecture);
+  private String name(Architecture architecture) {
+    return HostToolPins.packedResource(artifact, architecture);
   }
 
   private InputStream open(String name) throws IOException {

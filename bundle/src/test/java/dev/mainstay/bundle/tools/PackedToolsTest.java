@@ -11,7 +11,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,8 +29,11 @@ final class PackedToolsTest {
 
   @Test
   void aJarGivesWhatWasPutIntoIt() throws IOException {
-    List<HostTools.Archive> archives =
-        List.of(archive(Architecture.AMD64), archive(Architecture.ARM64));
+    Map<String, HostTools.Archive> archives = new TreeMap<>();
+    for (Architecture architecture : Architecture.values()) {
+      archives.put(
+          HostToolPins.packedResource(HostTools.NAME, architecture), archive(architecture));
+    }
     Path jar = folder.resolve("tools.jar");
     PackedTools.write(jar, archives);
     Path again = folder.resolve("again.jar");
@@ -61,7 +65,8 @@ final class PackedToolsTest {
 
   private String fingerprint(HostTools.Archive archive, String name) throws IOException {
     Path jar = folder.resolve(name);
-    PackedTools.write(jar, List.of(archive));
+    PackedTools.write(
+        jar, Map.of(HostToolPins.packedResource(HostTools.NAME, Architecture.AMD64), archive));
     try (URLClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
       return new HostToolPins(classes).fingerprint(Source.FETCH, Architecture.AMD64);
     }

@@ -4,6 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Source;
+import dev.mainstay.bundle.addons.CachedAddons;
+import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cli.terminal.BundleView;
 import dev.mainstay.cli.terminal.CliError;
 import dev.mainstay.cli.terminal.Session;
@@ -14,6 +16,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.operations.BundleSupply;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,14 +42,24 @@ public final class BundleChoice {
             case FETCH -> supply.fetch(version, architecture);
             case BUILD -> supply.build(version, architecture);
           };
-      spec.ifPresent(its -> supply.addons().prepare(its, architecture, source));
+      CachedAddons addons = supply.addons();
+      spec.ifPresentOrElse(
+          its -> addons.prepare(asNewCluster(its), architecture, source),
+          () -> Pack.FAILOVER.forEach(pack -> addons.prepare(pack, architecture, source)));
       return bundle;
     }
 
     /** The artifacts that {@code apply} delivers to hosts, including those of add-ons. */
     public Bundle forHosts(Architecture architecture) throws InterruptedException {
       Bundle bundle = supply.forApply(version, architecture);
-      return spec.isPresent() ? supply.addons().extend(bundle, spec.get()) : bundle;
+      return spec.isPresent()
+          ? supply.addons().extend(bundle, asNewCluster(spec.get()))
+          : supply.addons().extendForFailover(bundle);
+    }
+
+    /** Only the hosts know whether fast failover is their cluster's default. */
+    private static ClusterSpec asNewCluster(ClusterSpec file) {
+      return file.with(FailoverKeys.FAILOVER, file.get(FailoverKeys.FAILOVER).fastByDefault());
     }
   }
 

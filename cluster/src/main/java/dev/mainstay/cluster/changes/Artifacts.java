@@ -9,6 +9,9 @@ import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -19,8 +22,8 @@ import java.util.Set;
  */
 record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem> warnings) {
   /**
-   * Finds, downloads or builds them. A plan that leaves add-ons alone does not fail if theirs are
-   * unavailable.
+   * Finds, downloads or builds them. A plan that leaves add-ons alone is a repair or a part of an
+   * apply. It does not fail if their artifacts or those of the node controller are unavailable.
    */
   static Artifacts resolve(
       ClusterState cluster, PlanChanges.BundleSource source, PlanChanges.Wishes options)
@@ -28,21 +31,39 @@ record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem
     ClusterSpec spec = cluster.spec();
     AddonSupply addons = source.addons();
     Bundle kubernetes = source.forAll(spec.kubernetes(), cluster.facts().hosts().values());
+    return options.inspectsAddons()
+        ? new Artifacts(kubernetes, addons.extend(kubernetes, spec), addons, List.of())
+        : available(kubernetes, addons, spec);
+  }
+
+  private static Artifacts available(Bundle kubernetes, AddonSupply addons, ClusterSpec spec)
+      throws InterruptedException {
+    ClusterSpec withoutFailover = spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT);
+    List<Problem> warnings = new ArrayList<>();
+    Bundle all;
     try {
-      return new Artifacts(kubernetes, addons.extend(kubernetes, spec), addons, List.of());
+      all = addons.extend(kubernetes, withoutFailover);
     } catch (BundleException unavailable) {
-      if (options.inspectsAddons()) {
-        throw unavailable;
-      }
-      Problem warning =
-          Problem.warning(
-              unavailable.code(),
-              unavailable.where(),
-              unavailable.what(),
-              "This plan delivers no images for add-ons. " + unavailable.advice());
-      return new Artifacts(
-          kubernetes, addons.extend(kubernetes, spec.withoutAddons()), addons, List.of(warning));
+      warnings.add(warning(unavailable, "This plan delivers no images for add-ons."));
+      all = addons.extend(kubernetes, withoutFailover.withoutAddons());
     }
+    for (Pack pack : Pack.FAILOVER.stream().filter(Pack.usedBy(spec)::contains).toList()) {
+      try {
+        all = addons.extend(all, withoutFailover.withoutAddons(), Set.of(pack));
+      } catch (BundleException unavailable) {
+        warnings.add(
+            warning(
+                unavailable,
+                "This plan does not deliver all files of the node controller. A master that is"
+                    + " missing them detects no dead nodes until the next apply."));
+      }
+    }
+    return new Artifacts(kubernetes, all, addons, warnings);
+  }
+
+  private static Problem warning(BundleException cause, String consequence) {
+    return Problem.warning(
+        cause.code(), cause.where(), cause.what(), consequence + " " + cause.advice());
   }
 
   /**

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
@@ -20,6 +21,8 @@ import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.failover.FailoverSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,12 +123,14 @@ record Pipeline(
     Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
     AdoptionGuard.refuseDowngrade(inspection, bundle);
     problems.addAll(inspection.warnings());
+    // Fast failover starts with the next plan, which delivers the node controller.
+    NodeFiles files = Features.files(spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT));
     return new Changes(
             spec,
             facts,
             bundle,
             List.of(),
-            new PlanAdoption(spec, facts, bundle, Features.files(spec), inspection).plan(),
+            new PlanAdoption(spec, facts, bundle, files, inspection).plan(),
             problems)
         .limitedTo("the first part of the adoption");
   }

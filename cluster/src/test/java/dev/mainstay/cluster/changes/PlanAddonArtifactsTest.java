@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.addons.Pack;
+import dev.mainstay.bundle.tools.ControllerProgram;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
@@ -92,6 +93,37 @@ final class PlanAddonArtifactsTest extends PlannerCase {
       assertThat(delivery(plan, node.name().value()).binariesWait()).isTrue();
       assertThat(step(plan, "hosts/deliver/" + node.name()).after()).isEmpty();
     }
+  }
+
+  @Test
+  void thePlanSaysThatARunningControllerRestarts() {
+    Artifact controller =
+        new Artifact(
+            ControllerProgram.NAME,
+            "1",
+            "amd64",
+            "4".repeat(64),
+            1,
+            "",
+            Kind.ARCHIVE,
+            "file",
+            0,
+            ControllerProgram.DIRECTORY,
+            Set.of(Role.MASTER));
+    Plan<Action> plan =
+        planWith(
+            SPEC,
+            List.of(controller),
+            host -> {
+              if (host.node.name().value().equals("m1")) {
+                host.units.put("mainstay-node-failover", "active enabled");
+              }
+            });
+
+    assertThat(step(plan, "hosts/deliver/m1").what()).endsWith("restart the node controller");
+    assertThat(step(plan, "hosts/deliver/m1").disrupts()).isEqualTo(Disruption.NONE);
+    assertThat(step(plan, "hosts/deliver/m2").what()).endsWith("install them");
+    assertThat(ids(plan)).doesNotContain("hosts/deliver/w1");
   }
 
   @Test

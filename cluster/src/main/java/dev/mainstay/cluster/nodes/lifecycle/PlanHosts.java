@@ -5,11 +5,14 @@ import static java.util.stream.Collectors.joining;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
+import dev.mainstay.bundle.tools.ControllerProgram;
+import dev.mainstay.bundle.tools.JavaRuntime;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.etcd.bucket.PlanBackups;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
@@ -209,7 +212,7 @@ public final class PlanHosts {
         .toList();
   }
 
-  /** Whether all of {@code artifacts} belong to add-ons. Installing those restarts nothing. */
+  /** Whether all of {@code artifacts} belong to add-ons. Installing those restarts no pod. */
   private boolean areAddons(HostFacts host, List<Artifact> artifacts) {
     return bundle.on(host.architecture()).addonArtifacts().containsAll(artifacts);
   }
@@ -247,10 +250,19 @@ public final class PlanHosts {
             DELIVER,
             node,
             StepReason.ARTIFACTS_MISSING,
-            transfer(host, lacking) + (upgrades ? "" : " and install them"),
+            transfer(host, lacking)
+                + (upgrades ? "" : " and install them")
+                + (replacesController(host, lacking) ? "; restart the node controller" : ""),
             fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
             after,
             new DeliveryAction.Deliver(node, lacking, keepsRunning, lackingHosts, relayed)));
+  }
+
+  private static boolean replacesController(HostFacts host, List<Artifact> lacking) {
+    return host.installed().isActive(HostService.NODE_FAILOVER.unit())
+        && lacking.stream()
+            .map(Artifact::destination)
+            .anyMatch(Set.of(JavaRuntime.DIRECTORY, ControllerProgram.DIRECTORY)::contains);
   }
 
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {

@@ -1,5 +1,5 @@
 # Stops managing this node. Everything that the cluster needs to run stays. $1: its role.
-# Needs: adoption/plain certificates/recovery-token clients failover/remove leftovers ownership proxy step-lock units
+# Needs: adoption/plain certificates/recovery-token clients failover/remove hosts/delivery/archives leftovers ownership proxy step-lock units
 one_at_a_time
 [ "$1" != master ] || kubectl_here --request-timeout 20s -n kube-system delete configmap mainstay --ignore-not-found > /dev/null
 for name in etcd-backup renewal defrag metrics repair shutdown; do
@@ -7,6 +7,7 @@ for name in etcd-backup renewal defrag metrics repair shutdown; do
   rm -f /etc/systemd/system/{,*.wants/}"mainstay-$name".{timer,service} "/etc/mainstay/$name.sh"
 done
 remove_failover
+remove_node_controller
 if grep -q '^# BEGIN failover' /etc/mainstay/haproxy.cfg; then
   sed '/^# BEGIN failover/,/^# END failover/d' /etc/mainstay/haproxy.cfg > /run/mainstay/haproxy.cfg
   check_proxy_config /run/mainstay/haproxy.cfg

@@ -82,7 +82,7 @@ install_archive() {
   mv -fT "$2.mainstay-new" "$2"
   $3
   find "${2%/*}" -maxdepth 1 -name "${2##*/}-*" ! -path "$new" -exec rm -rf {} +
-  remember_installed "$1" "$2/bin/."
+  if [ -d "$2/bin" ]; then remember_installed "$1" "$2/bin/."; else remember_installed "$1" "$2/lib/."; fi
   rm -f "$store/$1"
 }
 # Restores the SELinux labels of $1. With SELinux, systemd does not start a binary that still has the label of the directory it came from.

@@ -18,17 +18,28 @@ mv -f "$store/index.new" "$store/index"
 for file in "$store"/*; do
   case ${file##*/} in index) ;; *) grep -q " ${file##*/} " "$store/index" || rm -f "$file" ;; esac
 done
-# The proxy begins anew with the HAProxy that came; its old process goes on with the sessions that it has.
-reload_proxy() {
-  if [ "${destination##*/}" = tools ] && systemctl is-active -q mainstay-proxy.service; then
-    systemctl reload mainstay-proxy.service || echo "the local proxy could not be reloaded, so it keeps running its old binary"
-  fi
+# Makes the service that runs from $destination use the new directory, because the old one is about to be deleted.
+use_archive() {
+  local controller=mainstay-node-failover.service
+  case ${destination##*/} in
+    tools)
+      # The proxy's old process keeps serving its sessions.
+      systemctl is-active -q mainstay-proxy.service || return 0
+      systemctl reload mainstay-proxy.service || echo "the local proxy could not be reloaded, so it keeps running its old binary"
+      ;;
+    java | controller)
+      # The service of an earlier release is a shell script, which needs neither archive.
+      grep -qs dev.mainstay.controller /etc/mainstay/node-failover.sh /etc/systemd/system/$controller || return 0
+      # This does not wait, because the new controller may need files that a later step writes.
+      systemctl try-restart --no-block $controller
+      ;;
+  esac
 }
 install_archives() {
   local state sha256 size kind name destination
   while read -r state sha256 size kind name destination; do
     [ "$kind" = archive ] && [ -f "$store/$sha256" ] || continue
-    install_archive "$sha256" "$destination" reload_proxy
+    install_archive "$sha256" "$destination" use_archive
   done < "$store/index"
 }
 slow=

@@ -1,7 +1,7 @@
 # Writes files and brings the units up. Standard input: MODE PATH BASE64 a line. /etc/hosts is rewritten in
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy or -.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
-# Needs: address-change digest failover/remove files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins nodes/shutdown/logind proxy step-lock
+# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins nodes/shutdown/logind proxy step-lock
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay
@@ -78,6 +78,7 @@ while read -r mode path data; do
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     case $path in */mainstay-*-failover.service) systemctl disable -q --now "${path##*/}" && forget_failover ;; esac
+    case $path in */mainstay-node-failover.service) remove_node_controller ;; esac
     # A service that did not stop cleanly would stay listed as a failed unit.
     case $path in */mainstay-*.service) systemctl reset-failed "${path##*/}" 2> /dev/null || true ;; esac
     # what it said of its last run would raise alarms for ever; one that runs would say it once more

@@ -159,6 +159,38 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
   }
 
   @Test
+  void aNewControllerRestartsItsServiceButNotTheShellService() throws Exception {
+    Result result =
+        sandbox(
+            """
+            send() { # NAME VERSION
+              mkdir -p /run/new/lib /etc/mainstay && echo "$2" > /run/new/lib/version
+              tar -cf /run/a.tar -C /run/new .
+              local size=$(stat -c %%s /run/a.tar) sum=$(sha256sum < /run/a.tar | cut -d' ' -f1)
+              { printf 'send %%s\\n\\nplain %%s\\n' "$sum $size archive $1 /usr/local/lib/mainstay/$1" $size; cat /run/a.tar; } | %s binaries-wait -
+            }
+            send controller 1
+            touch /run/calls; grep -c restart /run/calls
+            echo 'exec java dev.mainstay.controller.Main' > /etc/mainstay/node-failover.sh
+            send controller 2; send java 3; send keepalived 4
+            grep -c 'try-restart --no-block mainstay-node-failover.service' /run/calls
+            tools=/usr/local/lib/mainstay/tools
+            source %s
+            remove_node_controller
+            ls /usr/local/lib/mainstay | cut -d- -f1 | uniq
+            cut -d' ' -f4 /var/lib/mainstay/installed
+            """
+                .formatted(
+                    script("hosts/delivery/receive"),
+                    Path.of(
+                            "src/main/resources/dev/mainstay/cluster/hosts/delivery/prelude-archives.sh")
+                        .toAbsolutePath()));
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo("0\n2\nkeepalived\n/usr/local/lib/mainstay/keepalived/lib/.\n");
+  }
+
+  @Test
   void whatCameOverASlowLineIsThereForOtherHosts() throws Exception {
     String word = "sesame";
     String list = "\n%s 3 a\n%s 6 b\n".formatted(sha256("one"), sha256("second"));
