@@ -195,7 +195,7 @@ public record ClusterApi(
     private static final String PRESSED = "node.kubernetes.io/";
 
     /** The annotation of a Node that is being emptied. */
-    static final String LEAVING = "mainstay.dev/leaving";
+    public static final String LEAVING = "mainstay.dev/leaving";
   }
 
   /**

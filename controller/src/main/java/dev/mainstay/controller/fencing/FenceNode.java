@@ -26,7 +26,7 @@ import dev.mainstay.controller.verdict.Taints;
  * <pre>
  * 1. Do nothing if the failure has an explanation, or if fencing would free no pod.
  * 2. Take a place in the budget. The same write excludes the other masters.
- * 3. Check once more that the node has given no sign of life.
+ * 3. Check once more that the node has given no sign of life, and that the attempt still holds.
  * 4. Run the script, and record its result on the Lease.
  * </pre>
  */
@@ -153,7 +153,11 @@ public final class FenceNode {
     Map<String, String> end = new HashMap<>(Map.of(Budget.ATTEMPT, "", Budget.NODE + name, budget.nodes().getOrDefault(name, "")));
     try {
       long checked = host.uptime();
-      Optional<Fencing> change = explanation(target);
+      Budget current = new Budget(api.fencing());
+      Optional<Fencing> change =
+          when(!current.attempt().equals(attempt), Fencing.WAITING)
+              .or(() -> when(current.pausedBy().isPresent(), Fencing.PAUSED))
+              .or(() -> explanation(target));
       if (change.filter(Fencing.DONE::equals).isPresent()) {
         end.remove(Budget.NODE + name);
       }
@@ -164,8 +168,8 @@ public final class FenceNode {
       return record(target, host.runFenceScript(target.node()));
     } finally {
       ApiException.retryConflicts(() -> {
-        Budget current = new Budget(api.fencing());
-        return current.attempt().equals(attempt) ? api.change(current.stored(), end) : current.stored();
+        Budget last = new Budget(api.fencing());
+        return last.attempt().equals(attempt) ? api.change(last.stored(), end) : last.stored();
       });
     }
   }

@@ -187,6 +187,10 @@ public final class Decide {
   /** Repairs join the unfinished action, and never wait for maintenance. */
   private List<Change> resume(List<Change> moves, List<Change> replacements) throws InterruptedException {
     Entry entry = logbook.unfinished().orElseThrow();
+    List<Change> pending = moves.isEmpty() ? Replacements.withReachableSpares(spec, logbook, seen.evidence(), now) : logbook.pending();
+    if (!pending.equals(logbook.pending())) {
+      return pending;
+    }
     // An update that a replacement cannot wait for is given up when it is resumed.
     boolean isUpdate = entry.has(Kind.UPDATE_OS, Kind.PREPARE);
     List<Change> changes = Stream.of(logbook.pending(), moves, isUpdate ? List.<Change>of() : replacements).flatMap(List::stream).toList();
