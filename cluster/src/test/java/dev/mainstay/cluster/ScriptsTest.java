@@ -55,6 +55,8 @@ final class ScriptsTest {
           "drill/nodedown/serve",
           "drill/nodedown/watch",
           "addons/local-volumes",
+          "spares/definitions",
+          "spares/list",
           "addons/releases/read",
           "addons/releases/list",
 

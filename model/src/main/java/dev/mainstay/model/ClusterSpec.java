@@ -214,6 +214,14 @@ public record ClusterSpec(
     return with(SPARES, List.copyOf(others));
   }
 
+  /** Whether a spare may replace {@code node}. Its own key {@code replace} overrides its pool's. */
+  public boolean isReplaceable(NodeSpec node) {
+    return node.replacement()
+        .replace()
+        .or(() -> node.pool().map(pools::get).map(PoolSpec::replace))
+        .orElse(true);
+  }
+
   /** The nodes, followed by the spares. */
   public List<NodeSpec> machines() {
     return Stream.concat(nodes.stream(), spares().stream()).toList();

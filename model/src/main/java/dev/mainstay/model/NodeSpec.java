@@ -16,11 +16,24 @@ public record NodeSpec(
     SshSpec ssh,
     NodeMarks marks,
     Optional<String> pool,
-    NodeSettings settings) {
+    NodeSettings settings,
+    ReplacementSpec replacement) {
   /** The key of a node, and the field of its KubeletConfiguration, for {@link #providerId}. */
   public static final String PROVIDER_ID = "providerID";
 
   private static final Address UNKNOWN = new Address("0.0.0.0");
+
+  /** With the defaults for automatic replacement. */
+  public NodeSpec(
+      NodeName name,
+      Role role,
+      Address address,
+      SshSpec ssh,
+      NodeMarks marks,
+      Optional<String> pool,
+      NodeSettings settings) {
+    this(name, role, address, ssh, marks, pool, settings, ReplacementSpec.DEFAULT);
+  }
 
   /** A node without a pool and without settings of its own. */
   public NodeSpec(NodeName name, Role role, Address address, SshSpec ssh, NodeMarks marks) {
@@ -39,7 +52,17 @@ public record NodeSpec(
 
   /** The same node with another address and login. */
   public NodeSpec at(Address other, SshSpec login) {
-    return new NodeSpec(name, role, other, login, marks, pool, settings);
+    return new NodeSpec(name, role, other, login, marks, pool, settings, replacement);
+  }
+
+  /** The same node with other settings of its own. */
+  public NodeSpec with(NodeSettings others) {
+    return new NodeSpec(name, role, address, ssh, marks, pool, others, replacement);
+  }
+
+  /** The zone that the cluster file specifies for this node or spare. */
+  public Optional<String> zone() {
+    return Optional.ofNullable(marks.labels().get(NodeMarks.ZONE)).filter(zone -> !zone.isEmpty());
   }
 
   public boolean hasKnownAddress() {

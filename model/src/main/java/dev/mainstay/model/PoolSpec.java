@@ -1,4 +1,12 @@
 package dev.mainstay.model;
 
-/** One entry of {@code pools}: what its nodes have in common. */
-public record PoolSpec(NodeMarks marks, NodeSettings settings) {}
+/**
+ * One entry of {@code pools}: what its nodes have in common.
+ *
+ * @param replace whether a spare may replace its nodes
+ */
+public record PoolSpec(NodeMarks marks, NodeSettings settings, boolean replace) {
+  public PoolSpec(NodeMarks marks, NodeSettings settings) {
+    this(marks, settings, true);
+  }
+}

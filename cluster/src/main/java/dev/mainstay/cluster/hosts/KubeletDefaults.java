@@ -69,16 +69,7 @@ public final class KubeletDefaults {
     if (defaults.contains(RESERVED) && reservesMemory(own) && !hasMemory(own, RESERVED)) {
       empty.put(RESERVED, Map.of("memory", "0"));
     }
-    return empty.isEmpty()
-        ? node
-        : new NodeSpec(
-            node.name(),
-            node.role(),
-            node.address(),
-            node.ssh(),
-            node.marks(),
-            node.pool(),
-            node.settings().overriddenBy(settings(empty)));
+    return empty.isEmpty() ? node : node.with(node.settings().overriddenBy(settings(empty)));
   }
 
   private static boolean configuresShutdown(Map<String, Object> kubelet) {

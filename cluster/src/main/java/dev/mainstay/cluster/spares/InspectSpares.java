@@ -44,7 +44,12 @@ public record InspectSpares(Hosts hosts, Clock clock) {
   /** The spares of {@code spec} with the role in which they are inspected. */
   public static List<NodeSpec> machines(ClusterSpec spec) {
     return spec.spares().stream()
-        .map(spare -> new NodeSpec(spare.name(), Role.MASTER, spare.address(), spare.ssh()))
+        .map(spare ->
+            new NodeSpec(
+                spare.name(),
+                SpareChoice.canBeMaster(spare) ? Role.MASTER : Role.WORKER,
+                spare.address(),
+                spare.ssh()))
         .toList();
   }
 

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 /**
  * The observed state of a spare.
  *
- * @param node has the role of a master, whose requirements include those of a worker
+ * @param node has the role of a master if it may become one, because those requirements include a
+ *     worker's
  * @param host empty if the spare is unreachable
  */
 public record Spare(

@@ -98,7 +98,7 @@ public final class SparesFeature implements Feature {
     }
     List<Artifact> artifacts =
         bundle.on(host.architecture()).artifacts().stream()
-            .filter(artifact -> !artifact.roles().isEmpty())
+            .filter(artifact -> node.isMaster() || artifact.roles().contains(node.role()))
             .toList();
     SpareRecord wanted =
         new SpareRecord(

@@ -3,6 +3,7 @@ package dev.mainstay.model.autopilot;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
@@ -111,9 +112,10 @@ public record Change(Kind kind, String node, String from, String to) {
         dead.role(),
         spare.address(),
         spare.ssh(),
-        dead.marks(),
+        dead.marks().withoutLabels(NodeMarks::isTopology).overriddenBy(spare.marks()),
         dead.pool(),
-        new NodeSettings(kubelet, dead.settings().containerd(), dead.settings().host()));
+        new NodeSettings(kubelet, dead.settings().containerd(), dead.settings().host()),
+        dead.replacement());
   }
 
   /** A phrase that starts with a verb. */

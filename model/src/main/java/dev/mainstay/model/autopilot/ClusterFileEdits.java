@@ -1,6 +1,7 @@
 package dev.mainstay.model.autopilot;
 
 import dev.mainstay.model.Address;
+import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.yaml.YamlEdits;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -96,6 +98,9 @@ public final class ClusterFileEdits {
     Optional<String> edited = YamlEdits.remove(text, spare);
     if (YamlEdits.scalar(text, dead).isPresent()) {
       edited = edited.flatMap(it -> copy(text, spare, it, dead));
+      for (String key : List.of("roles", "pools", "zone")) {
+        edited = edited.flatMap(it -> YamlEdits.remove(it, below(dead, key)));
+      }
     } else {
       edited =
           edited
@@ -105,7 +110,53 @@ public final class ClusterFileEdits {
               .flatMap(it -> YamlEdits.remove(it, below(dead, NodeSpec.PROVIDER_ID)))
               .flatMap(it -> YamlEdits.remove(it, below(dead, "kubelet", NodeSpec.PROVIDER_ID)));
     }
-    return outcome(edited.flatMap(it -> YamlEdits.rename(it, dead, change.to())));
+    Optional<String> zone = YamlEdits.scalar(text, below(spare, "zone"));
+    return outcome(
+        edited
+            .flatMap(it -> relabel(it, below(dead, "labels"), zone))
+            .flatMap(it -> omitTopologyOfPool(it, dead, zone.isPresent()))
+            .flatMap(it -> YamlEdits.rename(it, dead, change.to())));
+  }
+
+  /** Replaces the topology labels at {@code labels} with the label for {@code zone}. */
+  private static Optional<String> relabel(String text, List<String> labels, Optional<String> zone) {
+    Optional<String> edited = Optional.of(text);
+    StringJoiner all = new StringJoiner(", ", "{", "}");
+    if (zone.isPresent()) {
+      String value = YamlEdits.quoted(zone.get());
+      edited = YamlEdits.put(text, below(labels, NodeMarks.ZONE), value);
+      all.add(YamlEdits.quoted(NodeMarks.ZONE) + ": " + value);
+    }
+    for (String key : YamlEdits.names(text, labels)) {
+      if (!NodeMarks.isTopology(key)) {
+        all.add(
+            YamlEdits.quoted(key) + ": " + YamlEdits.flow(text, below(labels, key)).orElseThrow());
+      } else if (zone.isEmpty() || !key.equals(NodeMarks.ZONE)) {
+        edited = edited.flatMap(it -> YamlEdits.remove(it, below(labels, key)));
+      }
+    }
+    // A mapping that is missing, or shared through an alias, is written as a whole.
+    return edited.or(() -> YamlEdits.put(text, labels, all.toString()));
+  }
+
+  private static Optional<String> omitTopologyOfPool(
+      String text, List<String> node, boolean hasZone) {
+    List<String> path = below(node, "omitLabels");
+    List<String> listed = YamlEdits.names(text, path);
+    List<String> added =
+        YamlEdits.scalar(text, below(node, "pool")).stream()
+            .flatMap(pool -> YamlEdits.names(text, List.of("pools", pool, "labels")).stream())
+            .filter(key -> NodeMarks.isTopology(key) && !listed.contains(key))
+            .filter(key -> !hasZone || !key.equals(NodeMarks.ZONE))
+            .toList();
+    return added.isEmpty()
+        ? Optional.of(text)
+        : YamlEdits.put(
+            text,
+            path,
+            Stream.concat(listed.stream(), added.stream())
+                .map(YamlEdits::quoted)
+                .collect(Collectors.joining(", ", "[", "]")));
   }
 
   /** Copies a value, or its absence, from one text to another. */

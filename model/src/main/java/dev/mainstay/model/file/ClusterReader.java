@@ -233,7 +233,11 @@ public final class ClusterReader {
     SecuritySpec security = new SecurityReader(yaml).read(entries);
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
     EndpointSpec endpoints = new EndpointKeys(yaml, nodes, network, addons).read(entries);
-    List<NodeSpec> all = Stream.concat(nodes.stream(), machines.spares().stream()).toList();
+    List<NodeSpec> spares =
+        machines.spares().stream()
+            .map(spare -> poolsReader.completeSpare(spare, nodesReader.entriesOf(spare), pools))
+            .toList();
+    List<NodeSpec> all = Stream.concat(nodes.stream(), spares.stream()).toList();
     nodesReader.refuseLoopback(all);
     NodeNaming naming =
         entries.text("nodeNames").filter("short"::equals).isPresent()
@@ -267,7 +271,7 @@ public final class ClusterReader {
                 naming,
                 adopt,
                 features)
-            .withSpares(machines.spares()));
+            .withSpares(spares));
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

@@ -38,6 +38,15 @@ record MarksReader(YamlFile yaml) {
                 yaml.items(taints).stream().flatMap(one -> taint(one).stream()).toList()));
   }
 
+  /** The label for the zone of a spare. */
+  NodeMarks ofSpare(Section spare) {
+    spare.get("zone").ifPresent(zone -> checkLabel(zone, NodeMarks.ZONE));
+    return new NodeMarks(
+        spare.text("zone").map(zone -> Map.of(NodeMarks.ZONE, zone)).orElse(Map.of()),
+        Map.of(),
+        Optional.empty());
+  }
+
   /** A rule for the key of an entry. */
   private interface Check {
     void check(Value at, String key);

@@ -7,12 +7,14 @@ import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
+import dev.mainstay.model.Role;
 import dev.mainstay.model.RuntimeSpec;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -23,8 +25,7 @@ final class NodeKeys {
     /** Its labels, annotations and taints, without those that it inherits. */
     NodeMarks ownMarks() {
       NodeMarks all = node.marks();
-      NodeMarks inherited =
-          node.pool().map(cluster.pools()::get).map(PoolSpec::marks).orElse(NodeMarks.NONE);
+      NodeMarks inherited = poolMarks();
       Map<String, String> labels = without(all.labels(), inherited.labels());
       cluster
           .settingsOf(node)
@@ -48,6 +49,18 @@ final class NodeKeys {
           labels, without(all.annotations(), inherited.annotations()), isEnough ? added : taints);
     }
 
+    /** The labels of its pool that it does not have. */
+    List<String> omittedLabels() {
+      return poolMarks().labels().keySet().stream()
+          .filter(key -> !node.marks().labels().containsKey(key))
+          .sorted()
+          .toList();
+    }
+
+    private NodeMarks poolMarks() {
+      return node.pool().map(cluster.pools()::get).map(PoolSpec::marks).orElse(NodeMarks.NONE);
+    }
+
     /** Its own settings, without the field that is stored as the key {@code providerID}. */
     NodeSettings ownSettings() {
       Map<String, Object> kubelet = new HashMap<>(node.settings().kubelet());
@@ -68,6 +81,8 @@ final class NodeKeys {
   static final String UPDATES_NODE =
       "Mainstay updates the Node. An entry that you remove from the cluster file is removed from"
           + " the Node. Entries that were added in other ways, such as with `kubectl`, are kept.";
+  static final String MAY_REPLACE = "Whether autopilot may use a [spare](#spares) to replace";
+  static final String CHANGES_AUTOPILOT = "Autopilot uses the new value after the next apply.";
   private static final String JOIN_OR_LEAVE =
       "If you add a node to the file, it joins the cluster. If you delete a node from the file,"
           + " Mainstay removes it from the cluster after you confirm. If you change a node's"
@@ -175,6 +190,25 @@ final class NodeKeys {
                   """)
               .onChange("The node gets the settings of its new pool. It is not drained.")
               .storedAs(member -> member.node().pool()),
+          key(
+                  "omitLabels",
+                  Type.listOf("list of label keys", Type.STRING),
+                  "Labels of the node's pool that the node does not get. Autopilot lists the pool's"
+                      + " topology labels here when a spare replaces a node.")
+              .example(
+                  """
+                  masters:
+                    m1: {address: 192.0.2.11, pool: east, omitLabels: [example.com/rack]}
+                  pools:
+                    east: {labels: {example.com/rack: r7}}
+                  """)
+              .onChange(UPDATES_NODE)
+              .storedAs(Member::omittedLabels),
+          key("replace", Type.BOOLEAN, MAY_REPLACE + " this node.")
+              .defaultRule("The value of the node's pool, or `true`.")
+              .example("masters:\n  m1: {address: 192.0.2.11, replace: false}")
+              .onChange(CHANGES_AUTOPILOT)
+              .storedAs(member -> member.node().replacement().replace()),
           CloudKeys.PROVIDER_ID);
 
   static final List<Key<Member>> NODE =
@@ -232,18 +266,32 @@ final class NodeKeys {
               "nodes")
           .example("masters: {m1: 192.0.2.11}")
           .onChange(JOIN_OR_LEAVE)
-          .storedAs(spec -> write(spec.masters(), spec));
+          .storedAs(spec -> write(NODE, spec.masters(), spec));
 
   static final Key<ClusterSpec> WORKERS =
       key("workers", orFile(NODES), "The worker nodes." + FROM_FILE)
           .elsewhereCalled("agents", "staticworkers", "workernodes", "kubenode")
           .example("workers:\n  w1: 192.0.2.21\n  w2: {address: 192.0.2.22, labels: {zone: a}}")
           .onChange(JOIN_OR_LEAVE)
-          .storedAs(spec -> write(spec.workers(), spec));
+          .storedAs(spec -> write(NODE, spec.workers(), spec));
 
   static final List<Key<Member>> SPARE =
-      BASIC.stream()
-          .filter(key -> List.of("address", "ssh", "hostKey").contains(key.name()))
+      Stream.concat(
+              BASIC.stream()
+                  .filter(key -> List.of("address", "ssh", "hostKey").contains(key.name())),
+              Stream.<Key<Member>>of(
+                  key(
+                          "roles",
+                          Type.listOf("list of roles", Type.choice(List.of("master", "worker"))),
+                          "The roles that the spare may take.")
+                      .storedAs(member -> onlyRole(member.node().replacement().roles())),
+                  key(
+                          "pools",
+                          Type.listOf("list of pool names", Type.DNS_LABEL),
+                          "The pools whose nodes the spare may replace.")
+                      .storedAs(member -> member.node().replacement().pools()),
+                  key("zone", Type.STRING, "The zone of the spare.")
+                      .storedAs(member -> member.node().zone())))
           .toList();
 
   static final Key<ClusterSpec> SPARES =
@@ -254,13 +302,26 @@ final class NodeKeys {
                       Type.DNS_LABEL,
                       Type.either(Type.HOST, Type.mapping(SPARE)))
                   .describedElsewhere(),
-              "Machines that [replace dead nodes](../tasks/autopilot.md#replace-dead-nodes). A"
-                  + " spare has the keys `address`, `ssh` and `hostKey` of a node.")
-          .example("spares: {s1: 192.0.2.31}")
+              """
+              Machines that [replace dead nodes](../tasks/autopilot.md#replace-dead-nodes). A spare has the keys `address`, `ssh` and `hostKey` of a node, and these optional keys:
+
+              * `roles` lists `master`, `worker` or both, which is the default. A spare that cannot be a master need not meet the requirements of one.
+              * `pools` lists the pools whose nodes it may replace. By default it may replace any node. With `pools: []`, it replaces only nodes without a pool.
+              * `zone` becomes its label `topology.kubernetes.io/zone` when it joins. Autopilot prefers a spare in the zone of the dead node.
+
+              A spare does not inherit the topology labels of the node that it replaces. These are the labels with a `topology.` or `failure-domain.` prefix, and those with the name `zone`, `availability-zone`, `region`, `datacenter`, `location`, `rack` or `failure-domain`.\
+              """)
+          .example(
+              "spares:\n  s1: 192.0.2.31\n  s2: {address: 192.0.2.32, roles: [worker], zone: b}")
           .onChange("Mainstay checks a new spare and copies the artifacts to it.")
-          .storedAs(spec -> write(spec.spares(), spec));
+          .storedAs(spec -> write(SPARE, spec.spares(), spec));
 
   private NodeKeys() {}
+
+  /** Empty for both roles, which is the default. */
+  private static List<String> onlyRole(Set<Role> roles) {
+    return roles.size() == 1 ? roles.stream().map(Role::word).toList() : List.of();
+  }
 
   private static Type orFile(Type nodes) {
     Type either = Type.either(Type.mapping(FILE).with("additionalProperties", true), nodes);
@@ -268,10 +329,11 @@ final class NodeKeys {
         nodes.words() + "; or `{from: FILE}`", either.schema(), either.keys(), either.pathToKeys());
   }
 
-  private static Map<String, Object> write(List<NodeSpec> nodes, ClusterSpec cluster) {
+  private static Map<String, Object> write(
+      List<Key<Member>> keys, List<NodeSpec> nodes, ClusterSpec cluster) {
     Map<String, Object> entries = new LinkedHashMap<>();
     for (NodeSpec node : nodes) {
-      Map<String, Object> entry = Key.write(NODE, new Member(node, cluster));
+      Map<String, Object> entry = Key.write(keys, new Member(node, cluster));
       entries.put(node.name().value(), entry.size() == 1 ? node.address().value() : entry);
     }
     return entries;

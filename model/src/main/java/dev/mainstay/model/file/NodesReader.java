@@ -192,14 +192,7 @@ final class NodesReader {
     NodeSettings added =
         new NodeSettings(
             Map.of(NodeSpec.PROVIDER_ID, id.get()), NodeSettings.NONE.containerd(), HostSpec.NONE);
-    return new NodeSpec(
-        node.name(),
-        node.role(),
-        node.address(),
-        node.ssh(),
-        node.marks(),
-        node.pool(),
-        node.settings().overriddenBy(added));
+    return node.with(node.settings().overriddenBy(added));
   }
 
   /** Whether the nodes use IPv6: by their IP addresses, else by the pod network, else by DNS. */
@@ -280,10 +273,9 @@ final class NodesReader {
   private Optional<NodeSpec> node(
       NodeName name, Role role, boolean isSpare, Value value, SshSpec defaults, boolean ipv6) {
     boolean isMapping = value.node() instanceof MappingNode;
+    List<Key<NodeKeys.Member>> keys = isSpare ? NodeKeys.SPARE : NodeKeys.NODE;
     Section entries =
-        isMapping
-            ? Section.of(yaml, value, isSpare ? NodeKeys.SPARE : NodeKeys.NODE)
-            : Section.shorthand(yaml, "address", value, NodeKeys.NODE);
+        isMapping ? Section.of(yaml, value, keys) : Section.shorthand(yaml, "address", value, keys);
     sections.put(name, entries);
     SshSpec ssh =
         entries
@@ -299,7 +291,8 @@ final class NodesReader {
           "address is missing",
           "Add the key, for example `address: 192.0.2.11`.");
     }
-    NodeMarks marks = isSpare ? NodeMarks.NONE : new MarksReader(yaml).read(entries);
+    NodeMarks marks =
+        isSpare ? new MarksReader(yaml).ofSpare(entries) : new MarksReader(yaml).read(entries);
     Optional<String> host = at == null ? Optional.empty() : sshReader.host(at);
     if (at == null || host.isEmpty()) {
       return Optional.empty();

@@ -30,7 +30,12 @@ final class PoolKeys {
                           "Taints for the nodes of the pool, in the same form as those of a node.")
                       .example(POOL_EXAMPLE.formatted("taints: [gpu=yes:NoSchedule]"))
                       .onChange(NodeKeys.UPDATES_NODE)
-                      .storedAs(pool -> pool.marks().taints())),
+                      .storedAs(pool -> pool.marks().taints()),
+                  key("replace", Type.BOOLEAN, NodeKeys.MAY_REPLACE + " the nodes of the pool.")
+                      .byDefault(true)
+                      .example(POOL_EXAMPLE.formatted("replace: false"))
+                      .onChange(NodeKeys.CHANGES_AUTOPILOT)
+                      .storedAs(PoolSpec::replace)),
               OverrideKeys.of(POOL_EXAMPLE, PoolSpec::settings).stream())
           .toList();
 

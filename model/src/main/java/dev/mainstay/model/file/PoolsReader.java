@@ -8,6 +8,8 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
+import dev.mainstay.model.ReplacementSpec;
+import dev.mainstay.model.Role;
 import dev.mainstay.model.RuntimeSpec;
 import dev.mainstay.model.components.ConfigurationFields;
 import dev.mainstay.model.components.ConfigurationFields.Component;
@@ -18,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads {@code pools}, and what each node inherits or overrides. */
@@ -64,7 +68,10 @@ final class PoolsReader {
                       id,
                       "identifies one machine, so a pool cannot have it",
                       "Set `providerID` on each node instead."));
-          return new PoolSpec(new MarksReader(yaml).read(entries), settings(entries));
+          return new PoolSpec(
+              new MarksReader(yaml).read(entries),
+              settings(entries),
+              entries.bool("replace").orElse(true));
         });
   }
 
@@ -75,15 +82,7 @@ final class PoolsReader {
       NodeSpec node, Section entries, Map<String, PoolSpec> pools, ComponentSettings cluster) {
     Optional<String> name = entries.text("pool");
     Optional<PoolSpec> pool = name.map(pools::get);
-    if (name.isPresent() && pool.isEmpty()) {
-      yaml.error(
-          ClusterFileError.INVALID_VALUE,
-          entries.get("pool").orElseThrow(),
-          "there is no pool \"" + name.get() + "\"",
-          pools.isEmpty()
-              ? "Define the pool under `pools`."
-              : "The pools are: " + String.join(", ", pools.keySet()) + ".");
-    }
+    name.ifPresent(its -> requirePool(its, entries, "pool", pools));
     NodeSettings own = settings(entries);
     Map<String, String> runtimeLabels = new HashMap<>();
     Stream.of(
@@ -95,9 +94,58 @@ final class PoolsReader {
     NodeMarks marks =
         pool.map(PoolSpec::marks)
             .orElse(NodeMarks.NONE)
+            .withoutLabels(entries.texts("omitLabels")::contains)
             .overriddenBy(node.marks())
             .overriddenBy(new NodeMarks(runtimeLabels, Map.of(), Optional.empty()));
-    return new NodeSpec(node.name(), node.role(), node.address(), node.ssh(), marks, name, own);
+    return new NodeSpec(
+        node.name(),
+        node.role(),
+        node.address(),
+        node.ssh(),
+        marks,
+        name,
+        own,
+        ReplacementSpec.ofNode(entries.bool("replace")));
+  }
+
+  /** {@code spare} with the roles and the pools that it may take. */
+  NodeSpec completeSpare(NodeSpec spare, Section entries, Map<String, PoolSpec> pools) {
+    List<String> words = entries.texts("roles");
+    Set<Role> roles =
+        Stream.of(Role.values())
+            .filter(role -> !entries.has("roles") || words.contains(role.word()))
+            .collect(Collectors.toSet());
+    if (roles.isEmpty() || roles.size() < Set.copyOf(words).size()) {
+      entries.error(
+          ClusterFileError.INVALID_VALUE,
+          "roles",
+          "must list master, worker or both",
+          "For example, write `roles: [worker]`.");
+    }
+    Optional<List<String>> names = entries.get("pools").map(_ -> entries.texts("pools"));
+    names.orElse(List.of()).forEach(name -> requirePool(name, entries, "pools", pools));
+    return new NodeSpec(
+        spare.name(),
+        spare.role(),
+        spare.address(),
+        spare.ssh(),
+        spare.marks(),
+        spare.pool(),
+        spare.settings(),
+        new ReplacementSpec(Optional.empty(), roles, names));
+  }
+
+  private static void requirePool(
+      String name, Section entries, String key, Map<String, PoolSpec> pools) {
+    if (!pools.containsKey(name)) {
+      entries.error(
+          ClusterFileError.INVALID_VALUE,
+          key,
+          "there is no pool \"" + name + "\"",
+          pools.isEmpty()
+              ? "Define the pool under `pools`."
+              : "The pools are: " + String.join(", ", pools.keySet()) + ".");
+    }
   }
 
   private NodeSettings settings(Section entries) {

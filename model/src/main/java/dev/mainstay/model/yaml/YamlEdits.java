@@ -8,6 +8,7 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.nodes.CollectionNode;
@@ -31,6 +32,19 @@ public final class YamlEdits {
     return find(text, path)
         .flatMap(
             node -> node instanceof ScalarNode it ? Optional.of(it.getValue()) : Optional.empty());
+  }
+
+  /** The keys of the mapping at {@code path}, or the items of the list there; scalars only. */
+  public static List<String> names(String text, List<String> path) {
+    Stream<Node> names =
+        switch (find(text, path).orElse(null)) {
+          case MappingNode mapping -> YamlFile.tuples(mapping).stream().map(NodeTuple::getKeyNode);
+          case SequenceNode list -> list.getValue().stream();
+          case null, default -> Stream.empty();
+        };
+    return names
+        .flatMap(name -> name instanceof ScalarNode it ? Stream.of(it.getValue()) : Stream.empty())
+        .toList();
   }
 
   /** Replaces the scalar at {@code path}. */

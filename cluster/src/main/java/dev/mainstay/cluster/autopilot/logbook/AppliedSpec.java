@@ -6,6 +6,8 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
@@ -131,7 +133,8 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
                 decode(logbook),
                 decode(logbook.applied().file(), "-other"),
                 local,
-                decode(ClusterFileText.of(local), ""))
+                decode(ClusterFileText.of(local), ""),
+                logbook.resume().pending())
             .cluster();
     if (!inputs(applied).equals(logbook.applied().inputs())) {
       throw pendingEdit("a file of `apiServer`, `host` or `network`");
@@ -176,7 +179,11 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
    * @param localAsStored what {@code stored} would be after an apply of {@code local}
    */
   private record Merge(
-      ClusterSpec stored, ClusterSpec otherStored, ClusterSpec local, ClusterSpec localAsStored) {
+      ClusterSpec stored,
+      ClusterSpec otherStored,
+      ClusterSpec local,
+      ClusterSpec localAsStored,
+      List<Change> unfinished) {
     private <T> T part(String key, Function<ClusterSpec, T> part) {
       if (part.apply(stored).equals(part.apply(localAsStored))) {
         return part.apply(local);
@@ -236,15 +243,27 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     }
 
     private NodeSpec node(NodeSpec node) {
-      return new NodeSpec(
-          node.name(),
-          node.role(),
-          node.address(),
-          node.ssh(),
-          node.marks(),
-          node.pool(),
-          part(node.name().value(), spec -> spec.node(node.name()).map(NodeSpec::settings))
-              .orElseThrow());
+      return node.with(
+          new NodeSettings(
+              setting(node, NodeSettings::kubelet),
+              setting(node, NodeSettings::containerd),
+              setting(node, NodeSettings::host)));
+    }
+
+    /** The cluster file may already have the entry under the name of the node's successor. */
+    private <T> T setting(NodeSpec node, Function<NodeSettings, T> setting) {
+      Optional<NodeName> successor =
+          Change.find(unfinished, Change.Kind.REPLACE)
+              .filter(change -> change.nodeName().equals(node.name()))
+              .map(change -> new NodeName(change.to()));
+      return part(
+              node.name().value(),
+              spec ->
+                  spec.node(node.name())
+                      .or(() -> successor.flatMap(spec::node))
+                      .map(NodeSpec::settings)
+                      .map(setting))
+          .orElseThrow();
     }
   }
 }

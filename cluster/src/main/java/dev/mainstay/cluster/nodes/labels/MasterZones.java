@@ -2,17 +2,17 @@ package dev.mainstay.cluster.nodes.labels;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Finds the zones whose failure would cost etcd its quorum. */
 final class MasterZones {
-  static final String LABEL = "topology.kubernetes.io/zone";
+  static final String LABEL = NodeMarks.ZONE;
 
   private MasterZones() {}
 
@@ -24,7 +24,7 @@ final class MasterZones {
       facts
           .kubeNode(spec, master)
           .map(node -> node.marks().labels().get(LABEL))
-          .or(() -> Optional.ofNullable(master.marks().labels().get(LABEL)))
+          .or(master::zone)
           .filter(zone -> !zone.isEmpty())
           .ifPresent(zone ->
               byZone.computeIfAbsent(zone, _ -> new ArrayList<>()).add(master.name().value()));

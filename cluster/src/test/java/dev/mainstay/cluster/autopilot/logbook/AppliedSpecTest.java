@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.Change;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,6 +69,37 @@ final class AppliedSpecTest {
 
   private static Change move(String node, int from, int to) {
     return new Change(Change.Kind.MOVE, node, "192.0.2." + from, "192.0.2." + to);
+  }
+
+  @Test
+  void aFileInWhichASpareInheritedItsZoneIsNotOutdated() throws IOException {
+    String labeled =
+        FILE.replace(
+            "pool: big,", "pool: big, replace: true, labels: {topology.kubernetes.io/zone: c},");
+    ClusterSpec before = read(labeled);
+    // An earlier release wrote both the file and the logbook with the label.
+    ClusterSpec file =
+        read(
+            labeled
+                .replace("s1: 192.0.2.3, ", "")
+                .replace("w1: {address: 192.0.2.2", "s1: {address: 192.0.2.3"));
+    List<Change> changes = List.of(replace("w1", "s1"));
+    Logbook unfinished =
+        Logbook.NONE
+            .storing(AppliedSpec.of(before), _ -> true)
+            .start(changes, Instant.EPOCH)
+            .retire(changes.getFirst().nodeName());
+    Logbook finished = unfinished.finish().storing(AppliedSpec.of(file), _ -> true);
+
+    assertThat(OutdatedFile.missing(file, unfinished)).isEmpty();
+    assertThat(OutdatedFile.missing(file, finished)).isEmpty();
+    NodeSpec resumed = new AppliedSpec(unfinished, file).toPlan(changes).workers().getFirst();
+    assertThat(resumed.zone()).isEmpty();
+    assertThat(resumed.replacement().replace()).contains(true);
+    for (ClusterSpec local : List.of(file, before)) {
+      assertThat(new AppliedSpec(finished, local).toPlan(List.of()).workers().getFirst().zone())
+          .contains("c");
+    }
   }
 
   @ParameterizedTest
