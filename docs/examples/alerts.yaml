@@ -79,6 +79,20 @@ groups:
         annotations:
           summary: "The fence script has failed, so the stateful pods of {{ $labels.target }} cannot move."
           description: Read /var/lib/mainstay/log/fence.log on the masters, or power the machine off and run mainstay fence.
+      - alert: MainstayFencingWithheld
+        expr: max by (cluster, target, reason) (mainstay_failover_fencing_withheld) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.target }} is dead, but is not fenced ({{ $labels.reason }}), so its stateful pods cannot move."
+          description: Run mainstay status.
+      - alert: MainstayNodeControllerFailing
+        expr: time() - mainstay_failover_last_success_timestamp_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The node controller on {{ $labels.node }} does not check the nodes."
+          description: Read journalctl -u mainstay-node-failover on that master.
       - alert: MainstaySelfRepairConflict
         expr: mainstay_repair_conflict == 1
         for: 1m

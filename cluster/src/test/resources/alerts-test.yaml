@@ -96,7 +96,16 @@ tests:
       - {series: 'mainstay_failover_state{target="w1",state="fence-failed"}', values: '1x180'}
       - {series: 'mainstay_failover_state{target="w2",state="dead"}', values: '1x180'}
       - {series: 'mainstay_failover_state{target="w3",state="returned"}', values: '1x180'}
+      - {series: 'mainstay_failover_fencing_withheld{target="w2",reason="paused"}', values: '1x180'}
+      - {series: 'mainstay_failover_last_success_timestamp_seconds{node="m1"}', values: '0+60x180'}
+      - {series: 'mainstay_failover_last_success_timestamp_seconds{node="m2"}', values: '60x180'}
     promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname="MainstayFencingWithheld", alertstate="firing"})
+        eval_time: 2h
+        exp_samples: [{labels: '{target="w2"}', value: 1}]
+      - expr: count by (node) (ALERTS{alertname="MainstayNodeControllerFailing", alertstate="firing"})
+        eval_time: 2h
+        exp_samples: [{labels: '{node="m2"}', value: 1}]
       - expr: count by (target) (ALERTS{alertname="MainstayFencingFailed", alertstate="firing"})
         eval_time: 2h
         exp_samples: [{labels: '{target="w1"}', value: 1}]

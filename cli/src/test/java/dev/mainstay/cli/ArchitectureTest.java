@@ -1,5 +1,7 @@
 package dev.mainstay.cli;
 
+import dev.mainstay.cluster.plan.ClusterReason;
+import dev.mainstay.engine.Reason;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -341,5 +343,10 @@ final class ArchitectureTest {
   void allModulesWereRead() {
     assertThat(CLASSES.contain(Main.class)).isTrue();
     assertThat(CLASSES.size()).isGreaterThan(200);
+  }
+
+  @Test
+  void everyReasonDeclaresWhenAutopilotMayRunIt() {
+    assertThat(CLASSES.get(Reason.class).getAllSubclasses()).isNotEmpty().allMatch(reason -> reason.isAssignableTo(ClusterReason.class));
   }
 }

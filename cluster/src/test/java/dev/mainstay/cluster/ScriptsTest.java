@@ -42,11 +42,13 @@ final class ScriptsTest {
           "nodes/details/api",
           "nodes/details/host",
           "drill/follow",
-          "failover/clear", // these four use only the API
+          "failover/clear", // these five use only the API
           "failover/confirm-off",
           "failover/guard",
-          "failover/verdicts",
-          "failover/dead-for",
+          "failover/records",
+          "failover/limit",
+          "failover/report",
+          "autopilot/pods",
           "failover/fence",
           "drill/nodedown/create",
           "drill/nodedown/delete",

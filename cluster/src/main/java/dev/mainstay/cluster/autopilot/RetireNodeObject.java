@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot;
 
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.cluster.steps.ApiScript;
 import java.util.List;
 import dev.mainstay.model.NodeSpec;

@@ -99,7 +99,7 @@ final class FailoverFeatureTest {
     Plan<Action> on = plan(ON, facts(OFF, true));
     Plan<Action> off = plan(OFF, facts(ON, true));
     assertThat(Plans.step(on, "hosts/configure/m1").what())
-        .startsWith("install API failover for pods, the detection of dead nodes;");
+        .startsWith("install API failover for pods, the node controller;");
     assertThat(Plans.step(off, "hosts/configure/w1").what())
         .startsWith("remove API failover for pods;");
     assertThat(Stream.concat(on.steps().stream(), off.steps().stream()))
@@ -148,22 +148,6 @@ final class FailoverFeatureTest {
         .hasMessageContaining("contains no command");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "dead, NODE_DECLARED_DEAD",
-    "shutdown, NODE_DECLARED_DEAD",
-    "fenced, NODE_FENCED",
-    "fence-failed, FENCING_FAILED",
-    "returned, NODE_RETURNED"
-  })
-  void theStatusShowsEachVerdict(String state, FailoverError code) {
-    Problem problem =
-        Verdicts.problems(ON, ON.kubernetesName(WORKER).value() + " " + state).getFirst();
-    assertThat(problem.code()).isEqualTo(code);
-    assertThat(problem.where()).isEqualTo("w1");
-    assertThat(problem.isError()).isEqualTo(code != FailoverError.NODE_RETURNED);
-  }
-
   @Test
   void aMastersChecksFollowTheRoundTrip() {
     String config =
@@ -185,5 +169,14 @@ final class FailoverFeatureTest {
     assertThat(FailoverFeature.startsFencing(fenced, facts(ON, true))).isTrue();
     assertThat(FailoverFeature.startsFencing(fenced, facts(fenced, true))).isFalse();
     assertThat(FailoverFeature.startsFencing(ON, facts(ON, true))).isFalse();
+  }
+
+  @Test
+  void theKeysReachTheController() {
+    FailoverSpec.Fence fence = new FailoverSpec.Fence(Path.of("fence.sh"), Map.of(), 2);
+    ClusterSpec spec = OFF.with(FailoverKeys.FAILOVER, new FailoverSpec(Optional.of(true), Optional.of(Duration.ofSeconds(35)), Duration.ofMinutes(1), Optional.of(fence)));
+    assertThat(FailoverFiles.settings(spec, Fixture.node(spec, "m2")))
+        .isEqualTo(new dev.mainstay.controller.host.Settings("demo", "m2", ".demo.internal", "demo.internal", 35_000, 60_000, 2));
+    assertThat(FailoverFiles.settings(ON, Fixture.node(ON, "m2")).deadAfterMillis()).isEqualTo(800);
   }
 }

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.failover;
 
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.model.NodeName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
@@ -15,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The observations of the failover services, and their nftables rules on a real kernel. */
+/** The failover scripts, and their nftables rules on a real kernel. */
 final class FailoverScriptsIT extends ScriptSandbox {
   private String run(String prelude, String script, String input) throws Exception {
     Result result =
@@ -25,29 +28,6 @@ final class FailoverScriptsIT extends ScriptSandbox {
                 + input(input));
     assertThat(result.err()).isEmpty();
     return result.out().strip();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"192.0.2.", "2001:db8::"})
-  void aRefusedConnectionCountsAsAPacket(String network) throws Exception {
-    assertThat(
-            run(
-                    "silence",
-                    """
-                    read -r net
-                    ip address add ${net}1 dev lo nodad 2> /dev/null
-                    record_packets "${net}1, ${net}2, "
-                    { : > /dev/tcp/${net}1/9; } 2> /dev/null || true
-                    record_packets "${net}2, ${net}1, "
-                    with_silence "a ${net}1 down"$'\\n'"b ${net}2 down" | awk '{print $1, $3, $4 < 50000}' | xargs
-                    nft flush ruleset
-                    with_silence "a ${net}1 down" || echo lost
-                    record_packets "${net}2, ${net}1, "
-                    with_silence "a ${net}1 down" | cut -d" " -f3
-                    """,
-                    network + "\n")
-                .lines())
-        .containsExactly("a down 1 b unknown 0", "lost", "unknown");
   }
 
   @ParameterizedTest
@@ -71,67 +51,31 @@ final class FailoverScriptsIT extends ScriptSandbox {
         .isEqualTo("2");
   }
 
-  private static String slice(String name, String service, String... endpoints) {
-    return """
-    {"metadata":{"name":"%s","namespace":"shop","labels":{"kubernetes.io/service-name":"%s"},\
-    "annotations":{"note":"{\\"addresses\\":[\\"ready\\":true"}},"addressType":"IPv4","endpoints":[%s],"ports":[{"name":"http"}]},\
-    """
-        .formatted(name, service, String.join(",", endpoints));
-  }
-
-  private static String endpoint(String pod, String node, boolean isReady) {
-    return """
-    {"addresses":["192.0.2.1"],"conditions":{"ready":%3$s,"serving":%3$s},\
-    "targetRef":{"kind":"Pod","namespace":"shop","name":"%1$s","uid":"uid-%1$s"},"nodeName":"%2$s"}\
-    """
-        .formatted(pod, node, isReady);
-  }
-
   @Test
-  void aServiceKeepsItsLastEndpoint() throws Exception {
-    String slices =
-        slice("web-1", "web", endpoint("shared", "w1", true), endpoint("web-a", "w1", true))
-            + slice("web-2", "web", endpoint("web-b", "w10", true))
-            + slice("admin-1", "admin", endpoint("shared", "w1", true))
-            + slice(
-                "slow-1", "slow", endpoint("slow-a", "w1", true), endpoint("slow-b", "w3", false))
-            + slice(
-                "both-1", "both", endpoint("both-a", "w1", true), endpoint("both-b", "w2", true));
-    assertThat(run("workloads", "node=w1; removable_endpoints w2", slices))
-        .isEqualTo("shop web-a uid-web-a web-1 1 0");
-  }
-
-  @Test
-  void onlyStatelessPodsWithoutALongerTolerationAreEvicted() throws Exception {
-    String pods =
-        """
-        default||ReplicaSet|| gpu= @not-ready=300 @unreachable=300\s
-        shorter||Job|| @unreachable=10 @not-ready=300\s
-        own||ReplicaSet|| @unreachable=300 @not-ready=300\s
-        longer||ReplicaSet|| @not-ready=300 @unreachable=3000\s
-        forever||ReplicaSet|| @unreachable= @not-ready=300\s
-        stateful||StatefulSet|| @not-ready=300 @unreachable=300\s
-        claim||ReplicaSet|data| @not-ready=300 @unreachable=300\s
-        bare|||| @not-ready=300 @unreachable=300\s
-        deleted|2026-01-01T00:00:00Z|ReplicaSet|| @not-ready=300 @unreachable=300\s
-        """;
-    assertThat(
-            run("workloads", "evictable_pods 30", pods.replace("@", "node.kubernetes.io/")).lines())
-        .containsExactly("default", "shorter");
-  }
-
-  @Test
-  void aLeaseYieldsOnlyCurrentVotesAndPlainValues() throws Exception {
+  void aLeaseYieldsOnlyPlainValues() throws Exception {
     String lease =
         """
-        {"metadata":{"annotations":{"@/returns":"a[$(reboot)]","@/no-fence-until":"x","vote.@/m1":"2","vote.@/m2":"1","vote.@/m3":"2"}},"spec":{"renewTime":"2"}}
+        {"metadata":{"annotations":{"@/no-fence-until":"a[$(reboot)]","@/verdict":"2"}},"spec":{"renewTime":"2"}}
         """;
-    assertThat(
-            run(
-                "lease",
-                "read -r response; parse_lease; echo ${voters[*]} $returns $no_fence_until",
-                lease.replace("@", "failover.mainstay.dev")))
-        .isEqualTo("m1 m3");
+    assertThat(run("lease", "read -r response; parse_lease; echo $verdict $no_fence_until", lease.replace("@", "failover.mainstay.dev"))).isEqualTo("2");
+  }
+
+  @Test
+  void theServiceOfAnEarlierReleaseGivesEvidenceOnlyWhileItChecksTheNode() throws Exception {
+    ClusterSpec spec = Fixture.spec(3, 2);
+    Result result =
+        sandbox(
+            """
+            printf '#!/bin/sh\\necho %s\\n' $$ > /usr/local/bin/systemctl
+            touch /etc/mainstay/node-failover.sh
+            now=$(cut -d. -f1 /proc/uptime)000
+            printf '%s.demo.internal %s %s\\n' w1 $((now - 900000)) $now w2 $((now - 900000)) $((now - 20000)) > /run/mainstay-dead-nodes
+            """
+                + script("failover/report"));
+    ControllerReports.Controller earlier = ControllerReports.parse(spec, result.out()).orElseThrow();
+    ControllerReports reports = new ControllerReports(Map.of(new NodeName("m1"), earlier, new NodeName("m2"), earlier));
+    assertThat(reports.untilAbsentFor(Duration.ofSeconds(910), new NodeName("w1"), 3)).contains(Duration.ofSeconds(10));
+    assertThat(reports.untilAbsentFor(Duration.ofSeconds(30), new NodeName("w2"), 3)).isEmpty();
   }
 
   @Test

@@ -108,7 +108,7 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
       return Optional.empty();
     }
     List<ClusterApi.KubeNode> nodes = world.machines.values().stream().filter(world.api::hasNode).map(this::kubeNode).toList();
-    return Optional.of(new ClusterApi(nodes, List.of(), members(), Set.of(), "", ClusterApi.Stored.NONE, ClusterApi.Dns.NONE, Set.of(), 0, Set.of(), false, Map.of(), false, Map.of(), Optional.empty()));
+    return Optional.of(new ClusterApi(nodes, List.of(), members(), Set.of(), "", ClusterApi.Stored.NONE, new ClusterApi.Dns("", List.of(), Set.of(), ""), Set.of(), 0, Set.of(), false, Map.of(), false, Map.of(), Optional.empty()));
   }
 
   private ClusterApi.KubeNode kubeNode(Machine machine) {

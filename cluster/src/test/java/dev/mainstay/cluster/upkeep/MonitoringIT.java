@@ -1,5 +1,10 @@
 package dev.mainstay.cluster.upkeep;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import dev.mainstay.controller.report.Metrics;
+import dev.mainstay.controller.host.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
@@ -64,7 +69,7 @@ final class MonitoringIT extends ScriptSandbox {
     assertThat(
             result.out()
                 + Scripts.onHost("etcd/etcd-backup")
-                + Scripts.onHost("failover/node-failover"))
+                + Metrics.of(new Settings("demo", "m1", "", "", 0, 0, 0), new dev.mainstay.controller.report.Report(0, 0, List.of(), Map.of(), Map.of()), Instant.EPOCH))
         .contains(matches("mainstay_\\w+").toList());
   }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.controller.workloads;
 
+import java.util.Collection;
 import java.util.ArrayList;
 import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.EndpointSlice;
@@ -17,47 +18,55 @@ import static java.util.Objects.requireNonNull;
 /** Takes the pods of a dead node out of their Services. A running kubelet reverts that, and restarts nothing. */
 public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
   /**
-   * A pod stays ready only if none of its Services has a ready endpoint elsewhere. Readiness belongs
-   * to the pod, so it cannot leave one Service and stay in another.
+   * What leaves the Services.
+   *
+   * @param positions of the endpoints in each slice that may be edited directly
+   */
+  record Departure(Set<Pod.Ref> pods, Map<EndpointSlice, List<Integer>> positions) {}
+
+  /**
+   * Marks the pods as not ready.
    *
    * @param unreachable the names of all Nodes that this master cannot reach
    * @param isMaster whether the node may have run the EndpointSlice controller
    */
   public void run(String nodeName, Set<String> unreachable, boolean isMaster) {
+    Departure departure = departure(api.endpointSlices(), nodeName, unreachable);
+    List<Runnable> changes = new ArrayList<>();
+    if (isMaster) {
+      departure.positions().forEach((slice, positions) -> changes.add(() -> api.stopServing(slice, positions)));
+    }
+    Condition unready = Condition.of("Ready", "False", "NodeDeclaredDead", host.now());
+    departure.pods().forEach(pod -> changes.add(() -> api.setCondition(pod, unready)));
+    jobs.each(changes, Runnable::run);
+  }
+
+  /**
+   * A pod stays ready only if none of its Services has a ready endpoint elsewhere. Readiness belongs
+   * to the pod, so it cannot leave one Service and stay in another.
+   */
+  static Departure departure(Collection<EndpointSlice> slices, String nodeName, Set<String> unreachable) {
     Set<String> surviving = new HashSet<>();
-    Map<EndpointSlice, List<Integer>> served = new LinkedHashMap<>();
-    for (EndpointSlice slice : api.endpointSlices()) {
-      boolean survives = false;
-      List<Integer> positions = new ArrayList<>();
-      for (int position = 0; position < slice.endpoints().size(); position++) {
-        EndpointSlice.Endpoint endpoint = slice.endpoints().get(position);
-        if (!endpoint.nodeName().equals(nodeName)) {
-          survives |= endpoint.conditions().ready() && !unreachable.contains(endpoint.nodeName());
-        } else if (endpoint.conditions().serving() && endpoint.targetRef() != null) {
-          positions.add(position);
-        }
-      }
-      if (!positions.isEmpty()) {
-        served.put(slice, positions);
-      }
-      if (survives) {
+    for (EndpointSlice slice : slices) {
+      if (slice.endpoints().stream().anyMatch(endpoint -> endpoint.conditions().ready() && !unreachable.contains(endpoint.nodeName()))) {
         surviving.add(slice.service());
       }
     }
-    Set<Pod.Ref> pods = new LinkedHashSet<>();
-    List<Runnable> changes = new ArrayList<>();
-    served.forEach((slice, positions) -> {
-      if (surviving.contains(slice.service())) {
-        positions.forEach(position -> pods.add(pod(slice, position)));
-        // Headless Services wait for the next controller, because they often publish unready pods.
-        if (isMaster && !slice.isHeadless()) {
-          changes.add(() -> api.stopServing(slice, positions));
+    Departure departure = new Departure(new LinkedHashSet<>(), new LinkedHashMap<>());
+    for (EndpointSlice slice : slices) {
+      for (int position = 0; position < slice.endpoints().size(); position++) {
+        EndpointSlice.Endpoint endpoint = slice.endpoints().get(position);
+        EndpointSlice.Target pod = endpoint.targetRef();
+        if (endpoint.nodeName().equals(nodeName) && endpoint.conditions().serving() && pod != null && surviving.contains(slice.service())) {
+          departure.pods().add(new Pod.Ref(slice.metadata().namespace(), pod.name(), pod.uid()));
+          // Headless Services wait for the next controller, because they often publish unready pods.
+          if (!slice.isHeadless()) {
+            departure.positions().computeIfAbsent(slice, _ -> new ArrayList<>()).add(position);
+          }
         }
       }
-    });
-    Condition unready = Condition.of("Ready", "False", "NodeDeclaredDead", host.now());
-    pods.forEach(pod -> changes.add(() -> api.setCondition(pod, unready)));
-    jobs.each(changes, Runnable::run);
+    }
+    return departure;
   }
 
   /** Removes a master from the Service "kubernetes". A running API server adds itself again. */
@@ -69,8 +78,4 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
     }
   }
 
-  private static Pod.Ref pod(EndpointSlice slice, int position) {
-    EndpointSlice.Target target = requireNonNull(slice.endpoints().get(position).targetRef());
-    return new Pod.Ref(slice.metadata().namespace(), target.name(), target.uid());
-  }
 }

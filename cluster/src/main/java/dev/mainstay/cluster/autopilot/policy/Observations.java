@@ -2,7 +2,6 @@ package dev.mainstay.cluster.autopilot.policy;
 
 import dev.mainstay.cluster.autopilot.replacement.Evidence;
 import dev.mainstay.cluster.discovery.FindNodes;
-import dev.mainstay.cluster.failover.DeadVotes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot.replacement;
 
+import dev.mainstay.cluster.spares.FindNodeData;
 import java.time.Clock;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.ClusterSpec;

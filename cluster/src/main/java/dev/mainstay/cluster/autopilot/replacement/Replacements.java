@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot.replacement;
 
+import dev.mainstay.cluster.spares.SpareChoice;
 import java.util.ArrayList;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.autopilot.AutopilotSpec;

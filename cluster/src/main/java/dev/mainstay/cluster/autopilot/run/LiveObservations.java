@@ -6,7 +6,6 @@ import dev.mainstay.cluster.addons.FindLocalVolumes;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.policy.Observations;
 import dev.mainstay.cluster.discovery.FindNodes;
-import dev.mainstay.cluster.failover.DeadVotes;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;

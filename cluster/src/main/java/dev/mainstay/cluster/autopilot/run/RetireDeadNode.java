@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot.run;
 
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.cluster.plan.Action;
 import java.util.ArrayList;
 import dev.mainstay.model.file.AutopilotKeys;

@@ -88,7 +88,7 @@ final class AppliedSpecTest {
         Logbook.NONE
             .storing(AppliedSpec.of(before), _ -> true)
             .start(changes, Instant.EPOCH)
-            .retire(changes.getFirst().nodeName());
+            .retire(changes);
     Logbook finished = unfinished.finish().storing(AppliedSpec.of(file), _ -> true);
 
     assertThat(OutdatedFile.missing(file, unfinished)).isEmpty();

@@ -31,19 +31,4 @@ final class AutopilotScriptsIT extends ScriptSandbox {
         .contains(new Pause(11, true, "$(reboot)"));
   }
 
-  @Test
-  void aStoppedFailoverServiceCastsNoVote() throws Exception {
-    assertThat(
-            sandbox(
-                    """
-                    now=$(cut -d. -f1 /proc/uptime)000
-                    DEAD w1
-                    printf 'w1 %s %s\\nw2 %s %s\\n' $((now - 900000)) $now $((now - 900000)) $((now - 20000)) > /run/mainstay-dead-nodes
-                    for node in w1 w2 w; do DEAD $node; done
-                    """
-                        .replace("DEAD", script("failover/dead-for")))
-                .out()
-                .lines())
-        .containsExactly("0", "900", "0", "0");
-  }
 }

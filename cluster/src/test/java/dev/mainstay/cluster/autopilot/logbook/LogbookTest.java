@@ -14,15 +14,28 @@ final class LogbookTest {
   private static final NodeName NODE = new NodeName("w1");
   private static final List<Change> REPLACE =
       List.of(new Change(Change.Kind.REPLACE, "w1", "192.0.2.2", "s1"));
-  private static final Logbook REPLACING = Logbook.NONE.start(REPLACE, Instant.EPOCH).retire(NODE);
+  private static final Logbook REPLACING = Logbook.NONE.start(REPLACE, Instant.EPOCH).retire(REPLACE);
 
   @Test
-  void aFailedRepairWaitsForAPerson() {
-    Logbook failed = REPLACING.fail("no disk");
-    assertThat(failed.pending()).isEmpty();
-    assertThat(failed.failure().orElseThrow().what()).contains("all actions", "no disk");
-    assertThat(failed.resume().pending()).isEqualTo(REPLACE);
+  void aFailedReplacementIsTriedAgainAfterAPause() {
+    Logbook failed = REPLACING.fail("no disk", false);
+    assertThat(failed.pending()).isEqualTo(REPLACE);
+    assertThat(failed.progress().orElseThrow().what()).contains("no disk");
+    assertThat(failed.nextAttempt()).isEqualTo(Instant.EPOCH.plusSeconds(60));
+    Logbook often = failed.start(REPLACE, Instant.EPOCH).start(REPLACE, Instant.EPOCH).fail("no disk", false);
+    assertThat(often.nextAttempt()).isEqualTo(Instant.EPOCH.plusSeconds(1800));
+    assertThat(often.whyHopeless(false)).isEmpty();
+    assertThat(often.resume().nextAttempt()).isEqualTo(Instant.MIN);
     assertThat(failed.takenOver().resume().pending()).isEmpty();
+  }
+
+  @Test
+  void aFailedUpgradeStopsOnlyMaintenanceAndStaysPending() {
+    List<Change> upgrade = List.of(new Change(Change.Kind.UPGRADE, "", "1.36.3", "1.36.8"));
+    Logbook failed = Logbook.NONE.start(upgrade, Instant.EPOCH).fail("no disk", false);
+    assertThat(failed.failure().orElseThrow().what()).contains("stopped maintenance", "no disk");
+    assertThat(failed.pending()).isEqualTo(upgrade);
+    assertThat(failed.resume().failure()).isEmpty();
   }
 
   @Test
@@ -30,7 +43,7 @@ final class LogbookTest {
     assertThat(
             Logbook.NONE
                 .start(List.of(Change.updateOs(NODE)), Instant.EPOCH)
-                .fail("no mirror")
+                .fail("no mirror", false)
                 .halt())
         .isEqualTo(Logbook.Halt.MAINTENANCE);
   }
@@ -43,7 +56,7 @@ final class LogbookTest {
                     logbook ->
                         logbook
                             .start(List.of(Change.catchUp(NODE, 2)), Instant.EPOCH)
-                            .fail("booting"))
+                            .fail("booting", false))
                 .limit(4)
                 .map(logbook -> logbook.failure().isPresent()))
         .containsExactly(false, false, false, true);

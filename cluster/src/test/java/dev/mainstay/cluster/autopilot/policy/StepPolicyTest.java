@@ -73,8 +73,8 @@ final class StepPolicyTest {
 
   @Test
   void aMoveDuringAnUpgradeUpgradesNothingAndKeepsItsOrder() {
-    Plan<Action> plan =
-        StepPolicy.withoutUpgrade(plan(Change.apply(List.of(UPGRADE, MOVE), APPLIED)));
+    ClusterSpec wanted = Change.apply(List.of(UPGRADE, MOVE), APPLIED);
+    Plan<Action> plan = new StepPolicy(wanted, List.of(UPGRADE, MOVE)).withoutUpgrade(plan(wanted));
     assertThat(Plans.ids(plan))
         .noneMatch(id -> id.contains("upgrade") || id.endsWith("description"));
     assertThat(Plans.waits(plan, "cluster/verify", "masters/amend/m2")).isTrue();

@@ -1,0 +1,18 @@
+package dev.mainstay.controller.http;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import dev.mainstay.controller.api.Json;
+import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+final class PersistentVolumeTest {
+  @ParameterizedTest
+  @CsvSource({"kubernetes.io/hostname, true", "topology.topolvm.io/node, true", "topology.kubernetes.io/zone, false"})
+  void aVolumeOfOneNodeIsLocal(String key, boolean isLocal) {
+    String json =
+        """
+        {"spec":{"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[{"key":"%s","operator":"In","values":["a"]}]}]}}}}
+        """;
+    assertThat(Json.read(json.replace("%s", key).getBytes(UTF_8), PersistentVolume.class).isLocal()).isEqualTo(isLocal);
+  }
+}

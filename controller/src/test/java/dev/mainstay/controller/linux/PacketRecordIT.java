@@ -1,0 +1,54 @@
+package dev.mainstay.controller.linux;
+
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+/** The nftables rules on a real kernel, in a network namespace of their own. */
+@Tag("root")
+final class PacketRecordIT {
+  /** Runs inside the namespace, and prints the recorded addresses after each step. */
+  static final class Probe {
+    public static void main(String[] arguments) {
+      String own = arguments[0] + "1";
+      Set<String> addresses = Set.of(own, arguments[0] + "2");
+      PacketRecord record = new PacketRecord();
+      record.record(addresses);
+      knock(own);
+      record.record(Set.of(own));
+      System.out.println(record.ages().entrySet().stream().map(age -> age.getKey() + " " + (age.getValue() < 50_000)).toList());
+      Programs.output(Duration.ofMinutes(1), "", "nft", "flush ruleset");
+      record.record(Set.of(own));
+      System.out.println(record.ages().keySet());
+      knock(own);
+      System.out.println(record.ages().keySet());
+    }
+
+    private static void knock(String address) {
+      Programs.run(Duration.ofMinutes(1), "", "bash", "-c", ": > /dev/tcp/" + address + "/9");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"192.0.2.", "2001:db8::"})
+  void aRefusedConnectionCountsAsAPacketAndAFlushedRecordIsRestored(String network) {
+    String output =
+        Programs.output(
+            Duration.ofMinutes(2),
+            "",
+            "unshare",
+            "-n",
+            "bash",
+            "-c",
+            "ip link set lo up && ip address add ${0}1 dev lo nodad && exec \"$@\" $0",
+            network,
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            Probe.class.getName());
+    assertThat(output.lines()).containsExactly("[" + network + "1 true]", "[]", "[" + network + "1]");
+  }
+}
