@@ -79,7 +79,8 @@ final class ModulesImage {
       }
     }
     // An empty resource has the same offset as the next one.
-    kept.sort(Comparator.<Integer>comparingLong(one -> get(one, OFFSET)).thenComparing(this::size));
+    kept.sort(
+        Comparator.<Integer>comparingLong(one -> get(one, OFFSET)).thenComparingLong(this::size));
     out.position(index.capacity());
     for (int resource : kept) {
       long start = index.capacity() + get(resource, OFFSET);
@@ -112,7 +113,7 @@ final class ModulesImage {
     while (index.get(end) != 0) {
       end++;
     }
-    return new String(index.array(), start, end - start, StandardCharsets.UTF_8);
+    return StandardCharsets.UTF_8.decode(index.slice(start, end - start)).toString();
   }
 
   private long get(int resource, int kind) {
