@@ -344,10 +344,10 @@ final class ClusterE2E {
     String replace =
         "-n kube-system get configmap mainstay -o json | sed 's/format\\\\\":%d/format\\\\\":%d/' |"
             + " kubectl --kubeconfig /etc/kubernetes/admin.conf replace -f -";
-    CLUSTER.kubectlOn("m1", replace.formatted(3, 4));
+    CLUSTER.kubectlOn("m1", replace.formatted(4, 5));
     Result refused = CLUSTER.mainstay("apply", "--yes", "-o", "json");
     String problems = CLUSTER.status().path("problems").toString();
-    CLUSTER.kubectlOn("m1", replace.formatted(4, 3));
+    CLUSTER.kubectlOn("m1", replace.formatted(5, 4));
 
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
     assertThat(refused.json().at("/error/code").asString(""))

@@ -29,11 +29,11 @@ final class StoredFormatTest {
 
   @Test
   void aConfigurationFromAReleaseWithoutVersionsIsReadAndStoredAgain() {
-    String released = STORED.replace(",\"format\":3", "");
+    String released = STORED.replace(",\"format\":4", "");
 
     assertThat(released).isNotEqualTo(STORED);
     for (String stored :
-        List.of(STORED, released, STORED.replace("\"format\":3", "\"format\":2"))) {
+        List.of(STORED, released, STORED.replace("\"format\":4", "\"format\":3"))) {
       assertThat(StoredFormat.problem(stored)).isEmpty();
       assertThat(DESCRIPTION.isStoredIn(stored, "id")).isEqualTo(stored.equals(STORED));
       assertThat(ClusterApi.recordedIn(stored)).isPresent();
@@ -49,7 +49,7 @@ final class StoredFormatTest {
   @Test
   void aNewerFormatIsRefused() {
     assertThatThrownBy(
-            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":3", "\"format\":4")))
+            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":4", "\"format\":5")))
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->

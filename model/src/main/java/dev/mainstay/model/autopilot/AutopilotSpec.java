@@ -29,9 +29,19 @@ public record AutopilotSpec(
     }
   }
 
-  /** Replacing dead nodes with spares. */
-  public record Replace(Duration after, int perDay) {
+  /**
+   * Replacing dead nodes with spares.
+   *
+   * @param perDay how many replacements of workers may start in any 24 hours
+   * @param mastersPerDay the same for masters, so that workers cannot use up their budget
+   */
+  public record Replace(Duration after, int perDay, int mastersPerDay) {
     public static final Replace DEFAULT = new Replace(Duration.ofMinutes(15), 1);
+
+    /** With the same limit for masters as for workers. */
+    public Replace(Duration after, int perDay) {
+      this(after, perDay, perDay);
+    }
 
     /** When planning starts, so that the plan is ready at the end of the waiting time. */
     public Duration plannedAfter() {
@@ -39,8 +49,20 @@ public record AutopilotSpec(
     }
   }
 
-  /** Updates of the operating system, and patch releases of Kubernetes. */
-  public record Maintenance(Window window, boolean osUpdates, boolean patchesKubernetes) {}
+  /**
+   * Updates of the operating system, and patch releases of Kubernetes.
+   *
+   * @param minimumReleaseAge how long a patch release must have existed before it is installed
+   */
+  public record Maintenance(
+      Window window, boolean osUpdates, boolean patchesKubernetes, Duration minimumReleaseAge) {
+    public static final Duration DEFAULT_RELEASE_AGE = Duration.ofDays(7);
+
+    /** With the default minimum age of releases. */
+    public Maintenance(Window window, boolean osUpdates, boolean patchesKubernetes) {
+      this(window, osUpdates, patchesKubernetes, DEFAULT_RELEASE_AGE);
+    }
+  }
 
   public boolean isOff() {
     return equals(OFF);

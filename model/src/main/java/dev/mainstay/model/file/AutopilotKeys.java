@@ -41,9 +41,20 @@ public final class AutopilotKeys {
                       + " reboot.")
               .byDefault(GoDuration.text(Replace.DEFAULT.after()))
               .storedAs(replace -> GoDuration.text(replace.after())),
-          key("perDay", Type.integer(1, 100), "How many replacements may start in any 24 hours.")
+          key(
+                  "perDay",
+                  Type.integer(1, 100),
+                  "How many replacements of workers may start in any 24 hours.")
               .byDefault(Replace.DEFAULT.perDay())
-              .storedAs(Replace::perDay));
+              .storedAs(Replace::perDay),
+          key(
+                  "mastersPerDay",
+                  Type.integer(1, 100),
+                  "How many replacements of masters may start in any 24 hours.")
+              .defaultRule("The value of `perDay`.")
+              .example("autopilot:\n  replace: {perDay: 5, mastersPerDay: 1}")
+              .storedAs(replace ->
+                  Optional.of(replace.mastersPerDay()).filter(limit -> limit != replace.perDay())));
 
   private static final List<Key<Maintenance>> MAINTENANCE =
       List.of(
@@ -67,7 +78,19 @@ public final class AutopilotKeys {
                   "With `patch`, autopilot upgrades to the newest patch release of the cluster's"
                       + " minor version.")
               .byDefault("none")
-              .storedAs(maintenance -> maintenance.patchesKubernetes() ? "patch" : "none"));
+              .storedAs(maintenance -> maintenance.patchesKubernetes() ? "patch" : "none"),
+          key(
+                  "minimumReleaseAge",
+                  Type.DURATION,
+                  "How old a patch release must be before autopilot installs it. Without access to"
+                      + " upstream, the age of its bundle in the cache counts. `0s` turns the wait"
+                      + " off.")
+              .byDefault(GoDuration.text(Maintenance.DEFAULT_RELEASE_AGE))
+              .example(
+                  "autopilot:\n  maintenance: {window: "
+                      + WINDOW
+                      + ", kubernetes: patch, minimumReleaseAge: 14d}")
+              .storedAs(maintenance -> GoDuration.text(maintenance.minimumReleaseAge())));
 
   private static final List<Key<AutopilotSpec>> KEYS =
       List.of(
@@ -146,9 +169,9 @@ public final class AutopilotKeys {
           "must be from 30s to 100 years, not " + text.get(),
           "Choose a time that is longer than a reboot, such as 15m.");
     }
+    int perDay = keys.number("perDay").orElse(Replace.DEFAULT.perDay());
     return new Replace(
-        after.orElse(Replace.DEFAULT.after()),
-        keys.number("perDay").orElse(Replace.DEFAULT.perDay()));
+        after.orElse(Replace.DEFAULT.after()), perDay, keys.number("mastersPerDay").orElse(perDay));
   }
 
   private static Optional<Maintenance> maintenance(
@@ -165,6 +188,20 @@ public final class AutopilotKeys {
     }
     boolean osUpdates = keys.bool("osUpdates").orElse(false);
     boolean patches = keys.text("kubernetes").filter("patch"::equals).isPresent();
-    return window.map(valid -> new Maintenance(valid, osUpdates, patches));
+    Duration age = minimumReleaseAge(keys);
+    return window.map(valid -> new Maintenance(valid, osUpdates, patches, age));
+  }
+
+  private static Duration minimumReleaseAge(Section keys) {
+    Optional<String> text = keys.text("minimumReleaseAge");
+    Optional<Duration> age = text.flatMap(GoDuration::parse);
+    if (text.isPresent() && age.isEmpty()) {
+      keys.error(
+          ClusterFileError.INVALID_DURATION,
+          "minimumReleaseAge",
+          GoDuration.whyInvalid(text.get()),
+          "Write a time such as 7d, or 0s to install each release immediately.");
+    }
+    return age.orElse(Maintenance.DEFAULT_RELEASE_AGE);
   }
 }

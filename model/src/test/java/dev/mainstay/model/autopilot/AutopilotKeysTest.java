@@ -3,6 +3,7 @@ package dev.mainstay.model.autopilot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.file.AutopilotKeys;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -44,6 +45,8 @@ final class AutopilotKeysTest {
           autopilot: {addresses: {search: ["2001:db8::/64"]}}          | more than 4,096
           autopilot: {addresses: {search: [10.0.0.7/24]}}              | 10.0.0.0/24
           autopilot: {replace: {after: 5s}}                            | from 30s
+          autopilot: {replace: {mastersPerDay: 0}}                     | mastersPerDay
+          autopilot: {maintenance: {window: 02:00-05:00 UTC, minimumReleaseAge: soon}} | not "soon"
           spares: {m1: 192.0.2.2}                                      | already has this name
           spares: {s1: 192.0.2.1}                                      | already the address of m1
           spares: {s1: {address: 192.0.2.2, pool: a}}                  | pool
@@ -56,5 +59,21 @@ final class AutopilotKeysTest {
             Path.of("/"));
     assertThat(decoded.spec()).isEmpty();
     assertThat(decoded.problems()).singleElement().asString().contains(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"perDay: 3, 3", "mastersPerDay: 2, 2", "after: 1h, 1"})
+  void theLimitForMastersDefaultsToThatForWorkers(String keys, int expected) {
+    String text =
+        "{name: a, kubernetes: 1.36.8, masters: {m1: 192.0.2.1}, autopilot: {replace: {%s}}}"
+            .formatted(keys);
+    assertThat(
+            ClusterFile.decode(text, Path.of("cluster.yaml"), Path.of("/"))
+                .spec()
+                .orElseThrow()
+                .get(AutopilotKeys.AUTOPILOT)
+                .replace()
+                .map(AutopilotSpec.Replace::mastersPerDay))
+        .contains(expected);
   }
 }
