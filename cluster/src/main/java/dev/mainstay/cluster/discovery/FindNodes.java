@@ -159,6 +159,13 @@ public record FindNodes(Hosts hosts) {
         candidates.put(address, machine);
       }
     }
+    // The node has not moved, and its other addresses are no clones.
+    Optional.ofNullable(candidates.get(node.address()))
+        .ifPresent(unmoved ->
+            candidates
+                .keySet()
+                .removeIf(
+                    other -> !other.equals(node.address()) && unmoved.addresses().contains(other)));
     if (candidates.size() > 1) {
       throw new Failure.Failed(
           DiscoveryError.SEARCH_AMBIGUOUS,
@@ -202,6 +209,14 @@ public record FindNodes(Hosts hosts) {
           "the host at " + address + " has its SSH host key, but " + doubt.get(),
           "Check whether that host is a clone. If it is the right machine, set its address in the"
               + " cluster file and apply it.");
+    }
+    if (!address.equals(node.address()) && machine.addresses().contains(node.address())) {
+      throw new Failure.Failed(
+          DiscoveryError.SEARCH_OLD_ADDRESS_KEPT,
+          node.label(),
+          "it responds at " + address + ", but still has its old address, so it has not moved",
+          "Check the network and the SSH server at the old address. To move the node, remove that"
+              + " address from the host, or set the new one in the cluster file and apply it.");
     }
     return address;
   }

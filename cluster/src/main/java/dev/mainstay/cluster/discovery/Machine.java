@@ -5,6 +5,7 @@ import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -20,8 +21,10 @@ import java.util.function.UnaryOperator;
  *
  * @param identity that of a node or a spare
  * @param generation that of its block in /etc/hosts; 0 without one
+ * @param addresses those of all its interfaces
  */
-record Machine(Optional<NodeIdentity> identity, String machineId, int generation) {
+record Machine(
+    Optional<NodeIdentity> identity, String machineId, int generation, List<Address> addresses) {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   static Machine read(Hosts hosts, NodeSpec node) throws InterruptedException {
@@ -36,7 +39,10 @@ record Machine(Optional<NodeIdentity> identity, String machineId, int generation
             .flatMap(json -> GoJson.tryRead(json, NodeIdentity.class))
             .filter(its -> !its.node().isEmpty()),
         value.apply("machine-id"),
-        new HostsFile(value.apply("hosts") + "\n").generation());
+        new HostsFile(value.apply("hosts") + "\n").generation(),
+        lines.getOrDefault("address", List.of()).stream()
+            .flatMap(text -> Address.parse(text).stream())
+            .toList());
   }
 
   /** Whether its identity names another node or another cluster. */

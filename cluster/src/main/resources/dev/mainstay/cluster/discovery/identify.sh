@@ -1,4 +1,5 @@
 # Prints which machine this is, as one "KEY VALUE" per line. Changes nothing.
+# Needs: observe/network
 for file in /etc/mainstay/node.json /etc/mainstay/spare.json; do
   [ -e $file ] || continue
   json=$(< $file)
@@ -10,3 +11,6 @@ if [ -e /etc/machine-id ]; then
   echo "machine-id $machine"
 fi
 [ ! -e /etc/hosts ] || sed -n 's/^# BEGIN mainstay /hosts &/p' /etc/hosts
+addresses=$(all_addresses)
+[ -n "$addresses" ] || die "cannot list the addresses of the host"
+for address in $addresses; do echo "address $address"; done

@@ -125,6 +125,20 @@ final class FindNodesTest {
     assertInconclusive(DiscoveryError.SEARCH_AMBIGUOUS);
   }
 
+  @Test
+  void aHostThatStillHasItsOldAddressHasNotMoved() throws InterruptedException {
+    start(5, M1, "original");
+    clones.merge(at(5), "address 192.0.2.1\naddress 192.0.2.5\n", String::concat);
+    assertInconclusive(DiscoveryError.SEARCH_OLD_ADDRESS_KEPT);
+    NodeSpec resolved =
+        SPEC.masters().getFirst().at(at(5), SshSpec.DEFAULT.withName(Optional.of("m1.example")));
+    assertThat(find.search(SPEC, SPEC.nodes(), List.of(resolved), List.of()).addresses()).isEmpty();
+
+    start(1, M1, "original");
+    clones.merge(at(1), "address 192.0.2.1\naddress 192.0.2.5\n", String::concat);
+    assertThat(search("192.0.2.0/24")).isEqualTo(new FindNodes.Found(Map.of(M1, at(1)), Map.of()));
+  }
+
   private void assertInconclusive(DiscoveryError code) throws InterruptedException {
     FindNodes.Found found = search("192.0.2.0/24");
     assertThat(found.addresses()).isEmpty();
