@@ -97,6 +97,9 @@ final class ShutdownE2E {
       try {
         CLUSTER.on(host, "reboot");
         await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(() -> assertThat(shutdownMark(node)).isEqualTo(before));
+        await()
             .atMost(Duration.ofMinutes(4))
             .pollInterval(Duration.ofSeconds(2))
             .untilAsserted(() -> assertThat(CLUSTER.kubectl(bootId)).isNotEqualTo(before));
@@ -107,6 +110,9 @@ final class ShutdownE2E {
       awaitInhibitor(host);
       CLUSTER.kubectl("wait --for condition=Ready --timeout 3m node/" + node);
       CLUSTER.isHealthy(Duration.ofMinutes(3));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(shutdownMark(node)).isEmpty());
       assertThat(tally.failures())
           .as(CLUSTER.on(host, "journalctl -u mainstay-shutdown -n 20"))
           .isEmpty();
@@ -115,11 +121,18 @@ final class ShutdownE2E {
     }
   }
 
+  private static String shutdownMark(String node) {
+    return CLUSTER.kubectl(
+        "get node "
+            + node
+            + " -o jsonpath='{.metadata.annotations.failover\\.mainstay\\.dev/shutdown}'");
+  }
+
   private static void awaitInhibitor(String host) {
     await()
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> assertThat(CLUSTER.on(host, "systemd-inhibit --list")).contains("kubelet"));
+        .untilAsserted(() ->
+            assertThat(CLUSTER.on(host, "systemd-inhibit --list")).contains("kubelet", "mainstay"));
   }
 }

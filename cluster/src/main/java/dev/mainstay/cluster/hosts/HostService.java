@@ -23,7 +23,7 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   public static final HostService NODE_FAILOVER =
       new HostService("node-failover", "the detection of dead nodes", false);
   public static final HostService SHUTDOWN =
-      new HostService("shutdown", "pod deletion at shutdown", false);
+      new HostService("shutdown", "the handling of shutdowns", false);
   public static final List<HostService> ALL =
       List.of(RENEWAL, DEFRAG, METRICS, REPAIR, API_FAILOVER, NODE_FAILOVER, SHUTDOWN);
 

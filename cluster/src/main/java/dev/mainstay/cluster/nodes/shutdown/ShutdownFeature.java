@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Supports each kubelet that has a shutdown grace period. logind must allow the delay, and a
- * service removes the terminating pods from their Services.
+ * Supports each kubelet that has a shutdown grace period, and each node that can be fenced. logind
+ * must allow the delay. A service announces the shutdown to the masters, and removes the
+ * terminating pods from their Services.
  */
 public final class ShutdownFeature implements Feature {
   /** The last name wins, and the file of unattended-upgrades sorts after the kubelet's own. */
@@ -39,7 +40,9 @@ public final class ShutdownFeature implements Feature {
     return (node, host) -> {
       GracePeriods periods = GracePeriods.of(spec.settingsOf(node).kubelet());
       // An older cluster opts in with this key. A new one always has a value.
-      if (!periods.isEnabled() || spec.get(FailoverKeys.FAILOVER).fast().isEmpty()) {
+      boolean deletesPods =
+          periods.isEnabled() && spec.get(FailoverKeys.FAILOVER).fast().isPresent();
+      if (!deletesPods && !spec.get(FailoverKeys.FAILOVER).fences()) {
         return Stream.concat(Stream.of(LOGIND), HostService.SHUTDOWN.paths().stream())
             .filter(host.installed()::hasFile)
             .map(HostFile::absent)
@@ -48,9 +51,9 @@ public final class ShutdownFeature implements Feature {
       List<HostFile> files =
           new ArrayList<>(
               HostService.SHUTDOWN.files(
-                  "remove pods from their Services during a shutdown",
-                  script.replace("@GROUPS@", periods.forScript()),
-                  HostService.QUICK_STOP));
+                  "announce a shutdown, and remove pods from their Services",
+                  script.replace("@GROUPS@", deletesPods ? periods.forScript() : ""),
+                  "ExecStop=-/bin/bash /etc/mainstay/shutdown.sh stop\n" + HostService.QUICK_STOP));
 
       files.add(
           new HostFile(
@@ -69,31 +72,30 @@ public final class ShutdownFeature implements Feature {
   @Override
   public List<Problem> warnings(PlanInput input) {
     return Stream.concat(
-            withoutLogind(input.spec(), input.facts()), fencedDuringReboots(input.spec()))
+            withoutLogind(input.spec(), input.facts()),
+            fencedDuringReboots(input.spec(), input.facts()))
         .toList();
   }
 
-  static Stream<Problem> fencedDuringReboots(ClusterSpec spec) {
-    if (!spec.get(FailoverKeys.FAILOVER).fences()
-        || spec.nodes().stream()
-            .allMatch(node -> GracePeriods.of(spec.settingsOf(node).kubelet()).isEnabled())) {
-      return Stream.of();
-    }
-    return Stream.of(
-        Problem.warning(
-            ShutdownError.FENCING_WITHOUT_GRACEFUL_SHUTDOWN,
-            "failover.fence",
-            "can power off a node that you reboot yourself, because not all nodes have graceful"
-                + " node shutdown",
-            "Set `shutdownGracePeriodByPodPriority` under `kubelet`, or let Mainstay reboot the"
-                + " nodes."));
+  static Stream<Problem> fencedDuringReboots(ClusterSpec spec, ClusterFacts facts) {
+    return facts
+        .hostsOf(spec.nodes())
+        .filter(_ -> spec.get(FailoverKeys.FAILOVER).fences())
+        .filter(host -> host.settings().hazards().containsKey("no-logind"))
+        .map(host ->
+            Problem.warning(
+                ShutdownError.FENCING_WITHOUT_GRACEFUL_SHUTDOWN,
+                host.node().value(),
+                "can be fenced if you reboot it yourself, because it needs D-Bus and systemd-logind"
+                    + " to announce its shutdown reliably",
+                "Install and start both, or let Mainstay reboot the node."));
   }
 
   @Override
   public List<Problem> assess(ClusterState cluster) {
     return Stream.concat(
             withoutLogind(cluster.spec(), cluster.facts()),
-            nodesWith("no-inhibitor", cluster.spec(), cluster.facts())
+            gracefulNodesWith("no-inhibitor", cluster.spec(), cluster.facts())
                 .map(node ->
                     Problem.warning(
                         ShutdownError.SHUTDOWN_INHIBITOR_MISSING,
@@ -107,7 +109,7 @@ public final class ShutdownFeature implements Feature {
   }
 
   private static Stream<Problem> withoutLogind(ClusterSpec spec, ClusterFacts facts) {
-    return nodesWith("no-logind", spec, facts)
+    return gracefulNodesWith("no-logind", spec, facts)
         .map(node ->
             Problem.warning(
                 ShutdownError.LOGIND_UNAVAILABLE,
@@ -118,7 +120,8 @@ public final class ShutdownFeature implements Feature {
                     + " instead, set `kubelet: {shutdownGracePeriod: 0s}` for this node."));
   }
 
-  private static Stream<String> nodesWith(String hazard, ClusterSpec spec, ClusterFacts facts) {
+  private static Stream<String> gracefulNodesWith(
+      String hazard, ClusterSpec spec, ClusterFacts facts) {
     return facts
         .hostsOf(spec.nodes())
         .filter(host -> host.settings().hazards().containsKey(hazard))

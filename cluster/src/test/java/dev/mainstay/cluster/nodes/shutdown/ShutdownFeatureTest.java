@@ -129,18 +129,21 @@ final class ShutdownFeatureTest {
   }
 
   @Test
-  void fencingWithoutAGracePeriodIsAWarning() {
-    ClusterSpec plain = Fixture.spec(3, 0);
+  void aNodeThatCanBeFencedAnnouncesItsShutdownEvenWithoutAGracePeriod() {
+    ClusterSpec plain = Fixture.spec(3, 1);
     FailoverSpec.Fence fence = new FailoverSpec.Fence(Path.of("fence.sh"), Map.of());
     ClusterSpec fenced =
         plain.with(
             FailoverKeys.FAILOVER,
             new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
-    ClusterSpec withDefaults =
-        EffectiveSpec.of(fenced, Fixture.facts(List.of(), Optional.empty()), ClusterIds.generate());
+    assertThat(files(fenced)).extracting(HostFile::path).containsAll(HostService.SHUTDOWN.paths());
+    assertThat(files(fenced).getFirst().content()).contains("groups=''");
 
-    assertThat(List.of(plain, fenced, withDefaults))
-        .map(spec -> ShutdownFeature.fencedDuringReboots(spec).count())
-        .containsExactly(0L, 1L, 0L);
+    FakeHost host = FakeHost.of(fenced, "m1");
+    host.settings = Fixture.hazardous(Map.of("no-logind", "-"));
+    ClusterFacts facts = Fixture.facts(List.of(host.facts()), Optional.empty());
+    assertThat(List.of(plain, fenced))
+        .map(spec -> ShutdownFeature.fencedDuringReboots(spec, facts).count())
+        .containsExactly(0L, 1L);
   }
 }

@@ -27,7 +27,8 @@ final class ShutdownScriptsIT extends ScriptSandbox {
       esac
       EOF
       printf '#!/bin/sh\\necho $started' > /usr/local/bin/ps
-      chmod +x /usr/local/bin/{busctl,ps}
+      printf '#!/bin/sh\\ncat' > /usr/local/bin/systemd-inhibit
+      chmod +x /usr/local/bin/{busctl,ps,systemd-inhibit}
       # A deleted pod is listed once more, as terminating.
       cat > /usr/local/bin/kubectl <<'EOF'
       #!/bin/bash
@@ -47,16 +48,77 @@ final class ShutdownScriptsIT extends ScriptSandbox {
       EOF
       """;
 
-  private List<String> deleted(String variables) throws Exception {
+  /** Logs each request and the lock. The first four requests for the mark fail. */
+  private static final String FLAKY_API =
+      """
+      ln -s /bin/true /usr/local/bin/sleep
+      mkfifo /run/released
+      cat > /usr/local/bin/systemd-inhibit <<'EOF'
+      #!/bin/bash
+      "${@: -1}"
+      echo "released $1 $2" >> /run/log
+      echo > /run/released
+      EOF
+      cat > /usr/local/bin/kubectl <<'EOF'
+      #!/bin/bash
+      if mkdir /run/1 || mkdir /run/2 || mkdir /run/3 || mkdir /run/4; then exit 1; fi 2> /dev/null
+      echo "${9/=$(< /proc/sys/kernel/random/boot_id)/=BOOT}" >> /run/log
+      EOF
+      """;
+
+  private static final String MARK = "failover.mainstay.dev/shutdown";
+  private static final String RELEASED = "released --what=shutdown --mode=delay";
+
+  /** The lines that install the service's script as the function {@code service}. */
+  private String service() throws Exception {
     String script =
         ShutdownFeatureTest.files(ShutdownFeatureTest.created("", "", "")).getFirst().content();
     HostFile identity = new NodeIdentity(Fixture.ID, "demo", "w1", "worker", "").file();
-    Result result =
-        sandbox(
-            HOST
-                + "cp %s %s; %s %s"
-                    .formatted(
-                        input(identity.content()), identity.path(), variables, installed(script)));
+    return HOST
+        + "cp %s %s; service() { %s \"$@\"; }\n"
+            .formatted(input(identity.content()), identity.path(), installed(script));
+  }
+
+  private List<String> logged(String lines) throws Exception {
+    return sandbox(service() + FLAKY_API + lines + "; cat /run/log").out().lines().toList();
+  }
+
+  @Test
+  void delaysTheShutdownUntilTheMarkIsWrittenEvenWithoutTheKubelet() throws Exception {
+    assertThat(logged("preparing=true holder=other service; read -r < /run/released"))
+        .containsOnly(MARK + "=BOOT", RELEASED)
+        .endsWith(RELEASED);
+  }
+
+  @Test
+  void clearsTheMarkAtStartup() throws Exception {
+    assertThat(
+            logged(
+                "sed -i '/monitor/s/echo.*;;/;;/' /usr/local/bin/busctl; preparing=false service;"
+                    + " read -r < /run/released"))
+        .containsExactly(MARK + "-", RELEASED);
+  }
+
+  @Test
+  void doesNotDelayARebootByMainstay() throws Exception {
+    assertThat(
+            logged(
+                "mkdir /run/mainstay; touch /run/mainstay/reboots; preparing=true holder=other"
+                    + " service; read -r < /run/released"))
+        .containsExactly(RELEASED);
+  }
+
+  @Test
+  void marksAShutdownThatBypassesLogindButNoRestartOfTheService() throws Exception {
+    assertThat(
+            logged(
+                "mkdir /run/{1,2,3}; echo 'echo $system' >> /usr/local/bin/systemctl;"
+                    + " system=running service stop; system=stopping service stop"))
+        .containsExactly(MARK + "=BOOT");
+  }
+
+  private List<String> deleted(String variables) throws Exception {
+    Result result = sandbox(service() + variables + " service");
     assertThat(result.err()).isEmpty();
     return result.out().lines().toList();
   }
