@@ -29,14 +29,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lets maintenance change one node at a time, each after a check of the window, the pause and the
- * cluster's health.
+ * Lets maintenance change one node at a time, each after a check of the window, the pause, the
+ * cluster's health and cordons that are not Mainstay's.
  *
  * @param suspend stops the run for a reason
  */
 public record MaintenanceGates(Window window, Consumer<String> suspend) {
   /** The previous node may need this long to become Ready. */
   private static final Duration SETTLE = Duration.ofMinutes(2);
+
+  private static final String CORDON = "node.kubernetes.io/unschedulable:NoSchedule";
 
   /** Whether {@code step} starts maintenance on a node. */
   public static boolean guards(Step<Action> step) {
@@ -120,20 +122,36 @@ public record MaintenanceGates(Window window, Consumer<String> suspend) {
   static Optional<String> whyIncomplete(Observe observe, ClusterSpec spec)
       throws InterruptedException {
     Optional<ClusterApi> api = Observe.askAny(spec.masters(), Duration.ZERO, observe::ask);
-    if (api.isEmpty()) {
-      return Optional.of("no API server responds");
-    }
+    return api.isEmpty() ? Optional.of("no API server responds") : whyIncomplete(api.get(), spec);
+  }
+
+  /** What keeps maintenance from taking one more node out of service; empty if nothing does. */
+  static Optional<String> whyIncomplete(ClusterApi api, ClusterSpec spec) {
     return Stream.concat(
-            api.get().members().stream()
+            api.members().stream()
                 .filter(member -> !member.healthy() || member.learner())
                 .map(member -> "the etcd member " + member.name() + " is not a healthy voter"),
             spec.nodes().stream()
                 .filter(node ->
-                    api.get()
-                        .node(spec.kubernetesName(node))
+                    api.node(spec.kubernetesName(node))
                         .filter(seen -> seen.ready() && !seen.isDeclaredDead())
                         .isEmpty())
                 .map(node -> node.name() + " is not Ready"))
+        .findFirst()
+        .or(() -> foreignCordon(api, spec));
+  }
+
+  /** Whoever has cordoned a node may reboot it at any time, and does not know of our reboots. */
+  private static Optional<String> foreignCordon(ClusterApi api, ClusterSpec spec) {
+    return spec.nodes().stream()
+        .filter(node ->
+            api.node(spec.kubernetesName(node))
+                .filter(seen ->
+                    !seen.drained() && seen.marks().taints().orElse(List.of()).contains(CORDON))
+                .isPresent())
+        .map(node ->
+            "%s was cordoned by a person or by another program, such as kured; maintenance resumes after `kubectl uncordon %s`"
+                .formatted(node.name(), spec.kubernetesName(node)))
         .findFirst();
   }
 }
