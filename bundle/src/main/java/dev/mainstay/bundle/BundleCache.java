@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -143,6 +145,16 @@ public final class BundleCache {
   /** The Kubernetes versions of all bundles, oldest first. */
   public List<KubernetesVersion> versions() {
     return directories().stream().map(BundleCache::version).distinct().toList();
+  }
+
+  /** When the oldest bundle of each Kubernetes version was made, or copied here. */
+  public Map<KubernetesVersion, Instant> cachedSince() {
+    return directories().stream()
+        .collect(
+            Collectors.toMap(
+                BundleCache::version,
+                path -> Instant.ofEpochMilli(path.resolve(Bundle.MANIFEST).toFile().lastModified()),
+                BinaryOperator.minBy(Comparator.<Instant>naturalOrder())));
   }
 
   private List<Path> directories() {

@@ -52,7 +52,7 @@ final class PatchUpgradeE2E {
         "autopilot",
         "{addresses: {search: ["
             + range
-            + "]}, maintenance: {kubernetes: patch, "
+            + "]}, maintenance: {kubernetes: patch, minimumReleaseAge: 0s, "
             + MaintenanceE2E.window(-1)
             + "}}");
     CLUSTER.applyTwice();

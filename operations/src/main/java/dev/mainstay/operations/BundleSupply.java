@@ -27,6 +27,8 @@ import dev.mainstay.model.UpstreamSpec;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -133,9 +135,10 @@ public final class BundleSupply {
       }
 
       @Override
-      public KubernetesVersion newestPatch(KubernetesVersion current) throws InterruptedException {
+      public KubernetesVersion newestPatch(
+          KubernetesVersion current, Duration minimumAge, Instant now) throws InterruptedException {
         return new NewestPatch(Network.of(environment), new Upstream(upstream, environment), cache)
-            .of(current);
+            .of(current, minimumAge, now);
       }
     };
   }

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
@@ -136,6 +137,12 @@ public final class Downloads implements AutoCloseable {
   /** The bytes of a small file: a checksum, a manifest. */
   public byte[] bytes(URI uri, Map<String, String> headers, String what)
       throws IOException, InterruptedException {
+    return read(uri, headers, what).getKey();
+  }
+
+  /** The bytes of a small file, with the headers of the response. */
+  Map.Entry<byte[], HttpHeaders> read(URI uri, Map<String, String> headers, String what)
+      throws IOException, InterruptedException {
     return retry(
         uri,
         what,
@@ -153,7 +160,7 @@ public final class Downloads implements AutoCloseable {
                   what + " is larger than " + SMALL + " bytes",
                   "Check the URL.");
             }
-            return bytes;
+            return Map.entry(bytes, response.headers());
           }
         });
   }
@@ -353,11 +360,11 @@ public final class Downloads implements AutoCloseable {
     return new Retries(network, text -> notes.accept(uri.getHost() + ": " + text));
   }
 
-  private interface Attempt {
-    byte[] run() throws IOException, InterruptedException;
+  private interface Attempt<T> {
+    T run() throws IOException, InterruptedException;
   }
 
-  private byte[] retry(URI uri, String what, Attempt attempt)
+  private <T> T retry(URI uri, String what, Attempt<T> attempt)
       throws IOException, InterruptedException {
     Retries retries = retries(uri);
     while (true) {

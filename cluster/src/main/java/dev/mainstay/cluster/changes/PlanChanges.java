@@ -17,6 +17,7 @@ import dev.mainstay.model.SshSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -213,8 +214,12 @@ public final class PlanChanges {
       return CachedAddons.ofUser(System.getenv());
     }
 
-    /** The newest available patch release of the minor version of {@code current}; never older. */
-    default KubernetesVersion newestPatch(KubernetesVersion current) throws InterruptedException {
+    /**
+     * The newest available patch release of the minor version of {@code current} that has the
+     * {@code minimumAge}; never older than {@code current}.
+     */
+    default KubernetesVersion newestPatch(
+        KubernetesVersion current, Duration minimumAge, Instant now) throws InterruptedException {
       return current;
     }
 

@@ -7,10 +7,12 @@ import dev.mainstay.cluster.autopilot.run.LiveObservations;
 import dev.mainstay.cluster.autopilot.run.LocatedCluster;
 import dev.mainstay.cluster.autopilot.run.Searches;
 import dev.mainstay.model.Cidr;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Hosts;
@@ -70,7 +72,7 @@ public final class Autopilot {
             located,
             cluster.spec(),
             searches,
-            version -> newestPatch(cluster, version),
+            version -> newestPatch(cluster, located.spec(), version),
             cluster.clock());
     try {
       Decision decision = Decide.next(located.spec(), logbook, seen, cluster.clock().instant());
@@ -153,13 +155,18 @@ public final class Autopilot {
     return readiness.flatMap(Memo::value);
   }
 
-  private KubernetesVersion newestPatch(ManagedCluster cluster, KubernetesVersion current)
+  private KubernetesVersion newestPatch(
+      ManagedCluster cluster, ClusterSpec applied, KubernetesVersion current)
       throws InterruptedException {
     Instant now = cluster.clock().instant();
-    if (patch.filter(memo -> memo.holds(current, now)).isEmpty()) {
+    Duration age =
+        applied.get(AutopilotKeys.AUTOPILOT).maintenance().orElseThrow().minimumReleaseAge();
+    Object subject = List.of(current, age);
+    if (patch.filter(memo -> memo.holds(subject, now)).isEmpty()) {
       patch =
           Optional.of(
-              new Memo<>(current, cluster.bundles().newestPatch(current), now.plus(RARELY)));
+              new Memo<>(
+                  subject, cluster.bundles().newestPatch(current, age, now), now.plus(RARELY)));
     }
     return patch.orElseThrow().value();
   }
