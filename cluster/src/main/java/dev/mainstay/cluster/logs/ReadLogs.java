@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.logs;
 
 import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.remote.PodCommands;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Failure;
@@ -51,10 +52,11 @@ public record ReadLogs(Hosts hosts) {
     } catch (Failure failure) {
       return new Reading(new Logs(List.of(), false, List.of(failure)), Optional.empty());
     }
+    PodCommands kubeletLog = new PodCommands();
     return new Reading(
         new Logs(
             output.getOrDefault("line", List.of()).stream()
-                .flatMap(line -> parse(node.name(), line).stream())
+                .flatMap(line -> parse(node.name(), line, kubeletLog).stream())
                 .toList(),
             output.containsKey("truncated"),
             output.getOrDefault("unreadable", List.of()).stream()
@@ -73,7 +75,7 @@ public record ReadLogs(Hosts hosts) {
         "Check the journal and /var/log/pods on the host.");
   }
 
-  private static Optional<LogLine> parse(NodeName node, String line) {
+  private static Optional<LogLine> parse(NodeName node, String line, PodCommands kubeletLog) {
     Matcher parts = LINE.matcher(line);
     return parts.matches()
         ? Component.parse(parts.group(3))
@@ -83,7 +85,10 @@ public record ReadLogs(Hosts hosts) {
                         Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)) * 1000),
                     node,
                     component,
-                    LogLine.printable(parts.group(4))))
+                    LogLine.printable(
+                        component == Component.KUBELET
+                            ? kubeletLog.maskNext(parts.group(4))
+                            : PodCommands.mask(parts.group(4)))))
         : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.logs;
 
+import dev.mainstay.cluster.remote.PodCommands;
 import java.util.regex.Pattern;
 
 /**
@@ -42,7 +43,8 @@ public final class SecretPatterns {
   private SecretPatterns() {}
 
   public static String mask(String line) {
-    String masked = NAMED.matcher(SHAPED.matcher(line).replaceAll("***")).replaceAll("$1***");
+    String masked =
+        NAMED.matcher(SHAPED.matcher(PodCommands.mask(line)).replaceAll("***")).replaceAll("$1***");
     // Paths and digests have few capitals, whereas a line of a PEM key has many.
     return LONG_WORD
         .matcher(masked)

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Reads the error code and the message from the output of a failed script.
@@ -37,7 +38,12 @@ final class Diagnosis {
 
   /** The last {@code lines} lines of the error output, without markers. */
   static String message(Output output, int lines) {
-    return withoutMarkers(output).tail(lines);
+    // Scripts quote the kubelet's log.
+    return withoutMarkers(output)
+        .tail(lines)
+        .lines()
+        .map(PodCommands::mask)
+        .collect(Collectors.joining("\n"));
   }
 
   /** The most specific code, judged by the marker and the last {@code lines} lines. */

@@ -51,6 +51,29 @@ final class LogsTest {
   }
 
   @Test
+  void aCommandWithLineBreaksIsRemovedFromTheKubeletsLog() throws InterruptedException {
+    String log =
+        """
+        \t~the end of an older hunter~' exited with 1:
+         > pod="a/b"
+        E0101 "PreStop hook failed" err=<
+        \tcommand ~'sh -c login~
+
+        \t~hunter~
+        \t~done~' exited with 1:
+        \tthe output of the hook
+         > pod="a/b"
+        """;
+    hosts.answer(
+        "logs/read",
+        new Output(
+            0, log.replace("~", "").replaceAll("(?m)^", "line 1.000000 kubelet kubelet[7]: "), ""));
+    assertThat(new ReadLogs(hosts).read(query(SPEC, 99, "m1")).lines())
+        .map(line -> line.text().replace("kubelet[7]:", "").strip())
+        .isEqualTo(log.replaceAll("~.*~", "***").lines().map(String::strip).toList());
+  }
+
+  @Test
   void followingShowsEachLineAndEachFailureOnce() throws InterruptedException {
     FollowLogs follow =
         new FollowLogs(

@@ -100,6 +100,25 @@ final class ArchiveTest {
         "<-----BEGIN EC PRIVATE KEY-----\\nMHcC>",
         "<MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj>",
         "bash[7]: <k3j2h4g5f6d7s8a9q0w1e2r3t4y5u6i7o8p9z0xCv1b2>",
+        "\"ExecSync cmd from runtime service failed\" containerID=\"ab\""
+            + " cmd=<[\"mysql\",\"-phunter\"]>",
+        "{\"msg\":\"ExecSync cmd from runtime service failed\",\"cmd\":<[\"sh\",\"[ -f a ] && b"
+            + " hunter...>",
+        "output=\"command timed out: <\\\"redis-cli -a hunter ping\\\"> timed out after 1s\"",
+        "Warning Unhealthy pod/db Liveness probe failed: command <\"mysql -phunter\"> timed out",
+        "Readiness probe failed: command timed out: <\"sh -c login hunter...>",
+        "\"PreStop hook failed\" err=\"command <'sh -c echo 'a' hunter'> exited with 1: \""
+            + " pod=\"a/b\"",
+        "\"Exec lifecycle hook for Container in Pod failed\" execCommand=<[\"a\",\"hunter\"]>"
+            + " containerName=\"db\"",
+        "Exec lifecycle hook (<[a hunter]>) for Container \"db\" failed",
+        "\"HTTP-Probe\" path=\"/\" headers=<[{\"name\":\"X-Key\",\"value\":\"hunter\"}]>",
+        "container &Container{Name:db,Image:db:1,<Command:[a hunter],Env:[]EnvVar{},>} start failed"
+            + " in pod b: ErrImagePull",
+        "ExecSync for \\\"ab\\\" with command <[a hunter] and timeout 1 (s)>",
+        "exec: <\"mysql -phunter\">: executable file not found in $PATH",
+        "exec: \"mysql\": executable file not found in $PATH",
+        "\"command failed\" err=\"unknown command \\\"x\\\" for kubelet\"",
         "invalid bearer token: token has expired",
         "--token-auth-file=/etc/kubernetes/pki/apiserver/some/longer/path --client-cert-auth=true",
         "podStartSLOdurationInSeconds=3.2"
