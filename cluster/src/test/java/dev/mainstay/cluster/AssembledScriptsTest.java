@@ -67,6 +67,7 @@ final class AssembledScriptsTest {
           "node",
           "other-masters",
           "ownership",
+          "package-state",
           "pods",
           "private-files",
           "reboot-required",

@@ -86,6 +86,7 @@ final class ScriptsTest {
           "nodes/labels/change", // what it changes is the cluster
           "nodes/upgrade/removed-apis",
           "nodes/upgrade/rebooted",
+          "nodes/upgrade/packages-idle",
           "nodes/settings/upload-config", // likewise
           "nodes/settings/configure-kube-proxy", // likewise
           "network/dns/spread", // what it changes is the cluster

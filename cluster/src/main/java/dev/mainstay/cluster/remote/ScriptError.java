@@ -104,6 +104,11 @@ public enum ScriptError implements ErrorCode {
       Message.of(
           "Finish that restore or recovery first. To do so, repeat the command that started"
               + " it.")),
+  PACKAGE_MANAGER_BUSY(node ->
+      Message.of(
+          "The host was not rebooted, because that could leave packages half-installed. Let the"
+              + " package manager on %s finish, then run the same command again.",
+          node)),
   PEER_TRANSFER_STALLED(_ ->
       Message.of(
           "Run the same command again. If the network drops large packets, %s reports the"

@@ -179,6 +179,14 @@ final class AssessNode {
                 Message.of(
                     "Run %s, or run %s to reboot every host that requires a reboot.",
                     mainstay("apply --reboot " + where), mainstay("apply --reboot-required"))));
+    host.filter(seen -> seen.settings().hazards().containsKey("dpkg-interrupted"))
+        .ifPresent(_ ->
+            report.warning(
+                UpgradeError.DPKG_INTERRUPTED,
+                "dpkg was interrupted, so some packages are not fully installed",
+                Message.of(
+                    "Before you reboot the host, run `dpkg --configure -a` on it, or run %s.",
+                    mainstay("apply --update-os " + where))));
   }
 
   private void checkEtcd() {

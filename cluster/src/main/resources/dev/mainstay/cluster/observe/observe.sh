@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state private-files reboot-required hosts/containerd/drop-ins encryption/keys
+# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys
 set +e
 stop_on_failed_reads
 patience=$1
@@ -212,6 +212,7 @@ report_preparation
 report_shutdown
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
 wants_reboot && say wants-reboot 1
+dpkg_was_interrupted && say hazard "dpkg-interrupted -"
 
 # what Mainstay put here and is still as it was put
 if [ -f /var/lib/mainstay/installed ]; then

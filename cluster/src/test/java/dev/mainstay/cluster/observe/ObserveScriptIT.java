@@ -116,6 +116,15 @@ final class ObserveScriptIT extends ScriptSandbox {
     assertThat(observed(installed.formatted("2000")).os().wantsReboot()).isFalse();
   }
 
+  @Test
+  void aHalfConfiguredPackageMeansThatDpkgWasInterrupted() throws Exception {
+    String status = "mkdir /var/lib/dpkg; echo 'Status: install ok %s' > /var/lib/dpkg/status\n";
+    assertThat(observed(status.formatted("half-configured")).settings().hazards())
+        .containsKey("dpkg-interrupted");
+    assertThat(observed(status.formatted("installed")).settings().hazards())
+        .doesNotContainKey("dpkg-interrupted");
+  }
+
   /** What {@code observe.sh} says of a host that {@code lines} of bash have made. */
   private HostFacts observed(String lines) throws Exception {
     return parsed(sandbox(lines + script("observe/observe") + " 0"));

@@ -272,6 +272,9 @@ record HostHazards(ClusterSpec spec, HostFacts seen, HostProblems problems) {
                       ? "`reboot = never` in /etc/dnf/automatic.conf"
                       : "`Automatic-Reboot \"false\"` in /etc/apt/apt.conf.d",
                   mainstay("apply --reboot NAME")));
+      case "dpkg-interrupted" -> {
+        // A node does not need dpkg to join. Its status reports this.
+      }
       case "etcd-corrupt" -> {
         // HostOwner reports the data of another cluster.
       }

@@ -1,20 +1,26 @@
 package dev.mainstay.cluster.nodes.drain;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Drains and uncordons nodes. */
-public record DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane) {
+/** Drains and uncordons the nodes of one run. Every drain follows {@link KeepServing}. */
+public final class DrainNode {
   /** What to do about pods that stay. */
-  public static final String ADVICE =
+  private static final String ADVICE =
       "Make room for the remaining pods on other nodes, add replicas, relax their"
           + " PodDisruptionBudget, or delete the pods yourself. Then run the same command again. To"
           + " wait longer, pass `--drain-timeout`.";
@@ -27,6 +33,109 @@ public record DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane con
   private static final int BLOCKED = 76;
   private static final int TRY_AGAIN = 75;
 
+  private final ClusterSpec spec;
+  private final RemoteScripts remote;
+  private final ControlPlane controlPlane;
+  private final KeepServing workloads;
+
+  /** The work to do while a node is drained. */
+  public interface Work {
+    void run() throws InterruptedException;
+  }
+
+  /** {@code pause} is the time between two observations of the workloads. */
+  DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane, Duration pause) {
+    this.spec = spec;
+    this.remote = remote;
+    this.controlPlane = controlPlane;
+    this.workloads = new KeepServing(remote, controlPlane, pause);
+  }
+
+  /** The one instance of a run, so that parallel drains know of each other. */
+  public static DrainNode of(StepContext context) {
+    return context.shared(
+        DrainNode.class,
+        () ->
+            new DrainNode(
+                context.spec(), context.remote(), context.controlPlane(), Duration.ofSeconds(1)));
+  }
+
+  /**
+   * Drains a node, does {@code work}, uncordons the node and waits for the evicted pods. The node
+   * is also uncordoned after a failure, but never if it was cordoned before.
+   *
+   * @param timeout the limit of the eviction, and of each wait for ready pods
+   * @throws Failure.Failed if pods stay on the node, or the evicted ones do not become ready again
+   */
+  public void whileDrained(NodeSpec node, Duration timeout, Progress progress, Work work)
+      throws InterruptedException {
+    KeepServing.Drain drain =
+        new KeepServing.Drain(spec.kubernetesName(node).value(), true, timeout);
+    Map<String, Integer> readyBefore;
+    boolean staysCordoned;
+    try {
+      try {
+        readyBefore = workloads.admit(drain, progress);
+        evictAll(
+            node,
+            timeout,
+            "The node was not changed and is schedulable again. " + ADVICE,
+            progress);
+        work.run();
+      } catch (Failure failed) {
+        try {
+          undrain(node);
+        } catch (Failure alsoFailed) {
+          failed.addSuppressed(alsoFailed); // the first one is the reason
+        }
+        throw failed;
+      }
+      staysCordoned = undrain(node);
+    } finally {
+      workloads.release(drain);
+    }
+    Optional<String> missing = workloads.awaitRecovery(drain, readyBefore, staysCordoned, progress);
+    if (staysCordoned) {
+      missing.ifPresent(names -> warnOfMissingPods(names, progress));
+    } else if (missing.isPresent()) {
+      throw new Failure.Failed(
+          PlanError.EVICTED_PODS_NOT_READY,
+          "these workloads have fewer ready pods than before the drain of %s: %s"
+              .formatted(drain.node(), missing.get()),
+          "The node is schedulable again, and no other node was started. Repair the workloads, then"
+              + " run the same command again. To wait longer, pass `--drain-timeout`.");
+    }
+  }
+
+  /**
+   * Drains a node that leaves the cluster, and waits for the evicted pods. Those that do not become
+   * ready elsewhere are only a warning: they may need a node that joins later.
+   *
+   * @param timeout the limit of the eviction, and of each wait for ready pods
+   * @throws Failure.Failed if pods stay on the node, which is then still cordoned
+   */
+  public void beforeRemoval(NodeSpec node, Duration timeout, Progress progress)
+      throws InterruptedException {
+    KeepServing.Drain drain =
+        new KeepServing.Drain(spec.kubernetesName(node).value(), false, timeout);
+    Map<String, Integer> readyBefore = workloads.admit(drain, progress);
+    evictAll(
+        node,
+        timeout,
+        Message.of(
+            "The node is cordoned and still in the cluster. %s To keep the node, add it back to"
+                + " the cluster file and run %s, which uncordons it.",
+            ADVICE, mainstay("apply")),
+        progress);
+    workloads
+        .awaitRecovery(drain, readyBefore, true, progress)
+        .ifPresent(names -> warnOfMissingPods(names, progress));
+  }
+
+  private static void warnOfMissingPods(String workloads, Progress progress) {
+    progress.warn("these workloads have fewer ready pods than before the drain: " + workloads);
+  }
+
   /**
    * Empties a node. kubectl is asked again and again, for a while each time: whether the node's
    * kubelet is still there may change meanwhile, and nobody ends the pods of one that is gone.
@@ -35,7 +144,7 @@ public record DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane con
    * @throws Failure.Failed with the pods that stay and what holds them, if they do not go in time
    *     or a stop was asked for; the node takes no new pods then, and nothing else was done to it
    */
-  public void drain(NodeSpec node, Duration timeout, CharSequence advice, Progress progress)
+  private void evictAll(NodeSpec node, Duration timeout, CharSequence advice, Progress progress)
       throws InterruptedException {
     long giveUp = System.nanoTime() + timeout.toNanos();
     String stay = "evicting pods";
@@ -81,13 +190,20 @@ public record DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane con
     }
   }
 
-  /** Lets a node take pods again that was drained, unless its owner had cordoned it before. */
-  public void undrain(NodeSpec node) throws InterruptedException {
-    remote.run(
-        controlPlane.readyMaster(),
-        "uncordoning " + node.name(),
-        "nodes/drain/undrain",
-        List.of(spec.kubernetesName(node).value()),
-        SHORT);
+  /**
+   * Uncordons a drained node, unless its owner had cordoned it before.
+   *
+   * @return whether it stays cordoned
+   */
+  public boolean undrain(NodeSpec node) throws InterruptedException {
+    return remote
+        .run(
+            controlPlane.readyMaster(),
+            "uncordoning " + node.name(),
+            "nodes/drain/undrain",
+            List.of(spec.kubernetesName(node).value()),
+            SHORT)
+        .strip()
+        .equals("cordoned");
   }
 }

@@ -1,128 +1,227 @@
 package dev.mainstay.cluster.nodes.drain;
 
-import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
-import dev.mainstay.model.KubernetesName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
- * Mutable: keeps replicated workloads available during the drain of one node, even without a
- * PodDisruptionBudget. A plain drain evicts all pods in parallel, and the previous drain may have
- * moved all replicas to this node.
+ * Mutable: keeps replicated workloads available during the drains of one run, even without a
+ * PodDisruptionBudget. A plain drain evicts all pods in parallel. The previous drain may have moved
+ * all replicas to this node, and a parallel drain may be evicting the others.
+ *
+ * <pre>
+ * 1. Admit a drain once each replicated workload on its node has a ready pod on a node that is not
+ *    being drained. If all ready pods are on this node, evict one of them ahead.
+ * 2. The caller drains the node, and releases it if it returns to service.
+ * 3. Wait until each workload has as many ready pods as before.
+ * </pre>
+ *
+ * <p>Each wait has a timeout. It does not run while a node that had pods of the workload is
+ * temporarily drained, because that node may be the only place for them. An admitted drain waits
+ * for no other drain until it is released, so there is no deadlock.
  */
-public final class KeepServing {
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+final class KeepServing {
+  /** The scheduler retries an unschedulable pod within 10 s of a change. */
+  private static final int SETTLED_ROUNDS = 15;
+
+  /**
+   * The drain of one node.
+   *
+   * @param node its full name
+   * @param isTemporary whether the node returns to service in this run
+   * @param timeout the limit of each wait
+   */
+  record Drain(String node, boolean isTemporary, Duration timeout) {}
 
   private final RemoteScripts remote;
   private final ControlPlane controlPlane;
-  private final KubernetesName node;
-  private final Duration timeout;
+  private final Duration pause;
 
-  /** How many pods were ready before the drain, for each workload that had one on the node. */
-  private final Map<String, Integer> readyBefore = new HashMap<>();
+  /** The admitted drains, each with the workloads that had a ready pod on its node. */
+  private final Map<Drain, Set<String>> admitted = new ConcurrentHashMap<>();
 
-  /** {@code timeout} limits each of the two waits. */
-  public KeepServing(
-      RemoteScripts remote, ControlPlane controlPlane, KubernetesName node, Duration timeout) {
+  private final ReentrantLock observing = new ReentrantLock();
+  private List<Replicas> observed = List.of();
+  private long observedAt = System.nanoTime();
+
+  /** {@code pause} is the time between two observations of a wait. */
+  KeepServing(RemoteScripts remote, ControlPlane controlPlane, Duration pause) {
     this.remote = remote;
     this.controlPlane = controlPlane;
-    this.node = node;
-    this.timeout = timeout;
+    this.pause = pause;
   }
 
   /**
-   * Gives each replicated workload a ready pod on another node, and may cordon this node for that.
-   * A timeout is only a warning, because some pods can run nowhere else.
+   * Waits until the node can be drained without interrupting a workload, and may cordon it for
+   * that. A wait in vain is only a warning, because some pods can run nowhere else.
+   *
+   * @return how many pods were ready, for each workload that had one on the node
    */
-  public void beforeDrain(Progress progress) throws InterruptedException {
-    List<Replicas> affected = observe().stream().filter(one -> !one.here().isEmpty()).toList();
-    affected.forEach(one -> readyBefore.put(one.workload(), one.ready()));
-    if (affected.stream().noneMatch(Replicas::dependsOnNode)) {
-      return;
+  Map<String, Integer> admit(Drain drain, Progress progress) throws InterruptedException {
+    Map<String, Integer> readyBefore = new HashMap<>();
+    Set<String> handled = new HashSet<>();
+    Wait wait = new Wait(drain.timeout(), progress);
+    while (true) {
+      List<Replicas> affected =
+          observe().stream().filter(one -> !one.readyOn(drain.node()).isEmpty()).toList();
+      affected.forEach(one -> readyBefore.putIfAbsent(one.workload(), one.ready().size()));
+      List<Replicas> atRisk = tryAdmit(drain, affected, readyBefore.keySet());
+      if (atRisk.isEmpty()) {
+        return readyBefore;
+      }
+      List<Replicas> fresh =
+          atRisk.stream().filter(one -> !handled.contains(one.workload())).toList();
+      if (!fresh.isEmpty()) {
+        evictAhead(drain.node(), fresh);
+        fresh.forEach(one -> handled.add(one.workload()));
+      } else if (!wait.pauseFor(atRisk, true)) {
+        progress.warn("these workloads have no ready pod on another node: " + names(atRisk));
+        admitted.put(drain, Set.copyOf(readyBefore.keySet()));
+        return readyBefore;
+      }
     }
-    List<String> arguments = new ArrayList<>(List.of(node.value()));
-    affected.stream()
-        .filter(one -> one.dependsOnNode() && one.here().size() > 1)
-        .forEach(one -> arguments.add(one.here().getLast()));
+  }
+
+  /** Returns the workloads that keep the drain waiting. Two drains cannot rely on each other. */
+  private synchronized List<Replicas> tryAdmit(
+      Drain drain, List<Replicas> affected, Set<String> workloads) {
+    Set<String> draining = admitted.keySet().stream().map(Drain::node).collect(Collectors.toSet());
+    List<Replicas> atRisk =
+        affected.stream().filter(one -> one.dependsOn(drain.node(), draining)).toList();
+    if (atRisk.isEmpty()) {
+      admitted.put(drain, Set.copyOf(workloads));
+    }
+    return atRisk;
+  }
+
+  /** Cordons the node, and evicts one pod of each workload that has another ready pod there. */
+  private void evictAhead(String node, List<Replicas> workloads) throws InterruptedException {
+    List<String> arguments = new ArrayList<>(List.of(node));
+    workloads.stream()
+        .map(one -> one.readyOn(node))
+        .filter(pods -> pods.size() > 1)
+        .forEach(pods -> arguments.add(pods.getLast()));
     remote.run(
         controlPlane.readyMaster(),
         "moving replicas from " + node,
         "nodes/drain/evict",
         arguments,
         StepContext.HOST_DEADLINE);
-    String left = awaitNone(Replicas::dependsOnNode, progress);
-    if (!left.isEmpty()) {
-      progress.warn("these workloads have no ready pod on another node: " + left);
-    }
+  }
+
+  /** The pods on the node of {@code drain} count again. */
+  void release(Drain drain) {
+    admitted.remove(drain);
   }
 
   /**
-   * Waits until the evicted pods have ready replacements. Uncordon the node first.
+   * Waits until the evicted pods have ready replacements.
    *
-   * @throws Failure.Failed after the timeout
+   * @param readyBefore the result of {@link #admit}
+   * @param staysCordoned if so, the wait ends early when no other node can run the missing pods
+   * @return the names of the workloads that have not recovered; empty if all have
    */
-  public void awaitRecovery(Progress progress) throws InterruptedException {
-    if (readyBefore.isEmpty()) {
-      return;
+  Optional<String> awaitRecovery(
+      Drain drain, Map<String, Integer> readyBefore, boolean staysCordoned, Progress progress)
+      throws InterruptedException {
+    Wait wait = new Wait(drain.timeout(), progress);
+    while (!readyBefore.isEmpty()) {
+      List<Replicas> pending =
+          observe().stream()
+              .filter(one ->
+                  one.ready().size()
+                      < Math.min(one.desired(), readyBefore.getOrDefault(one.workload(), 0)))
+              .toList();
+      if (pending.isEmpty()) {
+        break;
+      }
+      if (!wait.pauseFor(pending, staysCordoned)) {
+        return Optional.of(names(pending));
+      }
     }
-    String left =
-        awaitNone(
-            one ->
-                one.ready() < Math.min(one.desired(), readyBefore.getOrDefault(one.workload(), 0)),
-            progress);
-    if (!left.isEmpty()) {
-      throw new Failure.Failed(
-          PlanError.EVICTED_PODS_NOT_READY,
-          "these workloads have fewer ready pods than before the drain of %s: %s"
-              .formatted(node, left),
-          "The node is schedulable again, and no other node was started. Repair the workloads, then"
-              + " run the same command again. To wait longer, pass `--drain-timeout`.");
-    }
+    return Optional.empty();
   }
 
-  /** Returns the names of the workloads that are still {@code pending} after the timeout. */
-  private String awaitNone(Predicate<Replicas> pending, Progress progress)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (true) {
-      String left =
-          observe().stream()
-              .filter(pending)
-              .map(Replicas::workload)
-              .collect(Collectors.joining(", "));
-      if (left.isEmpty() || System.nanoTime() - deadline >= 0) {
-        return left;
+  /** Mutable: decides when one wait is in vain. */
+  private final class Wait {
+    private final Duration timeout;
+    private final Progress progress;
+    private long since = System.nanoTime();
+    private int settledRounds;
+
+    Wait(Duration timeout, Progress progress) {
+      this.timeout = timeout;
+      this.progress = progress;
+    }
+
+    /** Pauses before the next observation, or returns false if the wait is over. */
+    boolean pauseFor(List<Replicas> pending, boolean endsWhenSettled) throws InterruptedException {
+      List<Set<String>> returning =
+          admitted.entrySet().stream()
+              .filter(entry -> entry.getKey().isTemporary())
+              .map(Map.Entry::getValue)
+              .toList();
+      if (pending.stream()
+          .anyMatch(one -> returning.stream().anyMatch(had -> had.contains(one.workload())))) {
+        since = System.nanoTime();
+      } else if (System.nanoTime() - since >= timeout.toNanos()) {
+        return false;
+      }
+      boolean isSettled = returning.isEmpty() && pending.stream().allMatch(Replicas::isSettled);
+      settledRounds = isSettled ? settledRounds + 1 : 0;
+      if (endsWhenSettled && settledRounds > SETTLED_ROUNDS) {
+        return false;
       }
       if (remote.endsWaits()) {
         throw new Failure.Failed(
             GeneralError.INTERRUPTED,
-            "the run was stopped before these workloads were ready: " + left,
+            "the run was stopped before these workloads were ready: " + names(pending),
             "Run the same command again to resume.");
       }
-      progress.at("waiting for the pods of " + left);
-      Thread.sleep(PAUSE);
+      progress.at("waiting for the pods of " + names(pending));
+      Thread.sleep(pause);
+      return true;
     }
   }
 
+  private static String names(List<Replicas> workloads) {
+    return workloads.stream().map(Replicas::workload).collect(Collectors.joining(", "));
+  }
+
+  /** An observation that began after this call. It lists all pods, so parallel drains share it. */
   private List<Replicas> observe() throws InterruptedException {
-    return Replicas.parse(
-        remote.read(
-            controlPlane.readyMaster(),
-            "listing the replicas of workloads",
-            "nodes/drain/replicas",
-            List.of(),
-            StepContext.API_DEADLINE),
-        node);
+    long requested = System.nanoTime();
+    observing.lockInterruptibly();
+    try {
+      if (observedAt - requested <= 0) {
+        long start = System.nanoTime();
+        observed =
+            Replicas.parse(
+                remote.read(
+                    controlPlane.readyMaster(),
+                    "listing the replicas of workloads",
+                    "nodes/drain/replicas",
+                    List.of(),
+                    StepContext.API_DEADLINE));
+        observedAt = start;
+      }
+      return observed;
+    } finally {
+      observing.unlock();
+    }
   }
 }

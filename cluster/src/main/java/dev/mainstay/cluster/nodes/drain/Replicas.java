@@ -1,45 +1,79 @@
 package dev.mainstay.cluster.nodes.drain;
 
 import dev.mainstay.cluster.remote.KeyedLines;
-import dev.mainstay.model.KubernetesName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * The ready pods of a ReplicaSet, StatefulSet or ReplicationController, relative to one node.
+ * The pods of a ReplicaSet, StatefulSet or ReplicationController.
  *
  * @param workload {@code NAMESPACE/KIND/NAME}
- * @param here the ready pods on the node, as {@code NAMESPACE/NAME}
- * @param elsewhere the number of ready pods on other nodes
+ * @param ready without the pods on nodes that are not Ready
+ * @param isSettled whether waiting changes nothing: no pod is about to be created, to start or to
+ *     exit. The missing pods are unschedulable, or on nodes that are not Ready
  */
-record Replicas(String workload, int desired, List<String> here, int elsewhere) {
+record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled) {
+  /**
+   * One replica.
+   *
+   * @param node the full name of its node
+   * @param name {@code NAMESPACE/NAME}
+   */
+  record Pod(String node, String name) {}
+
   /** Reads the output of {@code replicas.sh}. */
-  static List<Replicas> parse(String output, KubernetesName node) {
+  static List<Replicas> parse(String output) {
     Map<String, List<String>> lines = KeyedLines.parse(output);
-    Map<String, List<String>> pods =
-        KeyedLines.parse(String.join("\n", lines.getOrDefault("ready", List.of())));
-    String prefix = node.value() + " ";
+    Set<String> down = Set.copyOf(lines.getOrDefault("down", List.of()));
+    Map<String, List<String>> ready = byWorkload(lines, "ready");
+    Map<String, List<String>> changing = byWorkload(lines, "changing");
+    Map<String, List<String>> unschedulable = byWorkload(lines, "unschedulable");
     List<Replicas> all = new ArrayList<>();
     for (String line : lines.getOrDefault("desired", List.of())) {
       String[] words = line.split(" ", 2);
-      List<String> ready = pods.getOrDefault(words[0], List.of());
-      List<String> here =
-          ready.stream()
-              .filter(pod -> pod.startsWith(prefix))
-              .map(pod -> pod.substring(prefix.length()))
-              .toList();
-      all.add(new Replicas(words[0], Integer.parseInt(words[1]), here, ready.size() - here.size()));
+      String workload = words[0];
+      int desired = Integer.parseInt(words[1]);
+      List<Pod> reported = pods(ready, workload);
+      List<Pod> unready = pods(changing, workload);
+      // A StatefulSet creates no further pod while one of its pods is stuck.
+      boolean isComplete =
+          reported.size() >= desired || !unready.isEmpty() || unschedulable.containsKey(workload);
+      all.add(
+          new Replicas(
+              workload,
+              desired,
+              reported.stream().filter(pod -> !down.contains(pod.node())).toList(),
+              isComplete && unready.stream().allMatch(pod -> down.contains(pod.node()))));
     }
     return all;
   }
 
-  int ready() {
-    return here.size() + elsewhere;
+  private static Map<String, List<String>> byWorkload(
+      Map<String, List<String>> lines, String state) {
+    return KeyedLines.parse(String.join("\n", lines.getOrDefault(state, List.of())));
   }
 
-  /** Whether a drain would interrupt a workload that has enough replicas to avoid that. */
-  boolean dependsOnNode() {
-    return desired > 1 && !here.isEmpty() && elsewhere == 0;
+  private static List<Pod> pods(Map<String, List<String>> byWorkload, String workload) {
+    return byWorkload.getOrDefault(workload, List.of()).stream()
+        .map(line -> line.split(" ", 2))
+        .map(words -> new Pod(words[0], words[1]))
+        .toList();
+  }
+
+  /** The names of the ready pods on {@code node}. */
+  List<String> readyOn(String node) {
+    return ready.stream().filter(pod -> pod.node().equals(node)).map(Pod::name).toList();
+  }
+
+  /**
+   * Whether a drain of {@code node} would interrupt a workload that has enough replicas to avoid
+   * that. The pods on the {@code draining} nodes are about to be evicted too.
+   */
+  boolean dependsOn(String node, Set<String> draining) {
+    return desired > 1
+        && !readyOn(node).isEmpty()
+        && ready.stream().allMatch(pod -> pod.node().equals(node) || draining.contains(pod.node()));
   }
 }

@@ -205,7 +205,9 @@ public final class PlanRemovals {
             step(
                 DRAIN,
                 removal,
-                "drain the node (timeout " + patience.toSeconds() + " s)",
+                "drain the node (timeout "
+                    + patience.toSeconds()
+                    + " s) and wait for the evicted pods",
                 Disruption.NODE,
                 Set.of(),
                 new RemovalAction.Drain(removal.node(), patience)));

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.remove;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.nodes.drain.DrainNode;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
@@ -90,12 +91,15 @@ public sealed interface RemovalAction extends RunnableAction {
     RemoveNode steps =
         new RemoveNode(context.spec(), context.remote(), context.controlPlane(), context.observe());
     return switch (this) {
-      case Drain drain -> steps.drain(drain, progress);
+      case Drain drain -> {
+        DrainNode.of(context).beforeRemoval(drain.node(), drain.patience(), progress);
+        yield true;
+      }
       case RetireMaster retirement -> steps.retire(retirement, progress);
       case RemoveMember removal -> steps.removeMember(removal, progress);
       case SuspendFencing(NodeSpec node) -> steps.suspendFencing(node);
       case DeleteNode(NodeSpec node) -> steps.deleteNode(node);
-      case ReturnNode node -> steps.putBack(node);
+      case ReturnNode node -> steps.putBack(node, DrainNode.of(context));
       case Reset reset -> ResetCluster.reset(context.remote(), reset);
     };
   }

@@ -35,24 +35,6 @@ record RemoveNode(
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /**
-   * Empties a node that is about to leave.
-   *
-   * @throws Failure.Failed as {@link DrainNode#drain} does
-   */
-  public boolean drain(RemovalAction.Drain drain, Progress progress) throws InterruptedException {
-    DrainNode drainNode = new DrainNode(spec, remote, controlPlane);
-    drainNode.drain(
-        drain.node(),
-        drain.patience(),
-        Message.of(
-            "The node is cordoned and still in the cluster. %s To keep the node, add it back to"
-                + " the cluster file and run %s, which uncordons it.",
-            DrainNode.ADVICE, mainstay("apply")),
-        progress);
-    return true;
-  }
-
-  /**
    * Takes a master out of service once the others are a healthy majority without it.
    *
    * @throws Failure.Refused with the arithmetic, if they are not within a minute
@@ -165,13 +147,14 @@ record RemoveNode(
   }
 
   /** Undoes a drain and a retirement. */
-  public boolean putBack(RemovalAction.ReturnNode comeback) throws InterruptedException {
+  public boolean putBack(RemovalAction.ReturnNode comeback, DrainNode drains)
+      throws InterruptedException {
     NodeSpec node = comeback.node();
     if (comeback.retired()) {
       remote.run(
           node, "starting the static pods", "nodes/remove/return-master", List.of(), RETIRING);
     }
-    new DrainNode(spec, remote, controlPlane).undrain(node);
+    drains.undrain(node);
     return true;
   }
 }

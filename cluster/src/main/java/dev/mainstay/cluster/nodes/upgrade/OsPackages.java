@@ -4,6 +4,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
 
@@ -13,6 +14,26 @@ record OsPackages(RemoteScripts remote, NodeSpec node) {
   static final Duration INSTALLING = Duration.ofHours(2);
   private static final Duration RECONNECT = Duration.ofSeconds(10);
   private static final int ATTEMPTS = 6;
+  private static final Duration BUSY = Duration.ofMinutes(30);
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /**
+   * Waits until no package manager is working, such as unattended-upgrades.
+   *
+   * @throws Failure.Failed with the process, after half an hour
+   */
+  void awaitIdle(Progress progress) throws InterruptedException {
+    Output output =
+        remote.until(
+            node,
+            "nodes/upgrade/packages-idle",
+            BUSY,
+            PAUSE,
+            busy -> progress.at("waiting, because " + RemoteScripts.message(busy, 1)));
+    if (!output.isSuccess()) {
+      throw RemoteScripts.failure(node, "waiting for the package manager", output);
+    }
+  }
 
   /** Refreshes the package lists, and returns whether updates or a reboot are pending. */
   boolean needMaintenance(Progress progress) throws InterruptedException {

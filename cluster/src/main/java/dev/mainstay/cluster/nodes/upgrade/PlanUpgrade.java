@@ -308,11 +308,8 @@ public final class PlanUpgrade {
                     node,
                     StepReason.OS_UPDATE_ASKED,
                     "refresh the package lists; only if updates or a reboot are pending: "
-                        + around(node, "install the updates, reboot if needed")
-                        + "; wait until the cluster is healthy"
-                        + (drains.patience(node).isPresent()
-                            ? " and the evicted pods are ready"
-                            : ""),
+                        + around(node, "remove old kernels, install the updates, reboot if needed")
+                        + "; wait until the cluster is healthy",
                     disruption(node),
                     previous,
                     new UpgradeAction.UpdateOs(node, drains.patience(node))));
@@ -332,7 +329,7 @@ public final class PlanUpgrade {
         drains
             .patience(node)
             .map(most ->
-                "drain the node (timeout %d s), %s, then uncordon the node"
+                "drain the node (timeout %d s), %s, then uncordon the node and wait for the evicted pods"
                     .formatted(most.toSeconds(), restart))
             .orElse(restart);
     if (!node.isMaster()) {

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.nodes.upgrade;
 
 import dev.mainstay.bundle.Artifact;
+import dev.mainstay.cluster.nodes.drain.DrainNode;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
@@ -67,6 +68,9 @@ sealed interface UpgradeAction extends RunnableAction {
 
   @Override
   default boolean run(StepContext context, Progress progress) throws InterruptedException {
-    return context.shared(UpgradeSteps.class, () -> new UpgradeSteps(context)).run(this, progress);
+    DrainNode drains = DrainNode.of(context);
+    return context
+        .shared(UpgradeSteps.class, () -> new UpgradeSteps(context, drains))
+        .run(this, progress);
   }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.model.ErrorCode;
 public enum UpgradeError implements ErrorCode {
   BACKUP_VERSION_MISMATCH,
   DOWNGRADE_NOT_SUPPORTED,
+  DPKG_INTERRUPTED,
   EARLIER_NODE_FAILED,
   OS_UPDATE_NOT_POSSIBLE,
   REBOOT_NOT_POSSIBLE,

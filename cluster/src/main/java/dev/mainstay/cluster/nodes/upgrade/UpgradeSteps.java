@@ -8,7 +8,7 @@ import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.lock.Relock;
 import dev.mainstay.cluster.nodes.OtherMasters;
 import dev.mainstay.cluster.nodes.drain.DrainNode;
-import dev.mainstay.cluster.nodes.drain.KeepServing;
+import dev.mainstay.cluster.nodes.drain.DrainNode.Work;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -18,6 +18,7 @@ import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.FailoverKeys;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -41,6 +43,13 @@ final class UpgradeSteps {
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
+  /** The failures after which nothing of ours is running on the host. */
+  private static final Set<ErrorCode> FINISHED =
+      Set.of(
+          ScriptError.OS_UPDATE_FAILED,
+          ScriptError.HOST_OUT_OF_SPACE,
+          ScriptError.PACKAGE_MANAGER_BUSY);
+
   private final ControlPlane controlPlane;
   private final ClusterSpec spec;
   private final KubeadmConfig.HostTraits traits;
@@ -52,14 +61,14 @@ final class UpgradeSteps {
   private final VerifyCluster health;
   private final AtomicReference<Optional<String>> failed = new AtomicReference<>(Optional.empty());
 
-  UpgradeSteps(StepContext context) {
+  UpgradeSteps(StepContext context, DrainNode drainNode) {
     this.controlPlane = context.controlPlane();
     this.spec = context.spec();
     this.traits = context.traits();
     this.keepsKubeProxy = PlanSettings.changesKubeProxy(context.spec(), context.facts());
     this.remote = context.remote();
     this.others = new OtherMasters(context.spec(), context.facts(), context.remote());
-    this.drainNode = new DrainNode(context.spec(), context.remote(), context.controlPlane());
+    this.drainNode = drainNode;
     this.lock = context.lock();
     this.health = new VerifyCluster(spec, context.facts(), remote, controlPlane, context.observe());
   }
@@ -190,45 +199,14 @@ final class UpgradeSteps {
         });
   }
 
-  /** The work to do while a node is drained. */
-  private interface Work {
-    void run() throws InterruptedException;
-  }
-
-  /**
-   * Whatever becomes of it, the node takes pods again, unless somebody had cordoned it.
-   *
-   * @param patience how long its pods may take to go; empty where they stay
-   */
+  /** Does {@code work} while the node is drained; without a drain if {@code patience} is empty. */
   private void whileEmpty(NodeSpec node, Optional<Duration> patience, Progress progress, Work work)
-      throws InterruptedException {
-    whileEmpty(node, patience, progress, () -> {}, work);
-  }
-
-  private void whileEmpty(
-      NodeSpec node, Optional<Duration> patience, Progress progress, Work beforeDrain, Work work)
       throws InterruptedException {
     if (patience.isEmpty()) {
       work.run();
-      return;
+    } else {
+      drainNode.whileDrained(node, patience.get(), progress, work);
     }
-    try {
-      beforeDrain.run();
-      drainNode.drain(
-          node,
-          patience.get(),
-          "The node was not changed and is schedulable again. " + DrainNode.ADVICE,
-          progress);
-      work.run();
-    } catch (Failure failed) {
-      try {
-        drainNode.undrain(node);
-      } catch (Failure alsoFailed) {
-        failed.addSuppressed(alsoFailed); // the first one is the reason
-      }
-      throw failed;
-    }
-    drainNode.undrain(node);
   }
 
   private void configureKubelet(NodeSpec node) throws InterruptedException {
@@ -243,6 +221,8 @@ final class UpgradeSteps {
 
   private void reboot(UpgradeAction.Reboot reboot, Progress progress) throws InterruptedException {
     NodeSpec node = reboot.node();
+    // The script waits too, but only briefly, because the node is drained by then.
+    new OsPackages(remote, node).awaitIdle(progress);
     whileEmpty(
         node,
         reboot.patience(),
@@ -264,21 +244,15 @@ final class UpgradeSteps {
       throws InterruptedException {
     NodeSpec node = update.node();
     OsPackages packages = new OsPackages(remote, node);
+    packages.awaitIdle(progress);
     if (!packages.needMaintenance(progress)) {
       return false;
     }
     health.await(progress);
-    KeepServing workloads =
-        new KeepServing(
-            remote,
-            controlPlane,
-            spec.kubernetesName(node),
-            update.patience().orElse(Duration.ZERO));
     whileEmpty(
         node,
         update.patience(),
         progress,
-        () -> workloads.beforeDrain(progress),
         () -> {
           awaitOtherMasters(node, progress);
           // An update may restart the network.
@@ -294,7 +268,6 @@ final class UpgradeSteps {
               });
         });
     health.await(progress);
-    workloads.awaitRecovery(progress);
     return true;
   }
 
@@ -311,7 +284,7 @@ final class UpgradeSteps {
       work.run();
     } catch (Failure failure) {
       // After any other failure, the package manager or the reboot may still be running.
-      if (failure.code() == ScriptError.OS_UPDATE_FAILED) {
+      if (FINISHED.contains(failure.code())) {
         fencing.restore();
       }
       throw failure;

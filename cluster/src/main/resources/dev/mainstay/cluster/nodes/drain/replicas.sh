@@ -1,14 +1,24 @@
-# Prints "desired WORKLOAD COUNT" for each workload with replicas, and "ready WORKLOAD NODE NAMESPACE/POD" for each ready pod that is not
-# terminating. WORKLOAD is NAMESPACE/KIND/NAME. Changes nothing.
+# Prints "desired WORKLOAD COUNT" for each workload with replicas, "down NODE" for each node that is not Ready, and "STATE WORKLOAD NODE
+# NAMESPACE/POD" for each pod that has a controller and has not exited. WORKLOAD is NAMESPACE/KIND/NAME. STATE is "ready", "unschedulable",
+# or "changing" for a pod that starts or terminates. Changes nothing.
 # Needs: clients
-template='{{range $item := .items}}{{if ne .kind "Pod"}}
+# shellcheck disable=SC2016  # the variables belong to the template
+template='{{range $item := .items}}{{if eq .kind "Node"}}
+  {{- range .status.conditions}}{{if and (eq .type "Ready") (ne .status "True")}}down {{$item.metadata.name}}{{"\n"}}{{end}}{{end}}
+{{- else if ne .kind "Pod"}}
   {{- if .spec.replicas}}desired {{.metadata.namespace}}/{{.kind}}/{{.metadata.name}} {{.spec.replicas}}{{"\n"}}{{end}}
-{{- else if not .metadata.deletionTimestamp}}{{range .status.conditions}}{{if and (eq .type "Ready") (eq .status "True")}}
-  {{- range $item.metadata.ownerReferences}}{{if .controller -}}
-    ready {{$item.metadata.namespace}}/{{.kind}}/{{.name}} {{$item.spec.nodeName}} {{$item.metadata.namespace}}/{{$item.metadata.name}}{{"\n"}}
+{{- else if not (eq .status.phase "Succeeded" "Failed")}}{{$state := "changing"}}
+  {{- if not .metadata.deletionTimestamp}}{{range .status.conditions}}
+    {{- if and (eq .type "Ready") (eq .status "True")}}{{$state = "ready"}}{{end}}
+    {{- if and (eq .type "PodScheduled") (eq .status "False")}}{{$state = "unschedulable"}}{{end}}
   {{- end}}{{end}}
-{{- end}}{{end}}{{end}}{{end}}'
-until found=$(kubectl_here --request-timeout 30s get replicasets.apps,statefulsets.apps,replicationcontrollers,pods -A -o "go-template=$template"); do
+  {{- range .metadata.ownerReferences}}{{if .controller}}
+    {{- $state}} {{$item.metadata.namespace}}/{{.kind}}/{{.name}} {{or $item.spec.nodeName "-"}}
+    {{- " "}}{{$item.metadata.namespace}}/{{$item.metadata.name}}{{"\n"}}
+  {{- end}}{{end}}
+{{- end}}{{end}}'
+kinds=nodes,replicasets.apps,statefulsets.apps,replicationcontrollers,pods
+until found=$(kubectl_here --request-timeout 30s get $kinds -A -o "go-template=$template"); do
   [ $SECONDS -lt 30 ] || exit 75
   sleep 1
 done

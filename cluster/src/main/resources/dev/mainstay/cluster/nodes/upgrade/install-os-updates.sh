@@ -9,6 +9,7 @@ list_kernels() { stat -c '%n %s %Y' /boot/vmlinu[xz]-* 2> /dev/null || true; }
 report_new_kernel() { ! list_kernels | grep -qvxFf $kernels_before || touch /run/reboot-required; }
 [ -e $kernels_before ] || list_kernels > $kernels_before
 pending=$(set -e; "${manager}_pending")
+[ -z "$pending" ] || prepare_boot_directory "$pending"
 # shellcheck disable=SC2086  # a word for each package
 [ -z "$pending" ] || "${manager}_install" $pending
 report_new_kernel

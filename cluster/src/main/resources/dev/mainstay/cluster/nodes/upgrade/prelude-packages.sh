@@ -1,5 +1,6 @@
-# Operating system updates. Each package manager has three functions: NAME_refresh, NAME_pending, which prints the packages to update,
-# and NAME_install.
+# Operating system updates. Each package manager has four functions: NAME_refresh, NAME_pending, which prints the packages to update,
+# NAME_remove_old_kernels and NAME_install.
+# Needs: package-state
 # The scripts of these packages would restart the node's components or the running Mainstay, or overwrite the CNI plugins.
 excluded=(kubelet kubeadm kubectl 'kubernetes*' 'cri-tools*' 'containerd*' runc moby-containerd moby-runc mainstay)
 package_log=/var/lib/mainstay/log/os-update.log
@@ -52,7 +53,6 @@ apt_upgrade() {
   run_package_command 0 apt-get -qy -o Dir::Etc::Preferences=$apt_preferences -o APT::Get::AutomaticRemove=false -o Dpkg::Use-Pty=0 \
     -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold --fix-broken --no-remove --with-new-pkgs "$@" upgrade
 }
-dpkg_was_interrupted() { compgen -G '/var/lib/dpkg/updates/[0-9]*' > /dev/null; }
 apt_pending() {
   if dpkg_was_interrupted; then
     echo dpkg
@@ -61,9 +61,23 @@ apt_pending() {
     awk '($1 == "Inst" || $1 == "Conf") && !seen[$2]++ {print $2}' $package_output
   fi
 }
+# apt repairs the packages that dpkg cannot configure yet.
+resume_dpkg() { ! dpkg_was_interrupted || run_package_command '0|1' dpkg --force-confdef --force-confold --configure -a; }
+# Removes the kernels that "apt autoremove" would remove, and nothing else of that. Kernels that are held or were installed by hand stay.
+apt_remove_old_kernels() {
+  local newest old
+  resume_dpkg
+  newest=$(printf '%s\n' /boot/vmlinu[xz]-* | sort -V | tail -n 1)
+  # With broken dependencies, apt lists nothing. The upgrade repairs those.
+  run_package_command '0|100' apt-get -q --simulate autoremove
+  mapfile -t old < <(
+    awk '$1 == "Remv" && $2 ~ /^linux-(image|modules|headers|tools)-(.*-)?[0-9]+[.][0-9]/ {print $2}' $package_output |
+      grep -vF -e "$(uname -r)" -e "${newest#*-}"
+  )
+  [ ${#old[@]} = 0 ] || run_package_command 0 apt-get -qy -o APT::Get::AutomaticRemove=false -o Dpkg::Use-Pty=0 purge "${old[@]}"
+}
 apt_install() {
-  # apt repairs the packages that dpkg cannot configure yet.
-  ! dpkg_was_interrupted || run_package_command '0|1' dpkg --force-confdef --force-confold --configure -a
+  resume_dpkg
   apt_upgrade
 }
 
@@ -76,6 +90,8 @@ dnf_pending() {
   dnf_run '0|100' -q check-update
   awk '/^Obsoleting/ {exit} /^[^ ]+[.](noarch|x86_64|i686|aarch64)( |$)/ {print $1}' $package_output
 }
+# It fails if there is no old kernel.
+dnf_remove_old_kernels() { dnf_run '0|1' --setopt=installonly_limit=2 remove --oldinstallonly; }
 dnf_install() { dnf_run 0 upgrade; }
 
 is_excluded_package() {
@@ -92,6 +108,7 @@ zypper_pending() {
   run_package_command 0 zypper --non-interactive --no-refresh --no-color list-updates
   for name in $(awk -F' *[|] *' '$1 == "v" {print $(NF - 3)}' $package_output); do is_excluded_package "$name" || echo "$name"; done
 }
+zypper_remove_old_kernels() { run_package_command '[0-9]+' zypper --non-interactive purge-kernels; }
 # $@: the pending packages.
 zypper_install() {
   local name update=(update --auto-agree-with-licenses --no-force-resolution)
@@ -102,4 +119,21 @@ zypper_install() {
     ! is_excluded_package "$name" || fail os-update-failed "the updates would also change the package $name; nothing was installed"
   done
   run_package_command '0|102|103' zypper --non-interactive --no-refresh "${update[@]}" "$@"
+}
+
+# The size in KiB of the largest of the files $@; 0 if none exists.
+largest_kib() { { stat -c %s "$@" 2> /dev/null || true; } | awk '$1 > most {most = $1} END {printf "%d\n", most / 1024}'; }
+boot_free_kib() { df -Pk /boot | awk 'NR == 2 {print $4}'; }
+# Makes room in /boot for the pending packages $1. If it fills up, the installation stops halfway, and the new kernel may not boot.
+prepare_boot_directory() {
+  local initrd needed
+  [ -d /boot ] || return 0
+  # Many packages rebuild the initrd, which is written beside the old one.
+  initrd=$(largest_kib /boot/init{rd,ramfs}*)
+  needed=$initrd
+  ! grep -qE '^(linux-image|kernel)' <<< "$1" || needed=$((2 * initrd + $(largest_kib /boot/vmlinu[xz]-*)))
+  # dnf and zypper limit the number of kernels themselves.
+  [ "$manager" != apt ] && [ "$(boot_free_kib)" -ge $needed ] || "${manager}_remove_old_kernels"
+  [ "$(boot_free_kib)" -ge $needed ] ||
+    fail host-out-of-space "the updates need $((needed / 1024)) MiB in /boot, which has $(($(boot_free_kib) / 1024)) MiB free"
 }

@@ -1,6 +1,7 @@
 # Reboots this host; rebooted.sh says when it is back. $1: master or worker.
-# Needs: control-plane step-lock nodes/upgrade/kubelet-pause
+# Needs: control-plane package-state step-lock nodes/upgrade/kubelet-pause
 one_at_a_time
+await_package_manager 120
 touch /run/mainstay/reboots
 rest_kubelet
 [ "$1" != master ] || end_control_plane
@@ -11,6 +12,10 @@ for _ in 1 2 3; do
   [ -n "$running" ] || break
   xargs -n 1 -P 16 timeout 60 crictl stop -t 10 <<< "$running" > /dev/null 2>&1 || true
 done
+# A timer may have started the package manager meanwhile, so the last check comes immediately before the reboot. It gives up before the
+# kubelet starts again.
+{ echo 'set -eu'; declare -f die fail busy_package_manager print_process await_package_manager; echo 'await_package_manager 180; "$@"'; } \
+  > /run/mainstay/after-packages.sh
 # whoever waits for this hears that it is done. Unless told, systemd lets a timer wait for up to a minute more
-systemd-run --quiet --on-active 3 --timer-property AccuracySec=100ms systemctl reboot 8>&-
+systemd-run --quiet --on-active 3 --timer-property AccuracySec=100ms bash /run/mainstay/after-packages.sh systemctl reboot 8>&-
 trap - EXIT

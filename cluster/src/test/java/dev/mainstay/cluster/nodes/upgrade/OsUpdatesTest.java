@@ -11,13 +11,11 @@ import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.drain.KeepServing;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -28,7 +26,6 @@ import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,13 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class OsUpdatesTest {
   private static final ClusterSpec SPEC = Fixture.spec(3, 3);
-  private static final String BOTH_ON_W1 =
-      """
-      desired a/ReplicaSet/web 2
-      ready a/ReplicaSet/web w1.demo.internal a/web-1
-      ready a/ReplicaSet/web w1.demo.internal a/web-2
-      desired a/ReplicaSet/broken 2
-      """;
 
   private final Bundle bundle;
   private final ClusterFacts facts;
@@ -104,31 +94,40 @@ final class OsUpdatesTest {
             _ -> {},
             Duration.ZERO);
     assertThat(context.run(Plans.step(plan(), "nodes/update-os/w1"), _ -> {})).isFalse();
-    assertThat(hosts.scripts()).containsExactly("w1 nodes/upgrade/find-os-updates");
+    assertThat(hosts.scripts())
+        .containsExactly("w1 nodes/upgrade/packages-idle", "w1 nodes/upgrade/find-os-updates");
   }
 
   @Test
-  void movesOneReplicaAheadOfTheDrainAndRequiresAllToReturn() throws InterruptedException {
-    KeepServing workloads =
-        new KeepServing(
+  void aRebootWaitsForThePackageManagerBeforeItDrainsAndForThePodsAfterwards()
+      throws InterruptedException {
+    Set<NodeName> w1 = Set.of(new NodeName("w1"));
+    Plan<Action> plan =
+        Planner.plan(
+            Plans.input(SPEC, facts, bundle)
+                .with(new NodeRequests(Duration.ZERO, w1, Set.of(), Optional.empty())));
+    StepContext context =
+        new StepContext(
+            SPEC,
+            facts,
+            bundle,
             remote,
-            new ControlPlane(SPEC, facts, remote),
-            SPEC.kubernetesName(Fixture.node(SPEC, "w1")),
+            new Observe(hosts, Clock.systemUTC()),
+            _ -> {},
             Duration.ZERO);
-    List<String> reports = new ArrayList<>();
-    hosts.answer("nodes/drain/replicas", new Output(0, BOTH_ON_W1, ""));
-    workloads.beforeDrain(reports::add);
+    hosts.answer(
+        "nodes/drain/replicas",
+        new Output(
+            0, "desired a/ReplicaSet/web 1\nready a/ReplicaSet/web w1.demo.internal a/web-1", ""));
+    context.run(Plans.step(plan, "nodes/reboot/w1"), _ -> {});
     assertThat(hosts.ran)
-        .filteredOn(ran -> ran.script().endsWith("evict"))
-        .flatMap(FakeHosts.Ran::arguments)
-        .containsExactly("w1.demo.internal", "a/web-2");
-    assertThat(reports).singleElement().asString().endsWith("another node: a/ReplicaSet/web");
-
-    String moved = BOTH_ON_W1.replace("w1", "w2");
-    hosts.answer("nodes/drain/replicas", new Output(0, moved.replaceFirst("ready.*", ""), ""));
-    assertThatThrownBy(() -> workloads.awaitRecovery(_ -> {}))
-        .hasMessageEndingWith(": a/ReplicaSet/web");
-    hosts.answer("nodes/drain/replicas", new Output(0, moved, ""));
-    workloads.awaitRecovery(_ -> {});
+        .map(FakeHosts.Ran::script)
+        .containsSubsequence(
+            "nodes/upgrade/packages-idle",
+            "nodes/drain/replicas",
+            "nodes/drain/drain",
+            "nodes/upgrade/reboot",
+            "nodes/drain/undrain",
+            "nodes/drain/replicas");
   }
 }

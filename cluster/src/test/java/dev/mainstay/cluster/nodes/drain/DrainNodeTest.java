@@ -1,0 +1,151 @@
+package dev.mainstay.cluster.nodes.drain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.fixture.FakeHost;
+import dev.mainstay.cluster.fixture.FakeHosts;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Output;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One workload with two replicas and no PodDisruptionBudget. */
+@Timeout(60)
+final class DrainNodeTest {
+  private static final ClusterSpec SPEC = Fixture.spec(1, 3);
+  private static final NodeSpec W1 = Fixture.node(SPEC, "w1");
+  private static final NodeSpec W2 = Fixture.node(SPEC, "w2");
+  private static final Duration LONG = Duration.ofHours(1);
+
+  private final FakeHosts hosts = new FakeHosts();
+  private final List<String> reports = new ArrayList<>();
+  private final DrainNode drains;
+
+  DrainNodeTest(@TempDir Path directory) {
+    Bundle bundle = Fixture.bundle(directory);
+    ClusterFacts facts =
+        Fixture.facts(
+            List.of(FakeHost.of(SPEC, "m1").at(Stage.PROVISIONED, SPEC, bundle).facts()),
+            Optional.empty());
+    RemoteScripts remote = new RemoteScripts(hosts);
+    drains = new DrainNode(SPEC, remote, new ControlPlane(SPEC, facts, remote), Duration.ZERO);
+  }
+
+  /** Each observation lists pods as {@code STATE NODE}. The last one repeats. w9 is not Ready. */
+  private void observes(String... observations) {
+    AtomicInteger next = new AtomicInteger();
+    hosts.answer(
+        "nodes/drain/replicas",
+        _ -> {
+          String[] pods =
+              observations[Math.min(next.getAndIncrement(), observations.length - 1)].split(
+                  ", ", -1);
+          return new Output(
+              0,
+              IntStream.range(0, pods.length)
+                  .mapToObj(i ->
+                      "%s.demo.internal a/web-%d\n"
+                          .formatted(pods[i].replace(" ", " a/ReplicaSet/web "), i))
+                  .collect(
+                      Collectors.joining(
+                          "", "down w9.demo.internal\ndesired a/ReplicaSet/web 2\n", "")),
+              "");
+        });
+  }
+
+  private String calls() {
+    return hosts.ran.stream()
+        .filter(ran -> ran.script().startsWith("nodes/drain/"))
+        .map(ran ->
+            ran.script().replace("nodes/drain/", "")
+                + (ran.script().endsWith("evict") ? ran.arguments() : ""))
+        .collect(Collectors.joining(" "))
+        .replace(".demo.internal", "");
+  }
+
+  @Test
+  void movesOneReplicaAheadOfTheDrainAndWaitsForTheOther() throws InterruptedException {
+    observes(
+        "ready w1, ready w1",
+        "ready w1, changing w2",
+        "ready w1, ready w2",
+        "changing w3, ready w2",
+        "ready w3, ready w2");
+    drains.whileDrained(W1, LONG, reports::add, () -> {});
+    assertThat(calls())
+        .isEqualTo("replicas evict[w1, a/web-1] replicas replicas drain undrain replicas replicas");
+    assertThat(reports).noneMatch(report -> report.startsWith("warning"));
+  }
+
+  @Test
+  void aReplicaOnANodeThatIsAlsoBeingDrainedDoesNotCount() throws InterruptedException {
+    observes(
+        "ready w1, ready w2",
+        "ready w1, ready w2",
+        "changing w3, ready w2",
+        "ready w3, ready w2",
+        "ready w3, ready w3");
+    // The timeout does not run while w1 is away.
+    drains.whileDrained(
+        W1, LONG, reports::add, () -> drains.beforeRemoval(W2, Duration.ZERO, reports::add));
+    assertThat(calls())
+        .isEqualTo(
+            "replicas drain replicas evict[w2] replicas replicas drain replicas undrain replicas");
+  }
+
+  @Test
+  void evictedPodsThatDoNotReturnStopTheRun() {
+    observes("ready w1, ready w2", "changing w3, ready w2");
+    assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
+        .hasMessageEndingWith(": a/ReplicaSet/web");
+    assertThat(calls()).contains("undrain");
+  }
+
+  @Test
+  void aNodeThatItsOwnerHasCordonedDoesNotGetItsPodsBack() throws InterruptedException {
+    observes("ready w1, ready w2", "unschedulable -, ready w2");
+    hosts.answer("nodes/drain/undrain", new Output(0, "cordoned\n", ""));
+    drains.whileDrained(W1, LONG, reports::add, () -> {});
+    assertThat(reports.getLast()).startsWith("warning").contains("fewer ready pods");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"unschedulable -", "changing w9", "ready w9"})
+  void aRemovalDoesNotWaitForPodsThatCannotRunElsewhere(String other) throws InterruptedException {
+    observes("ready w1, " + other);
+    hosts.answer(
+        "nodes/drain/drain",
+        _ -> {
+          observes("unschedulable -, " + other);
+          return new Output(0, "", "");
+        });
+    drains.beforeRemoval(W1, LONG, reports::add);
+    assertThat(reports).filteredOn(report -> report.startsWith("warning")).hasSize(2);
+  }
+
+  @Test
+  void aDeadNodeHasNoPodToWaitFor() throws InterruptedException {
+    observes("ready w9, ready w9");
+    drains.beforeRemoval(Fixture.node("w9", W1.role(), "10.77.0.99"), LONG, reports::add);
+    assertThat(calls()).isEqualTo("replicas drain");
+  }
+}
