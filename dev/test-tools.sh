@@ -123,6 +123,7 @@ provide_e2e_tools() {
   ! runs 'Server|Guided' || find_tool chromium chromium "to test the pages of the server" || return 1
   ! runs VirtualMachine || find_tool qemu-aarch64-static qemu-user-static "to run programs for arm64" || return 1
   ! runs 'Package|ServerLife' || find_postgres || return 1
+  ! runs NodeController || [ -x "$TOOLS/ipmi/usr/bin/ipmi_sim" ] || unpack_packages ipmi openipmi libopenipmi0 libpopt0 || return 1
   ! runs 'Bucket|LostMasters' || find_s3_server || return 1
   # The second OCI runtime is Debian's runc, because Debian 12's crun is too old for containerd 2.
   ! runs Pools || [ -x "$TOOLS/test-programs/usr/sbin/runc" ] || unpack_packages test-programs docker-registry runc

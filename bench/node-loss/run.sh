@@ -2,15 +2,19 @@
 # Measures what applications see when a node fails, with `mainstay drill node-down`.
 # Usage: [VARIABLE=VALUE...] bench/node-loss/run.sh [PART...]
 # The parts, which all run by default:
+#   release-worker, release-master    fencing with the release $RELEASE, which creates the cluster; these parts must come first
 #   worker, master                    fast failover; the master leads etcd and the controllers
 #   fenced-worker, fenced-master      the same with fencing, which adds the StatefulSet
 #   baseline-worker, baseline-master  fast: false
 #   return                            how soon a master serves again after a partition of five minutes
 #   verdicts                          wrong verdicts under saturated cores, 2% packet loss and an upgrade
 #   cost                              CPU and memory on a master with 1,000 simulated nodes
+#   scale                             100 pods of a dead node among 1,000 Nodes and 30,000 endpoints, and then "cost"
 # The variables:
 #   ROUNDS=5        rounds of each part
 #   BASELINE_ROUNDS rounds of each baseline part, which take eight minutes each; ROUNDS by default
+#   RELEASE=5b40caa3 the commit to compare with
+#   INGRESS=yes     empty to leave out the ingress, whose images may have to be built first
 #   LIMIT=          the drill's --for; 90s shortens the baseline, which then has no figure for the Deployment
 #   MINUTES=30      the shortest duration of the part "verdicts"
 #   UPGRADE=1.37.2  the version that it upgrades to; empty for no upgrade
@@ -18,9 +22,9 @@
 #   REPORTS=        where to save the JSON and the chart of each round; target/node-loss by default
 set -euo pipefail
 name=${PLAYGROUND:-lossbench}
-[ $# -gt 0 ] || set -- worker master fenced-worker fenced-master baseline-worker baseline-master cost return verdicts
+[ $# -gt 0 ] || set -- release-worker release-master fenced-worker fenced-master baseline-worker baseline-master scale return verdicts
 for part; do
-  [[ $part =~ ^((fenced-|baseline-)?(worker|master)|cost|return|verdicts)$ ]] || { echo "unknown part: $part" >&2; exit 2; }
+  [[ $part =~ ^((fenced-|baseline-|release-)?(worker|master)|cost|scale|return|verdicts)$ ]] || { echo "unknown part: $part" >&2; exit 2; }
 done
 . "$(dirname "$0")/../harness.sh"
 reports=${REPORTS:-$root/target/node-loss}
@@ -28,7 +32,22 @@ upgrade=${UPGRADE-1.37.2}
 bmc='' url='' burners=() lossy=() cordoned=''
 
 kubectl() { over_ssh m1 "kubectl --kubeconfig /etc/kubernetes/admin.conf ${*@Q}"; }
-apply() { run apply --yes --playground "$name"; }
+# The checkout whose Mainstay configures the cluster. The drills always come from this one.
+applier=$root
+apply() { root=$applier run apply --yes --playground "$name"; }
+use_release() {
+  applier=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/releases/${RELEASE:-5b40caa3}
+  [ ! -d "$applier" ] || return 0
+  mkdir -p "$applier.new"
+  git -C "$root" archive "${applier##*/}" | tar -x -C "$applier.new"
+  mv "$applier.new" "$applier"
+}
+use_checkout() {
+  [ "$applier" != "$root" ] || return 0
+  applier=$root
+  apply
+  await_health
+}
 configure() {
   ! grep -qxF "failover: $1" "$file" || return 0
   sed -i '/^failover:/,/^[^ ]/{/^failover:/d; /^ /d}' "$file"
@@ -143,14 +162,68 @@ drill_rounds() {
     [ "$(jq .fencedAfterMs "${results[-1]}")" = null ] || run playground start --name "$name" "$target"
     await_health
   done
-  printf '\n| %s | Median | Worst | Rounds |\n|---|---|---|---|\n' "$1"
-  jq -rs 'def figure: (if .result == "measured" then "" else "at least " end) + "\(.outageMs / 100 | round / 10) s";
+  printf '\n| %s | Median | Worst | First to last failure, median | Worst | Rounds |\n|---|---|---|---|---|---|\n' "$1"
+  jq -rs 'def figure(key): (if .result == "measured" then "" else "at least " end) + "\(.[key] / 100 | round / 10) s";
+    def figures(key): sort_by(.result, .[key]) | "\(.[length / 2 | floor] | figure(key)) | \(last | figure(key))";
     map(.rows) | transpose[] | .[0] as $first |
     # A round in which a worker failed and no API request did counts as 0.
-    map(if .note | endswith("runs no API server") then .result = "measured" | .outageMs = 0 else . end) | map(select(.outageMs)) | sort_by(.result, .outageMs) |
+    map(if .note | endswith("runs no API server") then . + {result: "measured", outageMs: 0, spanMs: 0} else . end) | map(select(.outageMs)) |
     "| \($first.name | sub("url"; "ingress")) | " +
-    if length == 0 then "\($first.result) | | 0 |" else "\(.[length / 2 | floor] | figure) | \(last | figure) | \(length) |" end' "${results[@]}"
+    if length == 0 then "\($first.result) | | | | 0 |" else "\(figures("outageMs")) | \(figures("spanMs")) | \(length) |" end' "${results[@]}"
 }
+
+# Runs 100 pods on w2, and a peer for each of their ten Services on w1.
+start_crowd() {
+  local image service
+  image=$(over_ssh w2 crictl images -o json | jq -r '.images[].repoTags[]' | grep /pause:)
+  for service in crowd-{0..9}; do
+    jq -n --arg name "$service" --arg image "$image" --arg domain "$name.internal" '
+      {bench: "node-loss", app: $name} as $labels |
+      {apiVersion: "v1", kind: "Service", metadata: {$name, $labels}, spec: {selector: $labels, ports: [{port: 80}]}},
+      (range(11) | {apiVersion: "v1", kind: "Pod", metadata: {name: "\($name)-\(.)", $labels}, spec: {
+        nodeName: "w\(if . == 0 then 1 else 2 end).\($domain)", automountServiceAccountToken: false, terminationGracePeriodSeconds: 1,
+        containers: [{name: "pause", $image}]}})'
+  done | kubectl create -f - > /dev/null
+}
+# Prints, with the time, how many endpoints on w2 are ready whenever a slice of those Services changes.
+follow_crowd() {
+  kubectl get endpointslices -l app -w -o 'jsonpath={.metadata.name} {.endpoints[?(@.conditions.ready==true)].nodeName}{"\n"}' |
+    jq -Rrn --unbuffered 'foreach (inputs | split(" ")) as $slice ({};
+      .[$slice[0]] = ($slice[1:] | map(select(startswith("w2."))) | length); "\(now) \(add)")'
+}
+await_crowd() {
+  local deadline=$((SECONDS + 600))
+  until [[ $(tail -n 1 "$out/crowd") = *" $1" ]]; do
+    [ $SECONDS -lt $deadline ] || { echo "The Services did not reach $1 endpoints on w2." >&2; exit 1; }
+    sleep 1
+  done
+}
+measure_scale() {
+  local start
+  start_crowd
+  over_ssh m1 'cat > /run/objects.sh' < "$root/bench/node-loss/objects.sh"
+  : > "$out/crowd"
+  follow_crowd >> "$out/crowd" 2> /dev/null < /dev/null &
+  await_crowd 100
+  over_ssh m1 "bash /run/objects.sh create $name.internal && systemd-run -q --unit bench-renew bash /run/objects.sh renew $name.internal"
+  for _ in $(seq "${ROUNDS:-5}"); do
+    await_crowd 100
+    kubectl -n kube-node-lease annotate lease "w2.$name.internal" failover.mainstay.dev/returns- > /dev/null
+    # The controllers of Kubernetes are still busy with the previous step.
+    sleep 20
+    start=$(on w2 'ip link set host0 down && date +%s.%N')
+    await_crowd 0
+    awk -v start="$start" '$1 > start && $2 == 0 {print $1 - start; exit}' "$out/crowd" >> "$out/scale"
+    on w2 "ip link set host0 up && ip route replace default via $(address w2 | cut -d. -f1-3).1"
+  done
+  await_crowd 100
+  printf '\n| 1,000 Nodes and 30,000 endpoints | Median | Worst |\n|---|---|---|\n'
+  row scale '100 pods have left their Services'
+  kubectl delete pods,services -l bench=node-loss --wait=false > /dev/null
+  measure_cost
+  over_ssh m1 "systemctl stop bench-renew; pkill -f 'kubectl .*get endpointslices -l ap[p]'; bash /run/objects.sh delete $name.internal"
+}
+measure_cost() { over_ssh m1 bash -s 30 < "$root/bench/node-loss/cost.sh"; }
 
 measure_return() {
   local start
@@ -205,11 +278,12 @@ EOF
 }
 
 mkdir -p "$reports"
+[[ $1 != release-* ]] || use_release
 if [ -z "${PLAYGROUND:-}" ]; then
   fresh_playground --hosts-only
   subnet=$(address m1)
   subnet=${subnet%.*}
-  echo "addons: {load-balancer: {addresses: [$subnet.240-$subnet.249]}, ingress: {}}" >> "$file"
+  [ -z "${INGRESS-yes}" ] || echo "addons: {load-balancer: {addresses: [$subnet.240-$subnet.249]}, ingress: {}}" >> "$file"
   configure '{fast: true}'
 fi
 # All hosts share the cores, and flannel's check of its rules every 5 seconds is a seventh of their idle load.
@@ -218,10 +292,11 @@ kubectl -n kube-flannel rollout status daemonset --timeout 5m > /dev/null
 await_health
 publish_ingress
 for part; do
+  [[ $part = release-* ]] || use_checkout
   case $part in
-    fenced-*) enable_fencing; drill_rounds "$part" --fence ;;
+    fenced-* | release-*) enable_fencing; drill_rounds "$part" --fence ;;
     baseline-*) configure '{fast: false}'; ROUNDS=${BASELINE_ROUNDS:-${ROUNDS:-}} drill_rounds "$part" ;;
-    cost) configure '{fast: true}'; over_ssh m1 bash -s 30 < "$root/bench/node-loss/cost.sh" ;;
+    cost | scale) configure '{fast: true}'; "measure_$part" ;;
     return) configure '{fast: true}'; measure_return ;;
     verdicts) configure '{fast: true}'; count_wrong_verdicts ;;
     *) configure '{fast: true}'; drill_rounds "$part" ;;

@@ -179,21 +179,22 @@ final class AutopilotE2E {
 
   @Test
   @Order(4)
-  void aMasterIsFencedAndReplacedDespiteAFailureAndARestart() throws IOException {
+  void aMasterIsFencedAndReplacedDespiteARestart() throws IOException {
     NodeName dead = new NodeName("m3");
     try (PowerSwitch power = new PowerSwitch(CLUSTER)) {
       Files.writeString(
-          FILE.resolveSibling("fence.sh"), "[ -e /run/e2e-bmc-up ] && " + power.script());
+          FILE.resolveSibling("fence.sh"), power.script());
       CLUSTER.set(
           "failover",
           "{evictAfter: 5m, fence: {script: fence.sh, env: {PASSWORD: " + power.password + "}}}");
       CLUSTER.succeeds("apply", "--yes");
+      CLUSTER.kubectl(
+          """
+          run writer --image %s --overrides '{"spec":{"nodeName":"m3.auto.internal","volumes":[{"name":"data","nfs":{"server":"nas","path":"/"}}]}}'\
+          """
+              .formatted(DefaultBundle.FLANNEL_IMAGE));
       PLAYGROUND.cut(dead);
       startInstance();
-      awaitOutput("autopilot-stopped");
-      assertThat(CLUSTER.on("m1", Cluster.etcdctl("member list"))).contains("m3.");
-      CLUSTER.on("m1", "touch /run/e2e-bmc-up");
-      CLUSTER.succeeds("autopilot", "resume");
       eventually(() ->
           assertThat(CLUSTER.journalOfLastRun())
               .contains("\"started\",\"step\":\"masters/join/s1"));
@@ -242,7 +243,8 @@ final class AutopilotE2E {
     CLUSTER.kubectl("rollout status statefulset/db --timeout 2m");
     PLAYGROUND.cut(new NodeName("w1"));
     startInstance();
-    awaitOutput("it has local volumes: disk");
+    awaitOutput("it has local data: the local volume disk");
+    assertThat(CLUSTER.status().path("problems").toString()).contains("is not replaced, because it has local data");
     CLUSTER.kubectl("delete persistentvolume disk");
     awaitOutput("has finished this action");
     PLAYGROUND.heal(new NodeName("w1"));

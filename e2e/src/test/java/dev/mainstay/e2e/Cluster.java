@@ -124,6 +124,11 @@ final class Cluster {
         .replaceFirst("(?s).* dev (\\S+) .*", "$1");
   }
 
+  /** The address at which the hosts reach this machine. */
+  String ownAddress() {
+    return Program.local("ip", "-o", "route", "get", playground.hosts().getFirst().address().value()).replaceFirst("(?s).* src (\\S+) .*", "$1");
+  }
+
   /** What a script prints on a host; it must succeed. */
   String on(String host, String script) {
     Captured captured = tryOn(host, script);

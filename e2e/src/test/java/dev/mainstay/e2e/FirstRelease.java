@@ -21,44 +21,14 @@ final class FirstRelease {
   /** The only patch release of 1.36 that it can install. */
   static final String KUBERNETES = "1.36.3";
 
-  private static final String COMMIT = "b0fa952";
-  private static final Path CACHE =
-      Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
-  private static final Path CHECKOUT = CACHE.resolve(COMMIT);
+  private static final Release RELEASE = new Release("b0fa952");
 
   /** Available after {@link #build}. */
-  static final Program PROGRAM =
-      new Program(Map.of(), command -> List.of(CHECKOUT.resolve("mainstay").toString()));
+  static final Program PROGRAM = RELEASE.program();
 
   private FirstRelease() {}
 
-  /**
-   * Builds it and its bundle, once per machine. Call this before starting hosts, which would slow
-   * the build down.
-   */
   static void build() {
-    if (!Files.isDirectory(CHECKOUT)
-        && Program.local("git", "rev-parse", "--is-shallow-repository").strip().equals("true")) {
-      Program.local("git", "fetch", "--quiet", "--unshallow");
-    }
-    if (!Files.isDirectory(CHECKOUT)) {
-      try {
-        Files.createDirectories(CACHE);
-        Path part = Files.createTempDirectory(CACHE, COMMIT);
-        Program.local(
-            "bash",
-            "-c",
-            "set -o pipefail; git -C .. archive \"$1\" | tar -x -C \"$2\"",
-            "mainstay",
-            COMMIT,
-            part.toString());
-        Files.move(part, CHECKOUT, StandardCopyOption.ATOMIC_MOVE);
-      } catch (IOException broken) {
-        throw new UncheckedIOException(broken);
-      }
-    }
-    System.out.println("e2e: building the first release and its bundle, unless they are cached");
-    Program.Result bundle = PROGRAM.run("bundle", "build");
-    assertThat(bundle.exit()).as(bundle.toString()).isZero();
+    RELEASE.build();
   }
 }

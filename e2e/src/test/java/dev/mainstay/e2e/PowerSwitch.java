@@ -18,11 +18,7 @@ final class PowerSwitch implements AutoCloseable {
 
   PowerSwitch(Cluster cluster) throws IOException {
     this.cluster = cluster;
-    String bridge =
-        Program.local(
-                "ip", "-o", "route", "get", cluster.playground.hosts().getFirst().address().value())
-            .replaceFirst("(?s).* src (\\S+) .*", "$1");
-    server = HttpServer.create(new InetSocketAddress(bridge, 0), 0);
+    server = HttpServer.create(new InetSocketAddress(cluster.ownAddress(), 0), 0);
     server.createContext("/" + password + "/", this::powerOff);
     server.start();
   }
@@ -39,6 +35,11 @@ final class PowerSwitch implements AutoCloseable {
   /** The hosts that it has powered off. */
   List<String> requests() {
     return List.copyOf(requests);
+  }
+
+  /** A request to it powers {@code host} off. */
+  String url(String host) {
+    return "http://%s/%s/%s".formatted(server.getAddress().toString().replaceFirst(".*/", ""), password, host);
   }
 
   /** A fence script, which needs the variable {@code PASSWORD}. */

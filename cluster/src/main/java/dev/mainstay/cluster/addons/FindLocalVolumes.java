@@ -34,7 +34,7 @@ public record FindLocalVolumes(Hosts hosts) {
   }
 
   /** The volumes by the name of their Node. Throws if none of {@code masters} can list them. */
-  public Map<String, List<String>> byNode(List<NodeSpec> masters) {
+  private Map<String, List<String>> byNode(List<NodeSpec> masters) {
     return KeyedLines.parse(
         new Queries(hosts)
             .require(

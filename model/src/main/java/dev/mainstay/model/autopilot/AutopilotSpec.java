@@ -43,9 +43,9 @@ public record AutopilotSpec(
       this(after, perDay, perDay);
     }
 
-    /** When planning starts, so that the plan is ready at the end of the waiting time. */
-    public Duration plannedAfter() {
-      return after.minusSeconds(Math.min(30, after.toSeconds() / 2));
+    /** How early planning starts, so that the plan is ready at the end of the waiting time. */
+    public Duration lead() {
+      return Duration.ofSeconds(Math.min(30, after.toSeconds() / 2));
     }
   }
 

@@ -26,9 +26,12 @@ public record NodeDownJson(
     List<RowJson> rows,
     String broken,
     @Nullable String code) {
-  /** One measurement. {@code outageMs} is a lower bound if the result is {@code not-recovered}. */
-  public record RowJson(
-      String name, String result, @Nullable Long outageMs, int sent, int failed, String note) {}
+  /**
+   * One measurement. Both times are lower bounds if the result is {@code not-recovered}.
+   *
+   * @param spanMs from the first to the last failed request, including stable periods between them
+   */
+  public record RowJson(String name, String result, @Nullable Long outageMs, @Nullable Long spanMs, int sent, int failed, String note) {}
 
   public static NodeDownJson of(NodeDownReport report) {
     NodeDownPlan plan = report.plan();
@@ -54,6 +57,7 @@ public record NodeDownJson(
         row.subject().id(),
         row.finding().id(),
         DrillJson.millis(row.duration()),
+        DrillJson.millis(row.span()),
         row.sent(),
         row.failed(),
         row.note());

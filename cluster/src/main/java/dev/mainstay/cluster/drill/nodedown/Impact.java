@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.drill.nodedown;
 
+import java.util.Comparator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -81,6 +82,16 @@ public record Impact(
       }
     }
     return Optional.of(total);
+  }
+
+  /** Like {@link #duration}, but with the stable periods between the first and the last failure. */
+  public Optional<Duration> span() {
+    return duration()
+        .map(_ ->
+            outages.stream()
+                .map(outage -> outage.until().minus(outages.getFirst().from()))
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO));
   }
 
   /** The number of failed requests. */
