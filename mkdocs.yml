@@ -81,6 +81,7 @@ nav:
       - docs/reference/commands.md
       - docs/reference/output.md
       - docs/reference/files.md
+      - docs/reference/node-services.md
       - docs/reference/bundles.md
       - docs/security.md
       - docs/library.md
@@ -168,4 +169,5 @@ nav:
           - docs/decisions/0032-adoption.md
           - docs/decisions/0033-manual.md
           - docs/decisions/0034-autopilot.md
+          - docs/decisions/0035-node-controller.md
           - docs/decisions/0036-java-runtime.md

@@ -1,7 +1,5 @@
 package dev.mainstay.cli;
 
-import dev.mainstay.cluster.plan.ClusterReason;
-import dev.mainstay.engine.Reason;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,12 +25,14 @@ import dev.mainstay.cluster.etcd.restore.RestoreEtcd;
 import dev.mainstay.cluster.etcd.restore.UndoEtcd;
 import dev.mainstay.cluster.nodes.remove.ResetCluster;
 import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.cluster.rotation.RotateCas;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.operations.run.LockedPlan;
@@ -347,6 +347,8 @@ final class ArchitectureTest {
 
   @Test
   void everyReasonDeclaresWhenAutopilotMayRunIt() {
-    assertThat(CLASSES.get(Reason.class).getAllSubclasses()).isNotEmpty().allMatch(reason -> reason.isAssignableTo(ClusterReason.class));
+    assertThat(CLASSES.get(Reason.class).getAllSubclasses())
+        .isNotEmpty()
+        .allMatch(reason -> reason.isAssignableTo(ClusterReason.class));
   }
 }

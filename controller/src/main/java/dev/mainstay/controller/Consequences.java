@@ -1,42 +1,45 @@
 package dev.mainstay.controller;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.controller.api.ApiException;
-import java.util.ArrayList;
-import dev.mainstay.controller.verdict.Ballot;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.EnumSet;
-import dev.mainstay.controller.verdict.Events;
-import dev.mainstay.controller.workloads.EvictPods;
-import dev.mainstay.controller.fencing.FenceNode;
-import dev.mainstay.controller.report.Fencing;
-import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.api.Kubernetes;
-import dev.mainstay.controller.workloads.LeaveServices;
-import java.util.List;
-import java.util.Map;
-import dev.mainstay.controller.verdict.NodeRecord;
-import dev.mainstay.controller.report.NodeReport;
+import dev.mainstay.controller.fencing.FenceNode;
+import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.host.Peer;
-import java.util.Set;
+import dev.mainstay.controller.report.Fencing;
+import dev.mainstay.controller.report.NodeReport;
+import dev.mainstay.controller.report.NodeReport.Eviction;
+import dev.mainstay.controller.report.Work;
+import dev.mainstay.controller.verdict.Ballot;
+import dev.mainstay.controller.verdict.Events;
+import dev.mainstay.controller.verdict.NodeRecord;
 import dev.mainstay.controller.verdict.Shutdowns;
 import dev.mainstay.controller.verdict.Sight;
 import dev.mainstay.controller.verdict.State;
-import java.util.stream.Stream;
 import dev.mainstay.controller.verdict.Taints;
-import dev.mainstay.controller.report.Work;
-import static java.util.Objects.requireNonNull;
-import dev.mainstay.controller.report.NodeReport.Eviction;
+import dev.mainstay.controller.workloads.EvictPods;
+import dev.mainstay.controller.workloads.LeaveServices;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * Mutable: what one master does about the state of one node. Every master does everything, so any
- * of them may fail. Each kind of work is a job of its own, because an admission webhook for one kind
- * of object may have run on the dead node.
+ * of them may fail. Each kind of work is a job of its own, because an admission webhook for one
+ * kind of object may have run on the dead node.
  */
 final class Consequences {
   /** A later attempt could hit a machine that is being repaired, or that is slow to reboot. */
   private static final long FENCING_WINDOW_MILLIS = 300_000;
 
-  private static final Set<Work> OF_A_VERDICT = EnumSet.of(Work.SERVICES, Work.EVICTION, Work.FENCING, Work.EVENTS);
+  private static final Set<Work> OF_A_VERDICT =
+      EnumSet.of(Work.SERVICES, Work.EVICTION, Work.FENCING, Work.EVENTS);
 
   private record Job(Work work, String node) {}
 
@@ -70,7 +73,9 @@ final class Consequences {
       verdict = current;
     }
     boolean isDone = true;
-    if (action == Ballot.Action.PRONOUNCE || action == Ballot.Action.ISOLATE || action == Ballot.Action.EVACUATE) {
+    if (action == Ballot.Action.PRONOUNCE
+        || action == Ballot.Action.ISOLATE
+        || action == Ballot.Action.EVACUATE) {
       isDone = once(Work.SERVICES, current, () -> leaveServices(record, sight));
     }
     haveTainted |= state != State.NONE;
@@ -79,8 +84,15 @@ final class Consequences {
     }
     if (state == State.RETURNED) {
       isDone &=
-          once(Work.EVENTS, record.verdict() + state, () ->
-              new Events(api, host).normal(record, "NodeReturned", "The node has renewed its lease, so the verdict is reverted."));
+          once(
+              Work.EVENTS,
+              record.verdict() + state,
+              () ->
+                  new Events(api, host)
+                      .normal(
+                          record,
+                          "NodeReturned",
+                          "The node has renewed its lease, so the verdict is reverted."));
     }
     if (action == Ballot.Action.EVACUATE) {
       evict(record, sight);
@@ -105,7 +117,8 @@ final class Consequences {
   }
 
   boolean areIdle() {
-    return Stream.of(Work.values()).noneMatch(work -> context.jobs().isRunning(new Job(work, name)));
+    return Stream.of(Work.values())
+        .noneMatch(work -> context.jobs().isRunning(new Job(work, name)));
   }
 
   NodeReport.Progress progress(State state) {
@@ -113,17 +126,25 @@ final class Consequences {
         state.word(),
         state.isVerdict() && verdict.equals(finished.get(Work.SERVICES)),
         state.isVerdict() && verdict.equals(finished.get(Work.EVICTION)) ? Eviction.DONE : eviction,
-        state == State.FENCED ? Fencing.DONE : context.settings().maxFenced() == 0 ? Fencing.NO_SCRIPT : fencing);
+        state == State.FENCED
+            ? Fencing.DONE
+            : context.settings().maxFenced() == 0 ? Fencing.NO_SCRIPT : fencing);
   }
 
-  /** Starts {@code action} unless it has succeeded for {@code subject}, and returns whether it has. */
+  /**
+   * Starts {@code action} unless it has succeeded for {@code subject}, and returns whether it has.
+   */
   private boolean once(Work work, String subject, Runnable action) {
     if (!subject.equals(finished.get(work))) {
-      context.jobs().start(new Job(work, name), () -> {
-        if (context.failures().attempt(work, name, action)) {
-          finished.put(work, subject);
-        }
-      });
+      context
+          .jobs()
+          .start(
+              new Job(work, name),
+              () -> {
+                if (context.failures().attempt(work, name, action)) {
+                  finished.put(work, subject);
+                }
+              });
     }
     return subject.equals(finished.get(work));
   }
@@ -138,11 +159,16 @@ final class Consequences {
     }
     context.jobs().each(parts, Runnable::run);
     // The Event comes last, so that it is true.
-    new Events(api, host).warning(record, "NodeDeclaredDead", "A majority of the masters cannot reach the node. Its pods leave their Services.");
+    new Events(api, host)
+        .warning(
+            record,
+            "NodeDeclaredDead",
+            "A majority of the masters cannot reach the node. Its pods leave their Services.");
   }
 
   private void updateNode(NodeRecord record) {
-    if (record.state() == State.DEAD && api.node(record.nodeName()).filter(Shutdowns::isAnnounced).isPresent()) {
+    if (record.state() == State.DEAD
+        && api.node(record.nodeName()).filter(Shutdowns::isAnnounced).isPresent()) {
       ApiException.retryConflicts(() ->
           NodeRecord.read(api, record.nodeName())
               .filter(now -> now.hasCurrentVerdict() && now.state() == State.DEAD)
@@ -155,30 +181,61 @@ final class Consequences {
     boolean isAllowed = sight.silent().size() <= EvictPods.budget(sight.nodes());
     eviction = isAllowed ? Eviction.WAITING : Eviction.OVER_BUDGET;
     if (isAllowed) {
-      once(Work.EVICTION, record.verdict(), () -> new EvictPods(api, host, context.jobs(), context.settings()).run(record, unreachable(sight)));
+      once(
+          Work.EVICTION,
+          record.verdict(),
+          () ->
+              new EvictPods(api, host, context.jobs(), context.settings())
+                  .run(record, unreachable(sight)));
     }
   }
 
   private void fence(NodeRecord record, Sight sight) {
-    if (context.settings().maxFenced() == 0 || record.state() == State.FENCED || host.uptime() < nextFencing) {
+    if (context.settings().maxFenced() == 0
+        || record.state() == State.FENCED
+        || host.uptime() < nextFencing) {
       return;
     }
-    long deadline = sight.suspicion(name).orElseThrow().since() + context.settings().evictAfterMillis() + FENCING_WINDOW_MILLIS;
+    long deadline =
+        sight.suspicion(name).orElseThrow().since()
+            + context.settings().evictAfterMillis()
+            + FENCING_WINDOW_MILLIS;
     // The reason that held in the window is more useful than the end of the window.
     if (host.uptime() > deadline && (fencing == Fencing.FAILED || fencing.isWithheld())) {
       return;
     }
     // One node at a time.
-    context.jobs().start(new Job(Work.FENCING, ""), () -> {
-      nextFencing = host.uptime() + 15_000;
-      context.failures().attempt(Work.FENCING, name, () -> {
-        Fencing result = context.fence().run(new FenceNode.Target(peer(sight), record.renewal(), deadline), sight, fencing);
-        if (record.verdict().equals(verdict)) {
-          fencing = result;
-          nextFencing = host.uptime() + (result == Fencing.WAITING ? 0 : result == Fencing.FAILED || host.uptime() > deadline ? 60_000 : 15_000);
-        }
-      });
-    });
+    context
+        .jobs()
+        .start(
+            new Job(Work.FENCING, ""),
+            () -> {
+              nextFencing = host.uptime() + 15_000;
+              context
+                  .failures()
+                  .attempt(
+                      Work.FENCING,
+                      name,
+                      () -> {
+                        Fencing result =
+                            context
+                                .fence()
+                                .run(
+                                    new FenceNode.Target(peer(sight), record.renewal(), deadline),
+                                    sight,
+                                    fencing);
+                        if (record.verdict().equals(verdict)) {
+                          fencing = result;
+                          nextFencing =
+                              host.uptime()
+                                  + (result == Fencing.WAITING
+                                      ? 0
+                                      : result == Fencing.FAILED || host.uptime() > deadline
+                                          ? 60_000
+                                          : 15_000);
+                        }
+                      });
+            });
   }
 
   private Peer peer(Sight sight) {
@@ -186,6 +243,8 @@ final class Consequences {
   }
 
   private Set<String> unreachable(Sight sight) {
-    return sight.silent().keySet().stream().map(context.settings()::nodeName).collect(Collectors.toSet());
+    return sight.silent().keySet().stream()
+        .map(context.settings()::nodeName)
+        .collect(Collectors.toSet());
   }
 }

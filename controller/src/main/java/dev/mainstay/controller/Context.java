@@ -1,14 +1,15 @@
 package dev.mainstay.controller;
 
-import java.util.concurrent.atomic.AtomicLong;
-import dev.mainstay.controller.report.Failures;
+import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.fencing.FenceNode;
 import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.host.Jobs;
-import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.report.Failures;
 import dev.mainstay.controller.verdict.Sight;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+
 /**
  * What the reviews of all nodes share.
  *

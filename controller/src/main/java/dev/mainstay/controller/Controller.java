@@ -1,34 +1,35 @@
 package dev.mainstay.controller;
 
-import java.util.concurrent.atomic.AtomicLong;
-import dev.mainstay.controller.fencing.Budget;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import dev.mainstay.controller.verdict.Detector;
-import dev.mainstay.controller.own.EndBackOff;
-import java.util.EnumSet;
-import dev.mainstay.controller.report.Failures;
-import dev.mainstay.controller.fencing.FenceNode;
-import java.util.HashMap;
-import java.util.HashSet;
-import dev.mainstay.controller.host.Host;
-import java.util.Iterator;
-import dev.mainstay.controller.host.Jobs;
+import dev.mainstay.controller.absence.RollCall;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Lease;
-import java.util.Map;
+import dev.mainstay.controller.fencing.Budget;
+import dev.mainstay.controller.fencing.FenceNode;
+import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.host.Jobs;
 import dev.mainstay.controller.host.Memory;
+import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.own.EndBackOff;
 import dev.mainstay.controller.own.NewAddress;
-import dev.mainstay.controller.verdict.NodeRecord;
+import dev.mainstay.controller.report.Failures;
 import dev.mainstay.controller.report.NodeReport;
 import dev.mainstay.controller.report.Report;
-import dev.mainstay.controller.absence.RollCall;
-import java.util.Set;
-import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.report.Work;
+import dev.mainstay.controller.verdict.Detector;
+import dev.mainstay.controller.verdict.NodeRecord;
 import dev.mainstay.controller.verdict.Sight;
 import dev.mainstay.controller.verdict.State;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import dev.mainstay.controller.report.Work;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
 /**
  * Mutable: the loop of the node controller. One thread calls {@link #tick}, which observes the host
  * and starts the jobs that are due. It never waits for the API.
@@ -63,7 +64,16 @@ public final class Controller {
     this.host = host;
     this.settings = settings;
     this.failures = new Failures(host);
-    this.context = new Context(api, host, jobs, settings, failures, new FenceNode(api, host, settings), () -> sight, new AtomicLong());
+    this.context =
+        new Context(
+            api,
+            host,
+            jobs,
+            settings,
+            failures,
+            new FenceNode(api, host, settings),
+            () -> sight,
+            new AtomicLong());
     failures.attempt(Work.STORAGE, "", () -> stored = host.load());
     this.detector = new Detector(host, settings, stored.massFailure());
     this.rollCall = new RollCall(host, stored.absences());
@@ -78,7 +88,8 @@ public final class Controller {
    * @param probesChanged whether the local proxy has reported a change since the last call
    */
   public long tick(boolean probesChanged) {
-    if ((probesChanged || host.uptime() >= detector.due()) && !failures.attempt(Work.PROBES, "", () -> sight = detector.observe())) {
+    if ((probesChanged || host.uptime() >= detector.due())
+        && !failures.attempt(Work.PROBES, "", () -> sight = detector.observe())) {
       sight = Sight.NOTHING;
     }
     wakeUp = detector.due();
@@ -87,8 +98,14 @@ public final class Controller {
       return wakeUp;
     }
     startReviews();
-    every(Work.LEASES, rollCall.missesAny() || !sight.silent().isEmpty() ? ROLL_CALL_MILLIS / 2 : ROLL_CALL_MILLIS, this::callRoll);
-    every(Work.ENDPOINTS, RETRY_MILLIS, () -> context.api().watchEndpointSlices(() -> failures.succeeded(Work.ENDPOINTS, "")));
+    every(
+        Work.LEASES,
+        rollCall.missesAny() || !sight.silent().isEmpty() ? ROLL_CALL_MILLIS / 2 : ROLL_CALL_MILLIS,
+        this::callRoll);
+    every(
+        Work.ENDPOINTS,
+        RETRY_MILLIS,
+        () -> context.api().watchEndpointSlices(() -> failures.succeeded(Work.ENDPOINTS, "")));
     every(Work.NEW_ADDRESS, NewAddress.INTERVAL_MILLIS, newAddress::check);
     every(Work.BACK_OFF, EndBackOff.INTERVAL_MILLIS, () -> backOff.check(isApiWorking));
     Set<String> massFailure = detector.massFailure();
@@ -130,11 +147,15 @@ public final class Controller {
     long due = schedule.getOrDefault(work, now);
     if (due <= now && !context.jobs().isRunning(work)) {
       schedule.put(work, now + millis);
-      context.jobs().start(work, () -> {
-        if (!failures.attempt(work, "", action) && work == Work.LEASES) {
-          schedule.put(work, now + RETRY_MILLIS);
-        }
-      });
+      context
+          .jobs()
+          .start(
+              work,
+              () -> {
+                if (!failures.attempt(work, "", action) && work == Work.LEASES) {
+                  schedule.put(work, now + RETRY_MILLIS);
+                }
+              });
     }
     if (!context.jobs().isRunning(work)) {
       wakeUp = Math.min(wakeUp, schedule.getOrDefault(work, now));
@@ -148,7 +169,9 @@ public final class Controller {
     isApiWorking = false;
     Map<String, NodeRecord> leases = new HashMap<>();
     for (Lease lease : context.api().leases()) {
-      settings.shortName(lease.metadata().name()).ifPresent(name -> leases.put(name, new NodeRecord(lease)));
+      settings
+          .shortName(lease.metadata().name())
+          .ifPresent(name -> leases.put(name, new NodeRecord(lease)));
     }
     isApiWorking = true;
     Sight seen = sight;
@@ -209,6 +232,11 @@ public final class Controller {
               review == null ? NodeReport.Progress.NONE : review.progress(),
               absences.getOrDefault(name, NodeReport.Absence.NONE)));
     }
-    return new Report((now - lastSuccess) / 1000, context.verdicts().get(), failures.current(), failures.counts(), nodes);
+    return new Report(
+        (now - lastSuccess) / 1000,
+        context.verdicts().get(),
+        failures.current(),
+        failures.counts(),
+        nodes);
   }
 }

@@ -1,32 +1,34 @@
 package dev.mainstay.controller;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.time.Duration;
-import dev.mainstay.controller.fencing.FenceNode;
-import dev.mainstay.controller.report.Fencing;
-import dev.mainstay.controller.linux.HostFiles;
-import dev.mainstay.controller.http.HttpKubernetes;
-import java.io.IOException;
-import java.time.Instant;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Kubernetes;
+import dev.mainstay.controller.fencing.FenceNode;
+import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.http.HttpKubernetes;
+import dev.mainstay.controller.http.Transport;
+import dev.mainstay.controller.linux.HostFiles;
 import dev.mainstay.controller.linux.LinuxHost;
 import dev.mainstay.controller.linux.LocalProxy;
-import java.util.Map;
+import dev.mainstay.controller.linux.ThreadJobs;
+import dev.mainstay.controller.linux.Watchdog;
+import dev.mainstay.controller.report.Fencing;
 import dev.mainstay.controller.report.Metrics;
 import dev.mainstay.controller.report.Report;
-import java.util.concurrent.Semaphore;
-import dev.mainstay.controller.host.Settings;
-import dev.mainstay.controller.linux.ThreadJobs;
-import java.util.concurrent.TimeUnit;
-import dev.mainstay.controller.http.Transport;
+import java.io.IOException;
 import java.net.URI;
-import dev.mainstay.controller.linux.Watchdog;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /**
  * Starts the node controller. The first argument has the {@link Settings} as JSON. With the further
- * arguments {@code fence NAME RENEWAL}, it fences a node that autopilot replaces, prints the name of
- * the {@link Fencing} result, and exits.
+ * arguments {@code fence NAME RENEWAL}, it fences a node that autopilot replaces, prints the name
+ * of the {@link Fencing} result, and exits.
  */
 public final class Main {
   private static final URI API_SERVER = URI.create("https://127.0.0.1:6443");
@@ -53,7 +55,9 @@ public final class Main {
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     if (arguments.length == 1 && arguments[0].equals("--version")) {
-      System.out.println(Json.write(Map.of("program", "mainstay-controller", "java", Runtime.version().toString())));
+      System.out.println(
+          Json.write(
+              Map.of("program", "mainstay-controller", "java", Runtime.version().toString())));
       return;
     }
     Main main = new Main(Json.read(arguments[0].getBytes(UTF_8), Settings.class));
@@ -87,14 +91,17 @@ public final class Main {
     }
     host.log(
         "The controller exits, so that systemd restarts it: "
-            + jobs.stuck(LONGEST_JOB).map(job -> "the job " + job + " is stuck.").orElse("it cannot receive the log of the local proxy."));
+            + jobs.stuck(LONGEST_JOB)
+                .map(job -> "the job " + job + " is stuck.")
+                .orElse("it cannot receive the log of the local proxy."));
     System.exit(1);
   }
 
   /** The time of the last success alone does not justify frequent writes to the disk. */
   private void publish(Report report) {
     HostFiles.publish(report);
-    String withoutTime = Metrics.of(settings, report, Instant.ofEpochSecond(report.secondsSinceSuccess()));
+    String withoutTime =
+        Metrics.of(settings, report, Instant.ofEpochSecond(report.secondsSinceSuccess()));
     if (!withoutTime.equals(metrics) || host.uptime() >= nextMetrics) {
       HostFiles.publishMetrics(Metrics.of(settings, report, host.now()));
       metrics = withoutTime;

@@ -1,23 +1,24 @@
 package dev.mainstay.controller;
 
 import dev.mainstay.controller.api.ApiException;
-import dev.mainstay.controller.verdict.Ballot;
-import java.util.stream.Collectors;
-import dev.mainstay.controller.verdict.Detector;
-import dev.mainstay.controller.host.Host;
-import java.time.Instant;
 import dev.mainstay.controller.api.Kubernetes;
-import java.util.Map;
-import dev.mainstay.controller.verdict.NodeRecord;
+import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.report.NodeReport;
-import org.jspecify.annotations.Nullable;
+import dev.mainstay.controller.report.Work;
+import dev.mainstay.controller.verdict.Ballot;
+import dev.mainstay.controller.verdict.Detector;
+import dev.mainstay.controller.verdict.NodeRecord;
 import dev.mainstay.controller.verdict.Sight;
 import dev.mainstay.controller.verdict.State;
+import java.time.Instant;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import dev.mainstay.controller.report.Work;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Mutable: follows one node from a suspicion to its return. Each run reads the Lease, takes one step
- * of the protocol, and starts the consequences that are due. Only one run is active at a time.
+ * Mutable: follows one node from a suspicion to its return. Each run reads the Lease, takes one
+ * step of the protocol, and starts the consequences that are due. Only one run is active at a time.
  */
 final class Review {
   private final Context context;
@@ -63,7 +64,9 @@ final class Review {
     long start = host.uptime();
     wasSuspected = context.sight().get().suspicion(name).isPresent();
     isOver = false;
-    if (!context.failures().attempt(Work.VOTE, name, () -> due = start + ApiException.retryConflicts(this::step))) {
+    if (!context
+        .failures()
+        .attempt(Work.VOTE, name, () -> due = start + ApiException.retryConflicts(this::step))) {
       quietSince = host.uptime();
       due = Math.max(start + 1000, quietSince + 100);
     }
@@ -83,16 +86,24 @@ final class Review {
       return Detector.INTERVAL_MILLIS;
     }
     long untilOverdue =
-        sight.suspicion(name).map(silence -> silence.since() + context.settings().evictAfterMillis() - start).orElse(Long.MAX_VALUE);
+        sight
+            .suspicion(name)
+            .map(silence -> silence.since() + context.settings().evictAfterMillis() - start)
+            .orElse(Long.MAX_VALUE);
     Ballot.Action action = ballot(record, sight, start, untilOverdue <= 0).action();
     record = cast(action, record);
     state = record.state();
     boolean areSettled = consequences.start(record, action, sight);
     if (untilOverdue != Long.MAX_VALUE) {
-      return Math.min(areSettled ? Detector.INTERVAL_MILLIS : 1000, untilOverdue > 0 ? untilOverdue + 20 : Long.MAX_VALUE);
+      return Math.min(
+          areSettled ? Detector.INTERVAL_MILLIS : 1000,
+          untilOverdue > 0 ? untilOverdue + 20 : Long.MAX_VALUE);
     }
     if (state == State.RETURNED && areSettled && record.recentReturns(host.now()).isEmpty()) {
-      state = record.change(api, State.NONE, Map.of(NodeRecord.VERDICT, "", NodeRecord.RETURNS, "")).state();
+      state =
+          record
+              .change(api, State.NONE, Map.of(NodeRecord.VERDICT, "", NodeRecord.RETURNS, ""))
+              .state();
     }
     isOver = state == State.NONE && areSettled;
     return state == State.RETURNED && areSettled ? 30_000 : 2000;
@@ -112,7 +123,10 @@ final class Review {
         !record.verdict().equals(record.renewal()),
         isSuspected,
         record.hasVoteOf(self),
-        (int) sight.masters().stream().filter(master -> !master.equals(self) && record.hasVoteOf(master)).count(),
+        (int)
+            sight.masters().stream()
+                .filter(master -> !master.equals(self) && record.hasVoteOf(master))
+                .count(),
         sight.masters().size(),
         isRenewing || record.recentReturns(host.now()).size() >= 2,
         readAt - quietSince,
@@ -125,14 +139,19 @@ final class Review {
       case VOTE -> record.change(api, record.state(), Map.of(vote, record.renewal()));
       case WITHDRAW -> record.change(api, record.state(), Map.of(vote, ""));
       case PRONOUNCE -> {
-        NodeRecord dead = record.change(api, State.DEAD, Map.of(vote, record.renewal(), NodeRecord.VERDICT, record.renewal()));
+        NodeRecord dead =
+            record.change(
+                api,
+                State.DEAD,
+                Map.of(vote, record.renewal(), NodeRecord.VERDICT, record.renewal()));
         context.verdicts().incrementAndGet();
         yield dead;
       }
       case REVERT -> {
         Instant now = host.now();
         String returns =
-            Stream.concat(Stream.of(now.getEpochSecond()), record.recentReturns(now).stream().limit(1))
+            Stream.concat(
+                    Stream.of(now.getEpochSecond()), record.recentReturns(now).stream().limit(1))
                 .map(String::valueOf)
                 .collect(Collectors.joining(" "));
         // A restore of etcd can bring back a verdict that was already reverted.

@@ -182,8 +182,7 @@ final class AutopilotE2E {
   void aMasterIsFencedAndReplacedDespiteARestart() throws IOException {
     NodeName dead = new NodeName("m3");
     try (PowerSwitch power = new PowerSwitch(CLUSTER)) {
-      Files.writeString(
-          FILE.resolveSibling("fence.sh"), power.script());
+      Files.writeString(FILE.resolveSibling("fence.sh"), power.script());
       CLUSTER.set(
           "failover",
           "{evictAfter: 5m, fence: {script: fence.sh, env: {PASSWORD: " + power.password + "}}}");
@@ -244,7 +243,8 @@ final class AutopilotE2E {
     PLAYGROUND.cut(new NodeName("w1"));
     startInstance();
     awaitOutput("it has local data: the local volume disk");
-    assertThat(CLUSTER.status().path("problems").toString()).contains("is not replaced, because it has local data");
+    assertThat(CLUSTER.status().path("problems").toString())
+        .contains("is not replaced, because it has local data");
     CLUSTER.kubectl("delete persistentvolume disk");
     awaitOutput("has finished this action");
     PLAYGROUND.heal(new NodeName("w1"));

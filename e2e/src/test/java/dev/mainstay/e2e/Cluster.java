@@ -126,7 +126,9 @@ final class Cluster {
 
   /** The address at which the hosts reach this machine. */
   String ownAddress() {
-    return Program.local("ip", "-o", "route", "get", playground.hosts().getFirst().address().value()).replaceFirst("(?s).* src (\\S+) .*", "$1");
+    return Program.local(
+            "ip", "-o", "route", "get", playground.hosts().getFirst().address().value())
+        .replaceFirst("(?s).* src (\\S+) .*", "$1");
   }
 
   /** What a script prints on a host; it must succeed. */

@@ -1,15 +1,5 @@
 package dev.mainstay.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.List;
-import java.util.Map;
-
 /**
  * The first release, built from this repository's history. Every later version must work with the
  * clusters that it created.

@@ -1,28 +1,30 @@
 package dev.mainstay.e2e;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.time.Duration;
-import java.nio.file.Files;
-import dev.mainstay.playground.HostOptions;
-import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.api.MethodOrderer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.mainstay.model.NodeName;
-import org.junit.jupiter.api.Order;
-import java.nio.file.Path;
+import dev.mainstay.model.Role;
+import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundHost;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
-import dev.mainstay.model.Role;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.awaitility.core.ThrowingRunnable;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.api.io.TempDir;
+
 /**
  * A cluster that the last release with a shell service created. It gets the node controller, and
  * then has the incidents in which an automatic action must not do harm, or must not give up.
@@ -34,7 +36,8 @@ final class NodeControllerE2E {
   private static final Playground PLAYGROUND = CLUSTER.playground;
   private static final List<String> MASTERS = List.of("m1", "m2", "m3");
   private static final String SERVICE = "mainstay-node-failover";
-  private static final String FILES = "/etc/mainstay/node-failover.sh /etc/systemd/system/" + SERVICE + ".service";
+  private static final String FILES =
+      "/etc/mainstay/node-failover.sh /etc/systemd/system/" + SERVICE + ".service";
   private static final int IPMI_PORT = 6230;
 
   @BeforeAll
@@ -43,7 +46,9 @@ final class NodeControllerE2E {
     CLUSTER.down();
     PlaygroundSpec spec = PreparedHost.SPEC.withWorkers(2);
     for (String master : MASTERS) {
-      spec = spec.with(new NodeName(master), HostOptions.DEFAULT.withPackages("fence-agents", "ipmitool"));
+      spec =
+          spec.with(
+              new NodeName(master), HostOptions.DEFAULT.withPackages("fence-agents", "ipmitool"));
     }
     PLAYGROUND.up(spec, PlaygroundProgress.SILENT);
     Files.writeString(
@@ -52,7 +57,11 @@ final class NodeControllerE2E {
         printf '%%s\\n' action=off username=admin "password=$PASSWORD" ip=%s "ipport=$((%d + ${1#w}))" lanplus=1 cipher=3 | fence_ipmilan
         """
             .formatted(CLUSTER.ownAddress(), IPMI_PORT));
-    CLUSTER.set("failover", "{evictAfter: 20s, fence: {script: fence.sh, env: {PASSWORD: " + SimulatedBmc.PASSWORD + "}}}");
+    CLUSTER.set(
+        "failover",
+        "{evictAfter: 20s, fence: {script: fence.sh, env: {PASSWORD: "
+            + SimulatedBmc.PASSWORD
+            + "}}}");
     Program.Result created = SHELL_RELEASE.program().run(CLUSTER.with("apply", "--yes"));
     assertThat(created.exit()).as(created.toString()).isZero();
     CLUSTER.kubectl("-n kube-flannel set env daemonset --all FLANNELD_IPTABLES_RESYNC=600");
@@ -65,7 +74,12 @@ final class NodeControllerE2E {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(2)).atMost(Duration.ofMinutes(3)).untilAsserted(assertion);
+    await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(2))
+        .atMost(Duration.ofMinutes(3))
+        .untilAsserted(assertion);
   }
 
   private static String full(String node) {
@@ -92,7 +106,8 @@ final class NodeControllerE2E {
     }
     for (String node : nodes) {
       eventually(() -> assertThat(lease(node)).doesNotContainPattern("state: (dead|fence)"));
-      CLUSTER.kubectl("-n kube-node-lease annotate lease " + full(node) + " failover.mainstay.dev/returns-");
+      CLUSTER.kubectl(
+          "-n kube-node-lease annotate lease " + full(node) + " failover.mainstay.dev/returns-");
     }
   }
 
@@ -137,7 +152,10 @@ final class NodeControllerE2E {
   }
 
   private static List<String> containers() {
-    return Stream.of("m1", "m2", "m3", "w1", "w2").flatMap(node -> CLUSTER.on(node, "crictl ps -q").lines()).sorted().toList();
+    return Stream.of("m1", "m2", "m3", "w1", "w2")
+        .flatMap(node -> CLUSTER.on(node, "crictl ps -q").lines())
+        .sorted()
+        .toList();
   }
 
   @Test
@@ -148,20 +166,36 @@ final class NodeControllerE2E {
     CLUSTER.applyTwice();
     assertThat(containers()).isEqualTo(before);
     for (String master : MASTERS) {
-      eventually(() -> assertThat(CLUSTER.on(master, "cat /run/" + SERVICE + ".json")).contains("\"failures\":[]"));
-      assertThat(CLUSTER.on(master, "readlink /proc/$(systemctl show -p MainPID --value " + SERVICE + ")/exe")).endsWith("/bin/java\n");
+      eventually(() ->
+          assertThat(CLUSTER.on(master, "cat /run/" + SERVICE + ".json"))
+              .contains("\"failures\":[]"));
+      assertThat(
+              CLUSTER.on(
+                  master,
+                  "readlink /proc/$(systemctl show -p MainPID --value " + SERVICE + ")/exe"))
+          .endsWith("/bin/java\n");
     }
     assertThat(Cluster.problems(CLUSTER.isHealthy())).isEmpty();
-    assertThat(CLUSTER.tryOn("m1", "kubectl --kubeconfig /etc/kubernetes/admin.conf auth can-i get secrets --as mainstay:node-controller").stdout()).startsWith("no");
+    assertThat(
+            CLUSTER
+                .tryOn(
+                    "m1",
+                    "kubectl --kubeconfig /etc/kubernetes/admin.conf auth can-i get secrets --as"
+                        + " mainstay:node-controller")
+                .stdout())
+        .startsWith("no");
   }
 
   @Test
   @Order(2)
   void anOldAndANewMasterVoteTogether() {
-    CLUSTER.on("m1", "tar -xPf /root/shell.tar && systemctl daemon-reload && systemctl restart " + SERVICE);
+    CLUSTER.on(
+        "m1",
+        "tar -xPf /root/shell.tar && systemctl daemon-reload && systemctl restart " + SERVICE);
     CLUSTER.on("m3", "systemctl stop " + SERVICE);
     cut("w1");
-    eventually(() -> assertThat(lease("w1")).contains("state: dead", "mainstay.dev/m1:", "mainstay.dev/m2:"));
+    eventually(() ->
+        assertThat(lease("w1")).contains("state: dead", "mainstay.dev/m1:", "mainstay.dev/m2:"));
     bringBack("w1");
     CLUSTER.succeeds("apply", "--yes");
   }
@@ -172,9 +206,11 @@ final class NodeControllerE2E {
     String pid = "systemctl show -p MainPID --value " + SERVICE;
     String frozen = CLUSTER.on("m2", "kill -STOP $(" + pid + "); " + pid);
     CLUSTER.kubectl("-n kube-node-lease delete rolebinding mainstay:node-controller");
-    eventually(() -> assertThat(problems()).contains("the node controller runs, but has no current report"));
+    eventually(() ->
+        assertThat(problems()).contains("the node controller runs, but has no current report"));
     eventually(() -> assertThat(CLUSTER.on("m2", pid)).isNotIn(frozen, "0\n"));
-    assertThat(CLUSTER.kubectl("-n kube-node-lease get rolebindings")).contains("mainstay:node-controller");
+    assertThat(CLUSTER.kubectl("-n kube-node-lease get rolebindings"))
+        .contains("mainstay:node-controller");
   }
 
   @Test
@@ -202,10 +238,12 @@ final class NodeControllerE2E {
     CLUSTER.kubectl(webhook.replace("POLICY", "Fail"));
     try {
       cut("w2");
-      eventually(() -> assertThat(problems()).contains("fails to vote on a verdict for w2", "dead.example.com"));
+      eventually(() ->
+          assertThat(problems()).contains("fails to vote on a verdict for w2", "dead.example.com"));
       CLUSTER.kubectl(webhook.replace("POLICY", "Ignore"));
       eventually(() -> assertThat(lease("w2")).contains("state: dead"));
-      assertThat(CLUSTER.on("m1", "journalctl -u " + SERVICE + " | grep -c 'failed to vote'")).isEqualTo("1\n");
+      assertThat(CLUSTER.on("m1", "journalctl -u " + SERVICE + " | grep -c 'failed to vote'"))
+          .isEqualTo("1\n");
     } finally {
       CLUSTER.kubectl("delete validatingwebhookconfiguration dead");
       bringBack("w2");
@@ -214,14 +252,22 @@ final class NodeControllerE2E {
 
   @Test
   @Order(5)
-  void aPartitionSparesAJobAndFencesOnlyToFreeAPodWithinTheBudget(@TempDir Path directory) throws IOException {
+  void aPartitionSparesAJobAndFencesOnlyToFreeAPodWithinTheBudget(@TempDir Path directory)
+      throws IOException {
     try (PowerSwitch power = new PowerSwitch(CLUSTER);
-        SimulatedBmc _ = new SimulatedBmc(directory.resolve("w1"), power, "w1", CLUSTER.ownAddress(), IPMI_PORT + 1);
-        SimulatedBmc _ = new SimulatedBmc(directory.resolve("w2"), power, "w2", CLUSTER.ownAddress(), IPMI_PORT + 2)) {
+        SimulatedBmc _ =
+            new SimulatedBmc(
+                directory.resolve("w1"), power, "w1", CLUSTER.ownAddress(), IPMI_PORT + 1);
+        SimulatedBmc _ =
+            new SimulatedBmc(
+                directory.resolve("w2"), power, "w2", CLUSTER.ownAddress(), IPMI_PORT + 2)) {
       run("Job", "job", "w1");
       run("Deployment", "web", "w1");
       cut("w1");
-      eventually(() -> assertThat(problems()).contains("not fenced, because it has no stateful pod", "stateless pods were evicted"));
+      eventually(() ->
+          assertThat(problems())
+              .contains(
+                  "not fenced, because it has no stateful pod", "stateless pods were evicted"));
       assertThat(pods("web")).contains("Terminating");
       bringBack("w1");
       assertThat(pods("job")).contains("Running").doesNotContain("Terminating");
@@ -235,7 +281,9 @@ final class NodeControllerE2E {
       CLUSTER.succeeds("fence", "--resume");
       eventually(() -> assertThat(lease("w1")).contains("state: fenced"));
       cut("w2");
-      eventually(() -> assertThat(problems()).contains("is not fenced, because the limit", "fence --acknowledge w1"));
+      eventually(() ->
+          assertThat(problems())
+              .contains("is not fenced, because the limit", "fence --acknowledge w1"));
       assertThat(power.requests()).containsExactly("w1");
       assertThat(CLUSTER.mainstay("fence", "--acknowledge", "w2").exit()).isEqualTo(2);
       CLUSTER.succeeds("fence", "--acknowledge", "w1");
@@ -259,14 +307,22 @@ final class NodeControllerE2E {
     hosts.forEach(PLAYGROUND::stop);
     hosts.stream().filter(host -> !host.value().matches("m3|w2")).forEach(PLAYGROUND::start);
     eventually(() ->
-        assertThat(problems()).contains("is not declared dead, because it may be booting", "will be replaced with the spare s1", "2 nodes are missing"));
+        assertThat(problems())
+            .contains(
+                "is not declared dead, because it may be booting",
+                "will be replaced with the spare s1",
+                "2 nodes are missing"));
     CLUSTER.kubectl("cordon " + full("m3"));
-    eventually(() -> assertThat(CLUSTER.succeeds("autopilot", "status", "-o", "json").out()).contains("it is cordoned"));
+    eventually(() ->
+        assertThat(CLUSTER.succeeds("autopilot", "status", "-o", "json").out())
+            .contains("it is cordoned"));
     CLUSTER.kubectl("delete node " + full("m3"));
     eventually(() -> assertThat(problems()).contains("will be replaced with the spare s1 now"));
     Program.Result repair = CLUSTER.mainstay("autopilot", "--once");
     assertThat(repair.err()).as(repair.toString()).contains("has finished this action");
-    assertThat(CLUSTER.on("m1", Cluster.etcdctl("member list"))).contains("s1.").doesNotContain("m3.");
+    assertThat(CLUSTER.on("m1", Cluster.etcdctl("member list")))
+        .contains("s1.")
+        .doesNotContain("m3.");
     PLAYGROUND.start(new NodeName("w2"));
     CLUSTER.succeeds("autopilot", "update-file");
     CLUSTER.succeeds("apply", "--yes");

@@ -39,7 +39,8 @@ final class PowerSwitch implements AutoCloseable {
 
   /** A request to it powers {@code host} off. */
   String url(String host) {
-    return "http://%s/%s/%s".formatted(server.getAddress().toString().replaceFirst(".*/", ""), password, host);
+    return "http://%s/%s/%s"
+        .formatted(server.getAddress().toString().replaceFirst(".*/", ""), password, host);
   }
 
   /** A fence script, which needs the variable {@code PASSWORD}. */

@@ -1,20 +1,24 @@
 package dev.mainstay.e2e;
 
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.io.UncheckedIOException;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import java.util.Map;
+
 /** An earlier release, built from this repository's history. */
 record Release(String commit) {
-  private static final Path CACHE = Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
+  private static final Path CACHE =
+      Path.of(System.getProperty("user.home"), ".cache", "mainstay", "releases");
 
   /** Available after {@link #build}. */
   Program program() {
-    return new Program(Map.of(), _ -> List.of(CACHE.resolve(commit).resolve("mainstay").toString()));
+    return new Program(
+        Map.of(), _ -> List.of(CACHE.resolve(commit).resolve("mainstay").toString()));
   }
 
   /**
@@ -43,7 +47,8 @@ record Release(String commit) {
         throw new UncheckedIOException(broken);
       }
     }
-    System.out.println("e2e: building the release " + commit + " and its bundle, unless they are cached");
+    System.out.println(
+        "e2e: building the release " + commit + " and its bundle, unless they are cached");
     Program.Result bundle = program().run("bundle", "build");
     assertThat(bundle.exit()).as(bundle.toString()).isZero();
   }

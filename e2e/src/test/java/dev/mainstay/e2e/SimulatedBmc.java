@@ -1,18 +1,23 @@
 package dev.mainstay.e2e;
 
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+
 /** OpenIPMI's simulator as the BMC of one playground host. Its power hook stops that host. */
 final class SimulatedBmc implements AutoCloseable {
   static final String PASSWORD = "e2e-secret";
-  private static final Path PROGRAMS = Path.of(System.getenv("XDG_CACHE_HOME"), "mainstay", "ipmi", "usr");
+  private static final Path PROGRAMS =
+      Path.of(System.getenv("XDG_CACHE_HOME"), "mainstay", "ipmi", "usr");
 
   private final Process simulator;
 
-  /** Listens on a UDP port of {@code address}, which is this machine's on the playground's bridge. */
-  SimulatedBmc(Path directory, PowerSwitch power, String host, String address, int port) throws IOException {
+  /**
+   * Listens on a UDP port of {@code address}, which is this machine's on the playground's bridge.
+   */
+  SimulatedBmc(Path directory, PowerSwitch power, String host, String address, int port)
+      throws IOException {
     Files.createDirectories(directory);
     Path hook =
         Files.writeString(
@@ -53,10 +58,22 @@ final class SimulatedBmc implements AutoCloseable {
             mc_enable 0x20
             """);
     ProcessBuilder builder =
-        new ProcessBuilder(PROGRAMS.resolve("bin/ipmi_sim").toString(), "-n", "-c", lan.toString(), "-f", commands.toString(), "-s", directory.toString())
+        new ProcessBuilder(
+                PROGRAMS.resolve("bin/ipmi_sim").toString(),
+                "-n",
+                "-c",
+                lan.toString(),
+                "-f",
+                commands.toString(),
+                "-s",
+                directory.toString())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile());
-    builder.environment().put("LD_LIBRARY_PATH", PROGRAMS + "/lib/x86_64-linux-gnu:" + PROGRAMS + "/lib/aarch64-linux-gnu");
+    builder
+        .environment()
+        .put(
+            "LD_LIBRARY_PATH",
+            PROGRAMS + "/lib/x86_64-linux-gnu:" + PROGRAMS + "/lib/aarch64-linux-gnu");
     simulator = builder.start();
   }
 

@@ -1,8 +1,9 @@
 package dev.mainstay.operations;
 
 import dev.mainstay.cluster.failover.ControlFencing;
-import dev.mainstay.ssh.Hosts;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.ssh.Hosts;
+
 /** Pauses automatic fencing, and acknowledges fenced nodes. Each method needs a working API. */
 public record FencingControl(ManagedCluster cluster) {
   /** A fence script that is running finishes. */

@@ -1,31 +1,41 @@
 package dev.mainstay.cli.commands;
 
-import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.operations.FencingControl;
-import java.util.Map;
-import picocli.CommandLine.Option;
-import java.util.stream.Stream;
-import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.options.ClusterCommand;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.FenceOperation;
+import dev.mainstay.operations.FencingControl;
 import dev.mainstay.operations.run.ManagedCluster;
+import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "fence",
     description =
         "Confirm that a node's machine is powered off, so that its stateful pods can start on other"
-            + " nodes. This command does not power the machine off. Its options control automatic fencing instead.")
+            + " nodes. This command does not power the machine off. Its options control automatic"
+            + " fencing instead.")
 public final class FenceCommand extends ClusterCommand {
-  @Parameters(paramLabel = "NODE", arity = "0..1", description = "The name of the node in the cluster file.")
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "0..1",
+      description = "The name of the node in the cluster file.")
   String node = "";
 
-  @Option(names = "--acknowledge", description = "Stop counting NODE toward failover.fence.maxNodes, so that the masters may fence another node.")
+  @Option(
+      names = "--acknowledge",
+      description =
+          "Stop counting NODE toward failover.fence.maxNodes, so that the masters may fence another"
+              + " node.")
   boolean acknowledge;
 
-  @Option(names = "--pause", description = "Stop the masters and autopilot from running the fence script.")
+  @Option(
+      names = "--pause",
+      description = "Stop the masters and autopilot from running the fence script.")
   boolean pause;
 
   @Option(names = "--resume", description = "End that pause.")
@@ -37,8 +47,11 @@ public final class FenceCommand extends ClusterCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (Stream.of(!node.isEmpty(), pause, resume).filter(given -> given).count() != 1 || (acknowledge && node.isEmpty())) {
-      throw Usage.error("specify either a node, --pause or --resume", "For example: fence w1, or fence --acknowledge w1.");
+    if (Stream.of(!node.isEmpty(), pause, resume).filter(given -> given).count() != 1
+        || (acknowledge && node.isEmpty())) {
+      throw Usage.error(
+          "specify either a node, --pause or --resume",
+          "For example: fence w1, or fence --acknowledge w1.");
     }
     ManagedCluster cluster = options.cluster(session);
     FencingControl control = new FencingControl(cluster);

@@ -1,9 +1,9 @@
 package dev.mainstay.cli.terminal;
 
-import java.time.temporal.ChronoUnit;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
 /** The outside world, which {@code Main} passes to every command. */
@@ -31,6 +31,8 @@ public record Session(Terminal terminal, Map<String, String> environment, Clock 
 
   /** Who pauses something, for the status. */
   public String userAndTime() {
-    return System.getProperty("user.name") + " at " + clock.instant().truncatedTo(ChronoUnit.SECONDS);
+    return System.getProperty("user.name")
+        + " at "
+        + clock.instant().truncatedTo(ChronoUnit.SECONDS);
   }
 }

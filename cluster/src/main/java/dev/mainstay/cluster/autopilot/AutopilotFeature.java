@@ -1,20 +1,15 @@
 package dev.mainstay.cluster.autopilot;
 
-import java.time.Clock;
-import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.cluster.autopilot.replacement.Evidence;
-import dev.mainstay.cluster.discovery.FindNodes;
-import java.util.HashMap;
-import java.util.HashSet;
-import dev.mainstay.cluster.autopilot.replacement.LiveEvidence;
-import java.util.Map;
-import dev.mainstay.cluster.autopilot.replacement.ReplacementError;
-import dev.mainstay.cluster.autopilot.replacement.Replacements;
-import java.util.Set;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
+import dev.mainstay.cluster.autopilot.replacement.Evidence;
+import dev.mainstay.cluster.autopilot.replacement.LiveEvidence;
+import dev.mainstay.cluster.autopilot.replacement.ReplacementError;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import dev.mainstay.cluster.discovery.FindNodes;
+import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
@@ -39,9 +34,14 @@ import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Keeps the logbook current, and replaced machines out of the cluster. */
@@ -206,11 +206,15 @@ public final class AutopilotFeature implements Feature {
   }
 
   /** What will become of each missing node. A healthy cluster needs no query for this. */
-  private static List<Problem> outlooks(Hosts hosts, ClusterState cluster, LogbookStore.Reading reading) throws InterruptedException {
+  private static List<Problem> outlooks(
+      Hosts hosts, ClusterState cluster, LogbookStore.Reading reading) throws InterruptedException {
     ClusterFacts facts = cluster.facts();
     Logbook logbook = reading.logbook();
     if (!logbook.exists()
-        || (facts.unreachable().isEmpty() && facts.api().stream().flatMap(api -> api.nodes().stream()).allMatch(ClusterApi.KubeNode::ready))) {
+        || (facts.unreachable().isEmpty()
+            && facts.api().stream()
+                .flatMap(api -> api.nodes().stream())
+                .allMatch(ClusterApi.KubeNode::ready))) {
       return List.of();
     }
     AppliedSpec applied = new AppliedSpec(logbook, cluster.file());
@@ -224,7 +228,12 @@ public final class AutopilotFeature implements Feature {
     Map<NodeName, Failure> unknown = new HashMap<>();
     for (NodeSpec node : spec.nodes()) {
       Failure failure = facts.unreachable().get(node.name());
-      if (failure == null || cluster.spec().node(node.name()).filter(own -> own.address().equals(node.address())).isEmpty()) {
+      if (failure == null
+          || cluster
+              .spec()
+              .node(node.name())
+              .filter(own -> own.address().equals(node.address()))
+              .isEmpty()) {
         present.put(node.name(), 0);
       } else if (failure.isRetryable() || failure.isOtherMachine()) {
         missing.add(node.name());
@@ -233,7 +242,13 @@ public final class AutopilotFeature implements Feature {
       }
     }
     Clock clock = Clock.systemUTC();
-    Evidence evidence = new LiveEvidence(hosts, spec, () -> applied.toPlan(logbook.pending()), new FindNodes.Presence(present, missing, unknown), clock);
+    Evidence evidence =
+        new LiveEvidence(
+            hosts,
+            spec,
+            () -> applied.toPlan(logbook.pending()),
+            new FindNodes.Presence(present, missing, unknown),
+            clock);
     return Replacements.explain(spec, logbook, reading.pause().paused(), evidence, clock.instant());
   }
 }

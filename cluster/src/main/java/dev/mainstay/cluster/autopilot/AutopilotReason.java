@@ -2,7 +2,6 @@ package dev.mainstay.cluster.autopilot;
 
 import dev.mainstay.cluster.plan.Autonomy;
 import dev.mainstay.cluster.plan.ClusterReason;
-import dev.mainstay.engine.Reason;
 
 /** The reasons for autopilot's own steps. */
 public enum AutopilotReason implements ClusterReason {
@@ -11,8 +10,8 @@ public enum AutopilotReason implements ClusterReason {
   NODE_DEAD,
   MAINTENANCE_DUE;
 
-@Override
-public Autonomy autonomy() {
-return Autonomy.ALWAYS;
-}
+  @Override
+  public Autonomy autonomy() {
+    return Autonomy.ALWAYS;
+  }
 }

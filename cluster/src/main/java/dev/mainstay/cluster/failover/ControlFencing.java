@@ -1,22 +1,24 @@
 package dev.mainstay.cluster.failover;
 
-import dev.mainstay.controller.fencing.Budget;
-import java.time.Clock;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
-import dev.mainstay.ssh.Hosts;
-import tools.jackson.databind.json.JsonMapper;
-import java.util.List;
-import dev.mainstay.model.Message;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import java.util.Set;
 import dev.mainstay.cluster.steps.StepContext;
-import static dev.mainstay.model.SuggestedCommand.mainstay;
+import dev.mainstay.controller.fencing.Budget;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
 /**
  * What a person does about automatic fencing. These are single writes to the API that must work
  * during any other run, so they take no lock.
@@ -34,12 +36,18 @@ public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
   /** Frees the place of a node in the budget. The node may have left the cluster. */
   public void acknowledge(String node) throws InterruptedException {
     ClusterFacts facts = observe();
-    Set<String> fenced = FailoverRecords.query(new Queries(hosts), spec, facts).budget().map(budget -> budget.nodes().keySet()).orElse(Set.of());
+    Set<String> fenced =
+        FailoverRecords.query(new Queries(hosts), spec, facts)
+            .budget()
+            .map(budget -> budget.nodes().keySet())
+            .orElse(Set.of());
     if (!fenced.contains(node)) {
       throw new Failure.Usage(
           FailoverError.FENCE_TARGET_UNKNOWN,
           node + " does not count toward the limit `failover.fence.maxNodes`",
-          fenced.isEmpty() ? "No node needs an acknowledgment." : "Name one of these nodes: " + String.join(", ", fenced) + ".");
+          fenced.isEmpty()
+              ? "No node needs an acknowledgment."
+              : "Name one of these nodes: " + String.join(", ", fenced) + ".");
     }
     change(facts, Budget.NODE + node, null);
   }
@@ -56,10 +64,16 @@ public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
     return facts;
   }
 
-  private void change(ClusterFacts facts, String key, @Nullable String value) throws InterruptedException {
+  private void change(ClusterFacts facts, String key, @Nullable String value)
+      throws InterruptedException {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.putObject("data").put(key, value);
     new RemoteScripts(hosts)
-        .run(Observe.ready(spec, facts.hosts()).getFirst(), "changing the limits of fencing", "failover/limit", List.of(patch.toString()), StepContext.API_DEADLINE);
+        .run(
+            Observe.ready(spec, facts.hosts()).getFirst(),
+            "changing the limits of fencing",
+            "failover/limit",
+            List.of(patch.toString()),
+            StepContext.API_DEADLINE);
   }
 }

@@ -1,26 +1,28 @@
 package dev.mainstay.cluster.failover;
 
-import dev.mainstay.model.ClusterSpec;
-import java.util.Collections;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import dev.mainstay.engine.FanOut;
-import java.util.function.Function;
-import java.util.HashMap;
-import dev.mainstay.controller.api.Json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.report.NodeReport;
+import dev.mainstay.controller.report.Report;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import dev.mainstay.model.NodeName;
-import dev.mainstay.controller.report.NodeReport;
-import dev.mainstay.model.NodeSpec;
 import java.util.Optional;
-import dev.mainstay.cluster.remote.Queries;
-import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.controller.report.Report;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
 /**
  * What the node controllers report, by master. A master is missing if it did not respond, or if its
  * service is not running.
@@ -45,7 +47,8 @@ public record ControllerReports(Map<NodeName, Controller> byMaster) {
     byMaster = Collections.unmodifiableMap(new TreeMap<>(byMaster));
   }
 
-  public static ControllerReports query(Queries queries, ClusterSpec spec, List<NodeSpec> masters) throws InterruptedException {
+  public static ControllerReports query(Queries queries, ClusterSpec spec, List<NodeSpec> masters)
+      throws InterruptedException {
     Map<NodeName, Controller> controllers = new ConcurrentHashMap<>();
     FanOut.map(
         masters,
@@ -61,7 +64,8 @@ public record ControllerReports(Map<NodeName, Controller> byMaster) {
   /** Reads the output of {@code report.sh}. */
   static Optional<Controller> parse(ClusterSpec spec, String output) {
     Map<String, List<String>> lines = KeyedLines.parse(output);
-    Function<String, String> value = key -> String.join("", lines.getOrDefault(key, List.of())).strip();
+    Function<String, String> value =
+        key -> String.join("", lines.getOrDefault(key, List.of())).strip();
     if (!value.apply("started").matches("\\d{1,12}")) {
       return Optional.empty();
     }
@@ -87,14 +91,21 @@ public record ControllerReports(Map<NodeName, Controller> byMaster) {
       long seconds = Long.parseLong(line.replaceFirst(".* ", ""));
       spec.nodeNameOf(line.replaceFirst(" .*", ""))
           .ifPresent(name ->
-              nodes.put(name.value(), new NodeReport(NodeReport.Contact.SUSPECTED, seconds, NodeReport.Progress.NONE, new NodeReport.Absence("", seconds, seconds, 0))));
+              nodes.put(
+                  name.value(),
+                  new NodeReport(
+                      NodeReport.Contact.SUSPECTED,
+                      seconds,
+                      NodeReport.Progress.NONE,
+                      new NodeReport.Absence("", seconds, seconds, 0))));
     }
     return new Report(0, 0, List.of(), Map.of(), nodes);
   }
 
   /** How many masters have a current report. */
   public int size() {
-    return (int) byMaster.values().stream().filter(controller -> controller.report().isPresent()).count();
+    return (int)
+        byMaster.values().stream().filter(controller -> controller.report().isPresent()).count();
   }
 
   /** What the masters that miss {@code node} know about it. */
@@ -106,15 +117,21 @@ public record ControllerReports(Map<NodeName, Controller> byMaster) {
   }
 
   /**
-   * How long it takes at least until a majority of all {@code masters} has seen no sign of life from
-   * {@code node} for {@code time}. Empty if fewer of them miss it.
+   * How long it takes at least until a majority of all {@code masters} has seen no sign of life
+   * from {@code node} for {@code time}. Empty if fewer of them miss it.
    */
   public Optional<Duration> untilAbsentFor(Duration time, NodeName node, int masters) {
     long uninterrupted = Math.min(time.toSeconds(), UNINTERRUPTED.toSeconds());
     return about(node).stream()
-        .filter(report -> report.contact().isSilent() || !report.absence().equals(NodeReport.Absence.NONE))
+        .filter(report ->
+            report.contact().isSilent() || !report.absence().equals(NodeReport.Absence.NONE))
         .map(NodeReport::absence)
-        .map(absence -> Math.max(absence.heldSeconds(), Math.max(time.toSeconds() - absence.seconds(), uninterrupted - absence.uninterruptedSeconds())))
+        .map(absence ->
+            Math.max(
+                absence.heldSeconds(),
+                Math.max(
+                    time.toSeconds() - absence.seconds(),
+                    uninterrupted - absence.uninterruptedSeconds())))
         .sorted()
         // A single master cannot tell a dead node from a broken link.
         .skip(Math.max(2, Quorum.of(masters)) - 1L)

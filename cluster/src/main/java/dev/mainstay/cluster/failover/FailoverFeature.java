@@ -1,11 +1,10 @@
 package dev.mainstay.cluster.failover;
 
-import java.util.ArrayList;
-import dev.mainstay.cluster.observe.Observe;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
@@ -23,6 +22,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -60,11 +60,13 @@ public final class FailoverFeature implements Feature {
           Problem.warning(
               FailoverError.FENCING_ENABLED,
               "failover.fence",
-              "after this apply, the masters power off a node that stays unreachable and has stateful pods",
+              "after this apply, the masters power off a node that stays unreachable and has"
+                  + " stateful pods",
               Message.of("Test the script with %s.", mainstay("drill node-down NODE --fence"))));
     }
     if ((failover.isFast() && input.spec().masters().size() > 1)
-        || (failover.fence().isEmpty() && failover.deadAfter().isEmpty()
+        || (failover.fence().isEmpty()
+            && failover.deadAfter().isEmpty()
             && failover.evictAfter().equals(FailoverSpec.DEFAULT.evictAfter()))) {
       return List.of();
     }
@@ -72,7 +74,8 @@ public final class FailoverFeature implements Feature {
         Problem.warning(
             FailoverError.FAILOVER_KEYS_IGNORED,
             "failover",
-            "`deadAfter`, `evictAfter` and `fence` have no effect, because no node can be declared dead",
+            "`deadAfter`, `evictAfter` and `fence` have no effect, because no node can be declared"
+                + " dead",
             "Set `failover.fast` to true, and use three masters."));
   }
 
@@ -115,18 +118,26 @@ public final class FailoverFeature implements Feature {
   public List<Problem> probe(Hosts hosts, ClusterState cluster) throws InterruptedException {
     ClusterSpec spec = cluster.spec();
     ClusterFacts facts = cluster.facts();
-    if (facts.api().isEmpty() || (!spec.get(FailoverKeys.FAILOVER).isFast() && Verdicts.tainted(facts).findAny().isEmpty())) {
+    if (facts.api().isEmpty()
+        || (!spec.get(FailoverKeys.FAILOVER).isFast()
+            && Verdicts.tainted(facts).findAny().isEmpty())) {
       return List.of();
     }
     Queries queries = new Queries(hosts);
-    ControllerReports reports = ControllerReports.query(queries, spec, Observe.ready(spec, facts.hosts()));
+    ControllerReports reports =
+        ControllerReports.query(queries, spec, Observe.ready(spec, facts.hosts()));
     List<Problem> problems = new ArrayList<>();
     try {
-      problems.addAll(new Verdicts(spec, FailoverRecords.query(queries, spec, facts), reports).problems(facts.unreachable().keySet()));
+      problems.addAll(
+          new Verdicts(spec, FailoverRecords.query(queries, spec, facts), reports)
+              .problems(facts.unreachable().keySet()));
     } catch (Failure unknown) {
       problems.add(unknown.asProblem().asWarning());
     }
-    reports.byMaster().forEach((master, controller) -> problems.addAll(ControllerHealth.problems(master, controller)));
+    reports
+        .byMaster()
+        .forEach(
+            (master, controller) -> problems.addAll(ControllerHealth.problems(master, controller)));
     return problems;
   }
 }

@@ -1,20 +1,20 @@
 package dev.mainstay.cluster.failover;
 
-import java.time.Duration;
-import dev.mainstay.controller.api.Json;
-import dev.mainstay.model.NodeSpec;
-import dev.mainstay.controller.host.Settings;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.network.proxy.FailoverChecks;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.LocalFile;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.host.Settings;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 final class FailoverFiles {
   /** The shell service of earlier releases needed it. */
   private static final String RUNNER = "/etc/mainstay/fence/fence-node.sh";
+
   static final String SCRIPT = "/etc/mainstay/fence/script";
   private static final String VARIABLES = "/etc/mainstay/fence/env";
   static final List<String> FENCE_PATHS = List.of(RUNNER, SCRIPT, VARIABLES);
@@ -56,13 +57,17 @@ final class FailoverFiles {
         failover.isFast() ? apiService(spec, "masters") : HostService.API_FAILOVER.absent();
     List<HostFile> ofMasters =
         Stream.of(
-                failover.isFast() ? apiService(spec, "apiservers") : HostService.API_FAILOVER.absent(),
+                failover.isFast()
+                    ? apiService(spec, "apiservers")
+                    : HostService.API_FAILOVER.absent(),
                 List.of(HostFile.absent(RUNNER)),
                 fenceIfAvailable(failover, environment))
             .flatMap(List::stream)
             .toList();
     return (node, host) ->
-        (node.isMaster() ? Stream.concat(ofMasters.stream(), nodeService(spec, node).stream()) : ofWorkers.stream())
+        (node.isMaster()
+                ? Stream.concat(ofMasters.stream(), nodeService(spec, node).stream())
+                : ofWorkers.stream())
             .filter(file -> !file.isAbsent() || host.installed().hasFile(file.path()))
             .toList();
   }
@@ -95,7 +100,9 @@ final class FailoverFiles {
         master.name().value(),
         spec.nodeNames().suffix(spec.domain()),
         spec.domain().value(),
-        Math.max(failover.deadAfter().orElse(Duration.ZERO).toMillis(), FailoverChecks.probeIntervalMillis(spec) + GRACE_MILLIS),
+        Math.max(
+            failover.deadAfter().orElse(Duration.ZERO).toMillis(),
+            FailoverChecks.probeIntervalMillis(spec) + GRACE_MILLIS),
         failover.evictAfter().toMillis(),
         failover.fence().map(FailoverSpec.Fence::maxNodes).orElse(0));
   }

@@ -2,7 +2,6 @@ package dev.mainstay.cluster.failover;
 
 import dev.mainstay.cluster.plan.Autonomy;
 import dev.mainstay.cluster.plan.ClusterReason;
-import dev.mainstay.engine.Reason;
 
 /** Why a plan changes the verdict on a node. */
 enum FailoverReason implements ClusterReason {
@@ -11,8 +10,8 @@ enum FailoverReason implements ClusterReason {
   /** A Node has the taints of a verdict that no master would revert. */
   VERDICT_OBSOLETE;
 
-@Override
-public Autonomy autonomy() {
-return Autonomy.NEVER;
-}
+  @Override
+  public Autonomy autonomy() {
+    return Autonomy.NEVER;
+  }
 }

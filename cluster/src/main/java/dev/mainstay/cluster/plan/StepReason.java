@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.plan;
 
-import dev.mainstay.engine.Reason;
-
 /** The reasons why a step is in a plan. A feature may also declare its own. */
 public enum StepReason implements ClusterReason {
   /** The host lacks artifacts of the bundle, or has changed ones. */

@@ -21,7 +21,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.SshError;
@@ -36,8 +35,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class FailoverFeatureTest {
   private static final ClusterSpec OFF = Fixture.spec(3, 1);
@@ -174,9 +171,18 @@ final class FailoverFeatureTest {
   @Test
   void theKeysReachTheController() {
     FailoverSpec.Fence fence = new FailoverSpec.Fence(Path.of("fence.sh"), Map.of(), 2);
-    ClusterSpec spec = OFF.with(FailoverKeys.FAILOVER, new FailoverSpec(Optional.of(true), Optional.of(Duration.ofSeconds(35)), Duration.ofMinutes(1), Optional.of(fence)));
+    ClusterSpec spec =
+        OFF.with(
+            FailoverKeys.FAILOVER,
+            new FailoverSpec(
+                Optional.of(true),
+                Optional.of(Duration.ofSeconds(35)),
+                Duration.ofMinutes(1),
+                Optional.of(fence)));
     assertThat(FailoverFiles.settings(spec, Fixture.node(spec, "m2")))
-        .isEqualTo(new dev.mainstay.controller.host.Settings("demo", "m2", ".demo.internal", "demo.internal", 35_000, 60_000, 2));
+        .isEqualTo(
+            new dev.mainstay.controller.host.Settings(
+                "demo", "m2", ".demo.internal", "demo.internal", 35_000, 60_000, 2));
     assertThat(FailoverFiles.settings(ON, Fixture.node(ON, "m2")).deadAfterMillis()).isEqualTo(800);
   }
 }

@@ -1,13 +1,13 @@
 package dev.mainstay.cluster.failover;
 
-import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.model.NodeName;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.failover.FailoverSpec;
 import java.time.Duration;
@@ -16,7 +16,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The failover scripts, and their nftables rules on a real kernel. */
 final class FailoverScriptsIT extends ScriptSandbox {
@@ -57,7 +56,12 @@ final class FailoverScriptsIT extends ScriptSandbox {
         """
         {"metadata":{"annotations":{"@/no-fence-until":"a[$(reboot)]","@/verdict":"2"}},"spec":{"renewTime":"2"}}
         """;
-    assertThat(run("lease", "read -r response; parse_lease; echo $verdict $no_fence_until", lease.replace("@", "failover.mainstay.dev"))).isEqualTo("2");
+    assertThat(
+            run(
+                "lease",
+                "read -r response; parse_lease; echo $verdict $no_fence_until",
+                lease.replace("@", "failover.mainstay.dev")))
+        .isEqualTo("2");
   }
 
   @Test
@@ -72,9 +76,12 @@ final class FailoverScriptsIT extends ScriptSandbox {
             printf '%s.demo.internal %s %s\\n' w1 $((now - 900000)) $now w2 $((now - 900000)) $((now - 20000)) > /run/mainstay-dead-nodes
             """
                 + script("failover/report"));
-    ControllerReports.Controller earlier = ControllerReports.parse(spec, result.out()).orElseThrow();
-    ControllerReports reports = new ControllerReports(Map.of(new NodeName("m1"), earlier, new NodeName("m2"), earlier));
-    assertThat(reports.untilAbsentFor(Duration.ofSeconds(910), new NodeName("w1"), 3)).contains(Duration.ofSeconds(10));
+    ControllerReports.Controller earlier =
+        ControllerReports.parse(spec, result.out()).orElseThrow();
+    ControllerReports reports =
+        new ControllerReports(Map.of(new NodeName("m1"), earlier, new NodeName("m2"), earlier));
+    assertThat(reports.untilAbsentFor(Duration.ofSeconds(910), new NodeName("w1"), 3))
+        .contains(Duration.ofSeconds(10));
     assertThat(reports.untilAbsentFor(Duration.ofSeconds(30), new NodeName("w2"), 3)).isEmpty();
   }
 

@@ -1,9 +1,10 @@
 package dev.mainstay.cluster.simulation;
 
-import java.util.HashSet;
 import dev.mainstay.controller.host.Memory;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+
 /** Mutable: a node or a spare, with everything that can be wrong with it. */
 final class Machine {
   final String name;
@@ -62,7 +63,10 @@ final class Machine {
     return isOnNetwork() && !hasDeadDisk;
   }
 
-  /** For how long it has not renewed its Lease. A return in the last {@code unseen} milliseconds is ignored. */
+  /**
+   * For how long it has not renewed its Lease. A return in the last {@code unseen} milliseconds is
+   * ignored.
+   */
   long absentFor(long now, long unseen) {
     return now - (now - returnedAt <= unseen ? leftAt : renewedAt);
   }

@@ -1,28 +1,35 @@
 package dev.mainstay.cluster.simulation;
 
-import dev.mainstay.controller.fencing.Budget;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import dev.mainstay.controller.report.Fencing;
-import java.util.List;
-import dev.mainstay.controller.report.NodeReport;
-import dev.mainstay.model.Problem;
-import dev.mainstay.controller.verdict.State;
-import java.util.stream.Stream;
-import dev.mainstay.controller.verdict.Taints;
-import org.junit.jupiter.api.Test;
-import dev.mainstay.controller.report.Work;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.cluster.simulation.SimulatedPods.Kind;
 import dev.mainstay.controller.api.Event;
+import dev.mainstay.controller.fencing.Budget;
+import dev.mainstay.controller.report.Fencing;
+import dev.mainstay.controller.report.NodeReport;
 import dev.mainstay.controller.report.Report;
+import dev.mainstay.controller.report.Work;
+import dev.mainstay.controller.verdict.State;
+import dev.mainstay.controller.verdict.Taints;
+import dev.mainstay.model.Problem;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
 /** Single incidents in the simulated cluster. They show that each action happens, and when. */
 final class ScenarioTest {
   private World world = new World(1, World.Setup.SMALL, Regression.NONE);
 
   private void use(int masters, int workers, int spares, boolean hasZones, boolean hasMaintenance) {
-    world = new World(1, new World.Setup(masters, workers, spares, Duration.ofMinutes(2), 1, 1, hasZones, hasMaintenance), Regression.NONE);
+    world =
+        new World(
+            1,
+            new World.Setup(
+                masters, workers, spares, Duration.ofMinutes(2), 1, 1, hasZones, hasMaintenance),
+            Regression.NONE);
   }
 
   private void pass(int seconds) {
@@ -47,7 +54,9 @@ final class ScenarioTest {
   }
 
   private String explanation() {
-    return world.autopilot.explanations().stream().map(Problem::what).collect(Collectors.joining("\n"));
+    return world.autopilot.explanations().stream()
+        .map(Problem::what)
+        .collect(Collectors.joining("\n"));
   }
 
   private List<String> events() {
@@ -71,7 +80,8 @@ final class ScenarioTest {
     assertThat(world.api.taints(w1)).isEmpty();
     pass(660);
     assertThat(world.api.state(w1)).isEqualTo(State.NONE);
-    assertThat(events()).containsExactlyInAnyOrder("NodeDeclaredDead", "PodsEvicted", "NodeReturned");
+    assertThat(events())
+        .containsExactlyInAnyOrder("NodeDeclaredDead", "PodsEvicted", "NodeReturned");
   }
 
   @Test
@@ -113,7 +123,10 @@ final class ScenarioTest {
   @Test
   void aWholeZoneIsNeitherFencedNorReplaced() {
     use(3, 9, 1, true, false);
-    List<Machine> zone = world.machines.values().stream().filter(machine -> machine.hasJoined && machine.zone.equals("zone-0")).toList();
+    List<Machine> zone =
+        world.machines.values().stream()
+            .filter(machine -> machine.hasJoined && machine.zone.equals("zone-0"))
+            .toList();
     zone.forEach(machine -> stateful(machine.name));
     world.machine("m1").isCordonedByPerson = true;
     zone.forEach(world::lose);
@@ -130,7 +143,10 @@ final class ScenarioTest {
       world.lose(world.machine(worker));
       pass(40);
     }
-    assertThat(Stream.of("w1", "w2", "w3").map(name -> world.api.hasPod(world.machine(name), Kind.WEB))).containsExactly(false, false, true);
+    assertThat(
+            Stream.of("w1", "w2", "w3")
+                .map(name -> world.api.hasPod(world.machine(name), Kind.WEB)))
+        .containsExactly(false, false, true);
     assertThat(world.api.unready).contains("w3");
   }
 
@@ -151,7 +167,11 @@ final class ScenarioTest {
 
   @Test
   void theEvidenceSurvivesARebootAndTheDeletionOfTheNode() {
-    world = new World(1, new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, false, false), Regression.NONE);
+    world =
+        new World(
+            1,
+            new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, false, false),
+            Regression.NONE);
     world.lose(world.machine("m1"));
     pass(8 * 60);
     world.api.deleteNode(world.machine("m1"));
@@ -166,7 +186,11 @@ final class ScenarioTest {
 
   @Test
   void aNodeGetsTimeToBootAfterAPowerFailure() {
-    world = new World(1, new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, false, false), Regression.NONE);
+    world =
+        new World(
+            1,
+            new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, false, false),
+            Regression.NONE);
     world.powerOff(world.machine("m1"));
     pass(14 * 60);
     world.machines.values().forEach(world::powerOff);
@@ -193,7 +217,8 @@ final class ScenarioTest {
     world.lose(world.machine("m1"));
     pass(200);
     assertThat(world.members).containsExactly("m2", "m3", "s1");
-    assertThat(world.autopilot.logbook.progress().orElseThrow().what()).contains("upgrade Kubernetes");
+    assertThat(world.autopilot.logbook.progress().orElseThrow().what())
+        .contains("upgrade Kubernetes");
   }
 
   @Test
@@ -204,7 +229,10 @@ final class ScenarioTest {
       pass(200);
     }
     assertThat(world.members).contains("s2");
-    assertThat(explanation()).isEqualTo("is not replaced, because the limit `autopilot.replace.perDay` is reached for the last 24 hours");
+    assertThat(explanation())
+        .isEqualTo(
+            "is not replaced, because the limit `autopilot.replace.perDay` is reached for the last"
+                + " 24 hours");
   }
 
   @Test
@@ -219,6 +247,8 @@ final class ScenarioTest {
     Report report = master("m2").report().orElseThrow();
     assertThat(report.secondsSinceSuccess()).isGreaterThan(290);
     assertThat(report.errors().get(Work.LEASES)).isGreaterThan(100);
-    assertThat(world.log).filteredOn(line -> line.contains("m2 logs: The controller failed to check the Leases")).hasSize(1);
+    assertThat(world.log)
+        .filteredOn(line -> line.contains("m2 logs: The controller failed to check the Leases"))
+        .hasSize(1);
   }
 }

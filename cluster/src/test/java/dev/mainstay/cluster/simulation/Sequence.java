@@ -1,19 +1,21 @@
 package dev.mainstay.cluster.simulation;
 
-import java.util.ArrayList;
-import dev.mainstay.controller.fencing.Budget;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.simulation.SimulatedPods.Kind;
+import dev.mainstay.controller.fencing.Budget;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import dev.mainstay.cluster.etcd.members.Quorum;
-import java.util.random.RandomGenerator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.mainstay.cluster.simulation.SimulatedPods.Kind;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
 /** Mutable: one seeded sequence of faults, and the check that the cluster recovers from it. */
 final class Sequence {
   private static final long MINUTE = 60_000;
@@ -69,7 +71,9 @@ final class Sequence {
         world.count("resumed by a person");
       }
     } while (!unfinished().isEmpty() && world.time.now() < giveUp);
-    assertThat(unfinished()).as("after the faults; autopilot says %s", world.autopilot.alerts).isEmpty();
+    assertThat(unfinished())
+        .as("after the faults; autopilot says %s", world.autopilot.alerts)
+        .isEmpty();
     checkExplanations();
   }
 
@@ -80,19 +84,25 @@ final class Sequence {
       return open;
     }
     SimulatedObservations seen = world.autopilot.seen();
-    List<Machine> masters = seen.spec().masters().stream().map(master -> world.machine(master.name())).toList();
+    List<Machine> masters =
+        seen.spec().masters().stream().map(master -> world.machine(master.name())).toList();
     List<Machine> lost = masters.stream().filter(master -> master.isLost).toList();
     boolean isPossible =
-        masters.stream().filter(master -> master.hasJoined && !master.isLost).count() >= Quorum.of(masters.size())
+        masters.stream().filter(master -> master.hasJoined && !master.isLost).count()
+                >= Quorum.of(masters.size())
             && seen.readySpares().size() >= lost.size()
-            && lost.stream().noneMatch(master -> master.isCordonedByPerson && world.api.hasNode(master))
+            && lost.stream()
+                .noneMatch(master -> master.isCordonedByPerson && world.api.hasNode(master))
             && (lost.isEmpty() || world.autopilot.replaced(true) < world.setup.perDay());
     if (isPossible && (!lost.isEmpty() || world.members.size() < masters.size())) {
       open.add("a lost master is not replaced");
     }
     for (NodeSpec node : seen.spec().nodes()) {
       Machine machine = world.machine(node.name());
-      if (!machine.isLost && machine.hasJoined && world.isAtWiredAddress(machine) && (world.api.state(machine).isVerdict() || !world.api.taints(machine).isEmpty())) {
+      if (!machine.isLost
+          && machine.hasJoined
+          && world.isAtWiredAddress(machine)
+          && (world.api.state(machine).isVerdict() || !world.api.taints(machine).isEmpty())) {
         open.add(machine.name + " is running, but has a verdict or a taint");
       }
     }
@@ -102,7 +112,13 @@ final class Sequence {
   private void checkExplanations() {
     SimulatedObservations seen = world.autopilot.seen();
     List<String> explained = world.autopilot.explanations().stream().map(Problem::where).toList();
-    assertThat(explained).as("the explained nodes").containsAll(seen.spec().nodes().stream().filter(node -> !seen.isPresent(node)).map(NodeSpec::label).toList());
+    assertThat(explained)
+        .as("the explained nodes")
+        .containsAll(
+            seen.spec().nodes().stream()
+                .filter(node -> !seen.isPresent(node))
+                .map(NodeSpec::label)
+                .toList());
   }
 
   private void inject() {
@@ -124,17 +140,25 @@ final class Sequence {
         master.isLost |= random.nextBoolean();
         all.forEach(each -> reboot(each, false));
       }
-      case 12 -> master.master.ifPresent(random.nextBoolean() ? SimulatedMaster::restartController : SimulatedMaster::flushFirewall);
+      case 12 ->
+          master.master.ifPresent(
+              random.nextBoolean()
+                  ? SimulatedMaster::restartController
+                  : SimulatedMaster::flushFirewall);
       case 13 -> world.autopilot.restart(duration());
       case 14 -> during(duration(), on -> world.api.failurePercent = on ? 30 : 0);
       case 15 -> during(duration(), on -> world.api.changeMillis = on ? 3000 : 0);
-      case 16 -> all.stream().filter(other -> !other.isOnNetwork() && other.hasJoined && world.hasQuorum()).forEach(world.api::deleteNode);
+      case 16 ->
+          all.stream()
+              .filter(other -> !other.isOnNetwork() && other.hasJoined && world.hasQuorum())
+              .forEach(world.api::deleteNode);
       case 17 -> during(2 * duration(), on -> world.scriptFails = on);
       case 18 -> breakWhileResponding(random.nextBoolean() ? master : machine);
       case 19 -> move(machine, random.nextInt(4) == 0 ? 20 : 1);
       case 20 -> during(duration(), on -> machine.isHiddenFromAutopilot = on);
       case 21 -> service(machine);
-      case 22 -> during(duration(), on -> world.api.setFencing(Budget.PAUSED, on ? "a person" : ""));
+      case 22 ->
+          during(duration(), on -> world.api.setFencing(Budget.PAUSED, on ? "a person" : ""));
       default -> {
         // Nodes fail one after another, as with a pod that crashes kernels.
         List<Machine> workers = all.stream().filter(other -> other.name.startsWith("w")).toList();
@@ -146,7 +170,9 @@ final class Sequence {
   }
 
   private long duration() {
-    return random.nextBoolean() ? 1000 + random.nextInt(20_000) : 20_000 + random.nextLong(2 * MINUTE);
+    return random.nextBoolean()
+        ? 1000 + random.nextInt(20_000)
+        : 20_000 + random.nextLong(2 * MINUTE);
   }
 
   private void during(long millis, Consumer<Boolean> fault) {
@@ -188,7 +214,10 @@ final class Sequence {
 
   /** No decision about the node can be under way, so none can miss what a person does now. */
   private boolean isUndisturbed(Machine machine) {
-    return machine.runsPrograms() && world.hasQuorum() && world.time.now() - machine.renewedAt <= 10_000 && world.time.now() - machine.returnedAt > 20_000;
+    return machine.runsPrograms()
+        && world.hasQuorum()
+        && world.time.now() - machine.renewedAt <= 10_000
+        && world.time.now() - machine.returnedAt > 20_000;
   }
 
   /** Its disk dies, or it dies and another machine gets its address. */

@@ -1,36 +1,37 @@
 package dev.mainstay.cluster.simulation;
 
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.simulation.SimulatedPods.Kind;
 import dev.mainstay.controller.api.ApiException;
-import dev.mainstay.controller.fencing.Budget;
-import java.util.Collection;
 import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.ConfigMap;
 import dev.mainstay.controller.api.EndpointSlice;
-import java.util.EnumSet;
-import java.util.HashMap;
+import dev.mainstay.controller.api.Event;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Lease;
-import java.util.List;
-import java.util.Map;
 import dev.mainstay.controller.api.Metadata;
 import dev.mainstay.controller.api.Node;
-import dev.mainstay.controller.verdict.NodeRecord;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import dev.mainstay.controller.api.Pod;
-import dev.mainstay.cluster.etcd.members.Quorum;
-import java.util.Set;
+import dev.mainstay.controller.fencing.Budget;
+import dev.mainstay.controller.verdict.NodeRecord;
 import dev.mainstay.controller.verdict.Shutdowns;
 import dev.mainstay.controller.verdict.State;
-import java.util.function.Supplier;
 import dev.mainstay.controller.verdict.Taints;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.util.Objects.requireNonNull;
-import dev.mainstay.cluster.simulation.SimulatedPods.Kind;
-import dev.mainstay.controller.api.Event;
-import dev.mainstay.controller.api.Page;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /** Mutable: the objects in etcd. Nodes have their short names. */
 final class SimulatedApi {
   private final World world;
@@ -38,7 +39,8 @@ final class SimulatedApi {
   private final Map<String, Long> nodeVersions = new TreeMap<>();
   private final Map<String, List<Node.Taint>> taints = new HashMap<>();
   private final Map<String, Set<Kind>> pods = new HashMap<>();
-  private ConfigMap fencing = new ConfigMap(metadata("mainstay-fencing", "0", Map.of(), Map.of()), Map.of());
+  private ConfigMap fencing =
+      new ConfigMap(metadata("mainstay-fencing", "0", Map.of(), Map.of()), Map.of());
   private long version;
   private long pausedAt;
 
@@ -55,7 +57,8 @@ final class SimulatedApi {
     this.world = world;
   }
 
-  private static Metadata metadata(String name, String version, Map<String, String> labels, Map<String, String> annotations) {
+  private static Metadata metadata(
+      String name, String version, Map<String, String> labels, Map<String, String> annotations) {
     return new Metadata(name, "", name, version, "", labels, annotations, List.of());
   }
 
@@ -66,7 +69,10 @@ final class SimulatedApi {
   }
 
   void renew(Machine machine) {
-    Metadata old = leases.containsKey(machine.name) ? lease(machine.name).metadata() : metadata(machine.name, "", Map.of(), Map.of());
+    Metadata old =
+        leases.containsKey(machine.name)
+            ? lease(machine.name).metadata()
+            : metadata(machine.name, "", Map.of(), Map.of());
     store(machine.name, old.labels(), old.annotations(), String.valueOf(world.time.now()));
     unready.remove(machine.name);
     if (machine.returnedAt == world.time.now() || !hasNode(machine)) {
@@ -74,8 +80,12 @@ final class SimulatedApi {
     }
   }
 
-  private Lease store(String name, Map<String, String> labels, Map<String, String> annotations, String renewal) {
-    Lease lease = new Lease(metadata(name, String.valueOf(++version), labels, annotations), new Lease.Spec(renewal));
+  private Lease store(
+      String name, Map<String, String> labels, Map<String, String> annotations, String renewal) {
+    Lease lease =
+        new Lease(
+            metadata(name, String.valueOf(++version), labels, annotations),
+            new Lease.Spec(renewal));
     leases.put(name, lease);
     return lease;
   }
@@ -95,7 +105,9 @@ final class SimulatedApi {
   }
 
   State state(Machine machine) {
-    return leases.containsKey(machine.name) ? new NodeRecord(lease(machine.name)).state() : State.NONE;
+    return leases.containsKey(machine.name)
+        ? new NodeRecord(lease(machine.name)).state()
+        : State.NONE;
   }
 
   List<Node.Taint> taints(Machine machine) {
@@ -113,7 +125,10 @@ final class SimulatedApi {
   /** A person changes the ConfigMap. An empty value removes the key. */
   void setFencing(String key, String value) {
     pausedAt = key.equals(Budget.PAUSED) ? world.time.now() : pausedAt;
-    fencing = new ConfigMap(metadata("mainstay-fencing", String.valueOf(++version), Map.of(), Map.of()), merged(fencing.data(), Map.of(key, value)));
+    fencing =
+        new ConfigMap(
+            metadata("mainstay-fencing", String.valueOf(++version), Map.of(), Map.of()),
+            merged(fencing.data(), Map.of(key, value)));
   }
 
   boolean isPausedFor(long millis) {
@@ -131,9 +146,15 @@ final class SimulatedApi {
     Machine machine = world.machine(name);
     boolean isReady = world.time.now() - machine.renewedAt < 50_000;
     return new Node(
-        metadata(name, String.valueOf(nodeVersions.get(name)), Map.of(Node.ZONE, machine.zone), Map.of(Shutdowns.MARK, machine.hasAnnouncedShutdown ? "boot" : "")),
+        metadata(
+            name,
+            String.valueOf(nodeVersions.get(name)),
+            Map.of(Node.ZONE, machine.zone),
+            Map.of(Shutdowns.MARK, machine.hasAnnouncedShutdown ? "boot" : "")),
         new Node.Spec(machine.isCordonedByPerson || machine.isDrained, taints(machine)),
-        new Node.Status(List.of(new Node.Condition("Ready", isReady ? "True" : "Unknown", null)), new Node.Info("boot")));
+        new Node.Status(
+            List.of(new Node.Condition("Ready", isReady ? "True" : "Unknown", null)),
+            new Node.Info("boot")));
   }
 
   private static void requireVersion(Metadata read, @Nullable Object current) {
@@ -145,7 +166,10 @@ final class SimulatedApi {
     }
   }
 
-  /** The API as one process on {@code master} sees it. {@code resume} throws if that process is gone. */
+  /**
+   * The API as one process on {@code master} sees it. {@code resume} throws if that process is
+   * gone.
+   */
   Kubernetes through(Machine master, Runnable resume) {
     return new Client(master, resume);
   }
@@ -202,12 +226,25 @@ final class SimulatedApi {
     public Lease change(Lease lease, Map<String, String> labels, Map<String, String> annotations) {
       String name = lease.metadata().name();
       return write(() -> {
-        requireVersion(lease.metadata(), Optional.ofNullable(leases.get(name)).map(stored -> stored.metadata().resourceVersion()).orElse(null));
-        Lease next = store(name, merged(lease.metadata().labels(), labels), merged(lease.metadata().annotations(), annotations), lease.spec().renewTime());
+        requireVersion(
+            lease.metadata(),
+            Optional.ofNullable(leases.get(name))
+                .map(stored -> stored.metadata().resourceVersion())
+                .orElse(null));
+        Lease next =
+            store(
+                name,
+                merged(lease.metadata().labels(), labels),
+                merged(lease.metadata().annotations(), annotations),
+                lease.spec().renewTime());
         NodeRecord record = new NodeRecord(next);
-        if (record.state() == State.DEAD && !new NodeRecord(lease).hasCurrentVerdict() && annotations.containsKey(NodeRecord.VERDICT)) {
+        if (record.state() == State.DEAD
+            && !new NodeRecord(lease).hasCurrentVerdict()
+            && annotations.containsKey(NodeRecord.VERDICT)) {
           world.count("verdicts");
-          assertThat(world.machines.keySet().stream().filter(record::hasVoteOf).count()).as("votes").isGreaterThanOrEqualTo(Quorum.of(world.setup.masters()));
+          assertThat(world.machines.keySet().stream().filter(record::hasVoteOf).count())
+              .as("votes")
+              .isGreaterThanOrEqualTo(Quorum.of(world.setup.masters()));
         }
         return next;
       });
@@ -216,10 +253,16 @@ final class SimulatedApi {
     @Override
     public void annotateThrough(String host, String node, String copy, String key, String value) {
       Lease old = leases.get(node);
-      if (old == null || !master.isOnNetwork() || !world.servesApi(world.machine(host.substring(0, host.indexOf('.'))))) {
+      if (old == null
+          || !master.isOnNetwork()
+          || !world.servesApi(world.machine(host.substring(0, host.indexOf('.'))))) {
         throw new ApiException(ApiException.NO_RESPONSE, "no response");
       }
-      store(node, old.metadata().labels(), merged(old.metadata().annotations(), Map.of(key, value, copy, old.spec().renewTime())), old.spec().renewTime());
+      store(
+          node,
+          old.metadata().labels(),
+          merged(old.metadata().annotations(), Map.of(key, value, copy, old.spec().renewTime())),
+          old.spec().renewTime());
       world.count("reports of a new address");
     }
 
@@ -230,7 +273,8 @@ final class SimulatedApi {
 
     @Override
     public Optional<Node> node(String node) {
-      return read(() -> Optional.of(node).filter(nodeVersions::containsKey).map(SimulatedApi.this::node));
+      return read(
+          () -> Optional.of(node).filter(nodeVersions::containsKey).map(SimulatedApi.this::node));
     }
 
     @Override
@@ -238,7 +282,8 @@ final class SimulatedApi {
       Machine machine = world.machine(node.metadata().name());
       write(() -> {
         requireVersion(node.metadata(), nodeVersions.get(machine.name));
-        if (wanted.contains(Taints.OUT_OF_SERVICE) && !taints(machine).contains(Taints.OUT_OF_SERVICE)) {
+        if (wanted.contains(Taints.OUT_OF_SERVICE)
+            && !taints(machine).contains(Taints.OUT_OF_SERVICE)) {
           assertThat(machine.isConfirmedOff).as("out of service without a confirmation").isTrue();
         }
         nodeVersions.put(machine.name, ++version);
@@ -254,7 +299,10 @@ final class SimulatedApi {
 
     @Override
     public List<Pod> pods(String node) {
-      Set<Kind> kinds = world.regression == Regression.FENCES_WITHOUT_NEED ? EnumSet.allOf(Kind.class) : SimulatedApi.this.pods(world.machine(node));
+      Set<Kind> kinds =
+          world.regression == Regression.FENCES_WITHOUT_NEED
+              ? EnumSet.allOf(Kind.class)
+              : SimulatedApi.this.pods(world.machine(node));
       return read(() -> kinds.stream().map(kind -> SimulatedPods.of(kind, node)).toList());
     }
 
@@ -272,7 +320,9 @@ final class SimulatedApi {
     public void delete(Pod.Ref pod) {
       Machine machine = world.machine(pod.uid());
       assertThat(pod.name()).as("an evicted pod").isEqualTo(Kind.WEB.name());
-      assertThat(machine.absentFor(world.time.now(), 180_000)).as("time without a renewal").isGreaterThanOrEqualTo(15_000);
+      assertThat(machine.absentFor(world.time.now(), 180_000))
+          .as("time without a renewal")
+          .isGreaterThanOrEqualTo(15_000);
       if (write(() -> SimulatedApi.this.pods(machine).remove(Kind.WEB))) {
         world.count("evictions");
       }
@@ -287,9 +337,15 @@ final class SimulatedApi {
     public Collection<EndpointSlice> endpointSlices() {
       List<EndpointSlice.Endpoint> endpoints =
           nodeVersions.keySet().stream()
-              .map(node -> new EndpointSlice.Endpoint(new EndpointSlice.Conditions(!unready.contains(node), !unready.contains(node)), node, new EndpointSlice.Target(Kind.WEB.name(), node)))
+              .map(node ->
+                  new EndpointSlice.Endpoint(
+                      new EndpointSlice.Conditions(
+                          !unready.contains(node), !unready.contains(node)),
+                      node,
+                      new EndpointSlice.Target(Kind.WEB.name(), node)))
               .toList();
-      return List.of(new EndpointSlice(metadata("web", "1", Map.of(), Map.of()), "IPv4", endpoints));
+      return List.of(
+          new EndpointSlice(metadata("web", "1", Map.of(), Map.of()), "IPv4", endpoints));
     }
 
     @Override
@@ -309,7 +365,8 @@ final class SimulatedApi {
 
     @Override
     public ConfigMap fencing() {
-      return read(() -> world.regression == Regression.FENCES_WITHOUT_BUDGET ? withoutNodes() : fencing);
+      return read(
+          () -> world.regression == Regression.FENCES_WITHOUT_BUDGET ? withoutNodes() : fencing);
     }
 
     private ConfigMap withoutNodes() {

@@ -1,33 +1,36 @@
 package dev.mainstay.cluster.simulation;
 
-import dev.mainstay.controller.api.ApiException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.model.ClusterSpec;
-import java.util.Comparator;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.policy.Decide;
 import dev.mainstay.cluster.autopilot.policy.Decision;
-import java.util.Deque;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.controller.api.ApiException;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
-import java.util.Optional;
 import dev.mainstay.model.Problem;
-import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.autopilot.Change.Kind;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.mainstay.model.autopilot.Change;
-import dev.mainstay.model.autopilot.Change.Kind;
+
 /**
- * Mutable: the process of autopilot. The decisions, the logbook and the rules for the quorum are the
- * real ones. Only the steps of a plan are modeled, and faults can happen between any two of them.
+ * Mutable: the process of autopilot. The decisions, the logbook and the rules for the quorum are
+ * the real ones. Only the steps of a plan are modeled, and faults can happen between any two of
+ * them.
  */
 final class SimulatedAutopilot {
   private record Replacement(long at, boolean isMaster) {}
@@ -79,11 +82,13 @@ final class SimulatedAutopilot {
 
   private void later(long millis, Runnable action) {
     int own = process;
-    world.time.after(millis, () -> {
-      if (own == process) {
-        action.run();
-      }
-    });
+    world.time.after(
+        millis,
+        () -> {
+          if (own == process) {
+            action.run();
+          }
+        });
   }
 
   private void round() {
@@ -107,14 +112,17 @@ final class SimulatedAutopilot {
   private void proceed(Deque<Supplier<Result>> steps) {
     int own = process;
     // A run that loses its lock is interrupted.
-    Result result = steps.isEmpty() || !seen().reachesMajority() ? Result.STOP : steps.getFirst().get();
+    Result result =
+        steps.isEmpty() || !seen().reachesMajority() ? Result.STOP : steps.getFirst().get();
     if (own != process) {
       return;
     }
     if (result == Result.NEXT) {
       steps.removeFirst();
     }
-    later(result == Result.STOP ? 10_000 : 4000, result == Result.STOP ? this::round : () -> proceed(steps));
+    later(
+        result == Result.STOP ? 10_000 : 4000,
+        result == Result.STOP ? this::round : () -> proceed(steps));
   }
 
   private Result write(UnaryOperator<Logbook> change, Result result) {
@@ -138,17 +146,30 @@ final class SimulatedAutopilot {
       this.target = Change.apply(changes, applied);
       this.isRepair = logbook.repairsDuringUpgrade(changes);
       this.swaps = changes.stream().filter(change -> change.kind() == Kind.REPLACE).toList();
-      this.dead = swaps.stream().filter(change -> !logbook.retired().contains(change.node())).map(change -> before.spec().node(change.nodeName()).orElseThrow()).toList();
+      this.dead =
+          swaps.stream()
+              .filter(change -> !logbook.retired().contains(change.node()))
+              .map(change -> before.spec().node(change.nodeName()).orElseThrow())
+              .toList();
     }
 
     List<Supplier<Result>> plan() {
       Optional<String> hopeless =
-          logbook.whyHopeless(isRepair).or(() -> before.whyIncomplete().filter(_ -> Change.find(logbook.pending(), Kind.UPDATE_OS, Kind.PREPARE).isPresent()));
+          logbook
+              .whyHopeless(isRepair)
+              .or(() ->
+                  before
+                      .whyIncomplete()
+                      .filter(_ ->
+                          Change.find(logbook.pending(), Kind.UPDATE_OS, Kind.PREPARE)
+                              .isPresent()));
       if (hopeless.isPresent()) {
         return List.of(() -> fail(hopeless.get()));
       }
       SimulatedObservations after = new SimulatedObservations(world, target);
-      if (swaps.stream().flatMap(change -> target.node(new NodeName(change.to())).stream()).anyMatch(spare -> !after.isPresent(spare))) {
+      if (swaps.stream()
+          .flatMap(change -> target.node(new NodeName(change.to())).stream())
+          .anyMatch(spare -> !after.isPresent(spare))) {
         return List.of();
       }
       List<Supplier<Result>> steps = new ArrayList<>(List.of(this::begin));
@@ -157,12 +178,24 @@ final class SimulatedAutopilot {
       }
       swaps.forEach(change -> steps.add(() -> remove(world.machine(change.node()))));
       steps.add(this::rewire);
-      swaps.stream().flatMap(change -> target.node(new NodeName(change.to())).stream()).forEach(spare -> steps.add(() -> join(spare)));
+      swaps.stream()
+          .flatMap(change -> target.node(new NodeName(change.to())).stream())
+          .forEach(spare -> steps.add(() -> join(spare)));
       for (NodeSpec node : target.nodes()) {
-        boolean upgrades = Change.find(changes, Kind.UPGRADE).isPresent() && !isRepair && !upgraded.contains(node.name().value());
-        if (upgrades || (logbook.pending().isEmpty() && changes.contains(Change.updateOs(node.name())))) {
+        boolean upgrades =
+            Change.find(changes, Kind.UPGRADE).isPresent()
+                && !isRepair
+                && !upgraded.contains(node.name().value());
+        if (upgrades
+            || (logbook.pending().isEmpty() && changes.contains(Change.updateOs(node.name())))) {
           Machine machine = world.machine(node.name());
-          steps.addAll(List.of(() -> drain(machine), () -> Result.NEXT, () -> restart(machine), () -> Result.NEXT, () -> uncordon(machine)));
+          steps.addAll(
+              List.of(
+                  () -> drain(machine),
+                  () -> Result.NEXT,
+                  () -> restart(machine),
+                  () -> Result.NEXT,
+                  () -> uncordon(machine)));
         }
       }
       steps.add(this::finish);
@@ -173,9 +206,12 @@ final class SimulatedAutopilot {
       world.note("autopilot starts to " + Change.describe(changes));
       if (logbook.pending().isEmpty() && changes.getFirst().kind() == Kind.MOVE) {
         moves.add(start);
-        assertThat(moves.stream().filter(at -> start - at < 3_600_000)).as("moves in an hour").hasSizeLessThanOrEqualTo(12);
+        assertThat(moves.stream().filter(at -> start - at < 3_600_000))
+            .as("moves in an hour")
+            .hasSizeLessThanOrEqualTo(12);
       }
-      if (logbook.pending().isEmpty() && Change.find(changes, Kind.UPGRADE, Kind.UPDATE_OS).isPresent()) {
+      if (logbook.pending().isEmpty()
+          && Change.find(changes, Kind.UPGRADE, Kind.UPDATE_OS).isPresent()) {
         assertThat(World.WINDOW.openSince(world.time.instant())).isPresent();
         assertThat(before.whyIncomplete()).isEmpty();
       }
@@ -191,7 +227,11 @@ final class SimulatedAutopilot {
     private Result postpone(String why) {
       world.note("autopilot postpones: " + why);
       world.count("postponed runs");
-      return write(book -> book.postpone(why, Change.find(changes, Kind.UPGRADE).isPresent() && !upgraded.isEmpty()), Result.STOP);
+      return write(
+          book ->
+              book.postpone(
+                  why, Change.find(changes, Kind.UPGRADE).isPresent() && !upgraded.isEmpty()),
+          Result.STOP);
     }
 
     private Result whenAbsent(Supplier<Result> step) {
@@ -199,12 +239,18 @@ final class SimulatedAutopilot {
       if (!remaining.isPositive()) {
         return step.get();
       }
-      return remaining.toSeconds() > 30 || world.time.now() - start > 120_000 ? postpone("not dead") : Result.AGAIN;
+      return remaining.toSeconds() > 30 || world.time.now() - start > 120_000
+          ? postpone("not dead")
+          : Result.AGAIN;
     }
 
     private Result fence() {
       for (NodeSpec node : dead) {
-        String renewal = before.reports().about(node.name()).stream().map(report -> report.absence().renewal()).max(Comparator.naturalOrder()).orElse("");
+        String renewal =
+            before.reports().about(node.name()).stream()
+                .map(report -> report.absence().renewal())
+                .max(Comparator.naturalOrder())
+                .orElse("");
         try {
           world.masters().stream()
               .filter(master -> world.servesApi(master.machine) && master.report().isPresent())
@@ -219,16 +265,25 @@ final class SimulatedAutopilot {
 
     private Result retire() {
       boolean isMaster = dead.getFirst().isMaster();
-      assertThat(replaced(isMaster)).as("earlier replacements of this role").isLessThan(world.setup.perDay());
+      assertThat(replaced(isMaster))
+          .as("earlier replacements of this role")
+          .isLessThan(world.setup.perDay());
       for (NodeSpec node : dead) {
         Machine machine = world.machine(node.name());
         world.note("autopilot retires " + machine.name);
         // The reports are a few seconds old, and a slow request can delay them.
-        assertThat(machine.absentFor(world.time.now(), 15_000)).as("time without a renewal").isGreaterThanOrEqualTo(world.setup.after().toMillis());
+        assertThat(machine.absentFor(world.time.now(), 15_000))
+            .as("time without a renewal")
+            .isGreaterThanOrEqualTo(world.setup.after().toMillis());
         assertThat(machine.hasLocalData).as("a node with local data is replaced").isFalse();
-        assertThat(machine.isCordonedByPerson && world.api.hasNode(machine)).as("a cordoned node is replaced").isFalse();
+        assertThat(machine.isCordonedByPerson && world.api.hasNode(machine))
+            .as("a cordoned node is replaced")
+            .isFalse();
         replacements.add(new Replacement(world.time.now(), isMaster));
-        world.count(dead.size() > 1 ? "masters replaced together" : isMaster ? "replaced masters" : "replaced workers");
+        world.count(
+            dead.size() > 1
+                ? "masters replaced together"
+                : isMaster ? "replaced masters" : "replaced workers");
         machine.isRetired = true;
       }
       return write(book -> book.retire(changes), Result.NEXT);
@@ -240,12 +295,20 @@ final class SimulatedAutopilot {
       }
       if (world.members.contains(machine.name)) {
         List<ClusterApi.Member> members = before.members();
-        if (new Quorum(members).refusalToRemove(members.stream().filter(member -> member.id().equals(machine.name)).findFirst().orElseThrow()).isPresent()) {
+        if (new Quorum(members)
+            .refusalToRemove(
+                members.stream()
+                    .filter(member -> member.id().equals(machine.name))
+                    .findFirst()
+                    .orElseThrow())
+            .isPresent()) {
           return fail("the removal would cost the quorum");
         }
         world.members.remove(machine.name);
         assertThat(world.hasQuorum()).as("the quorum after a removal").isTrue();
-        assertThat(world.members).as("members").hasSizeGreaterThanOrEqualTo(Quorum.of(world.setup.masters()));
+        assertThat(world.members)
+            .as("members")
+            .hasSizeGreaterThanOrEqualTo(Quorum.of(world.setup.masters()));
       }
       world.api.deleteNode(machine);
       return Result.NEXT;
@@ -260,7 +323,8 @@ final class SimulatedAutopilot {
     private Result join(NodeSpec spare) {
       Machine machine = world.machine(spare.name());
       if (!machine.hasJoined) {
-        if (!new SimulatedObservations(world, target).isPresent(spare) || !before.members().stream().allMatch(ClusterApi.Member::healthy)) {
+        if (!new SimulatedObservations(world, target).isPresent(spare)
+            || !before.members().stream().allMatch(ClusterApi.Member::healthy)) {
           return fail("the join failed");
         }
         world.join(spare);
@@ -271,7 +335,8 @@ final class SimulatedAutopilot {
     }
 
     private Result drain(Machine machine) {
-      if (World.WINDOW.openSince(world.time.instant()).isEmpty() || before.whyIncomplete().isPresent()) {
+      if (World.WINDOW.openSince(world.time.instant()).isEmpty()
+          || before.whyIncomplete().isPresent()) {
         return postpone("the gate is closed");
       }
       machine.isDrained = true;

@@ -1,27 +1,29 @@
 package dev.mainstay.cluster.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.controller.Controller;
+import dev.mainstay.controller.fencing.FenceNode;
+import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.host.Jobs;
+import dev.mainstay.controller.host.Memory;
+import dev.mainstay.controller.host.Peer;
+import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.report.Fencing;
+import dev.mainstay.controller.report.Report;
+import dev.mainstay.controller.report.Work;
+import dev.mainstay.model.NodeSpec;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.function.Consumer;
-import dev.mainstay.controller.fencing.FenceNode;
-import dev.mainstay.controller.report.Fencing;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.time.Instant;
-import dev.mainstay.controller.host.Jobs;
 import java.util.List;
 import java.util.Map;
-import dev.mainstay.controller.host.Memory;
-import dev.mainstay.model.NodeSpec;
 import java.util.Optional;
-import dev.mainstay.controller.host.Peer;
 import java.util.Set;
-import dev.mainstay.controller.report.Work;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.mainstay.controller.Controller;
-import dev.mainstay.controller.host.Host;
-import dev.mainstay.controller.host.Settings;
-import dev.mainstay.controller.report.Report;
+import java.util.function.Consumer;
+
 /** Mutable: the kernel, the local proxy and systemd of one master, around the real controller. */
 final class SimulatedMaster implements Host {
   /** Unwinds the stack of a process that has ended. */
@@ -42,7 +44,15 @@ final class SimulatedMaster implements Host {
   SimulatedMaster(World world, Machine machine) {
     this.world = world;
     this.machine = machine;
-    this.settings = new Settings("demo", machine.name, "", "demo.internal", 800, World.EVICT_AFTER, world.setup.maxFenced());
+    this.settings =
+        new Settings(
+            "demo",
+            machine.name,
+            "",
+            "demo.internal",
+            800,
+            World.EVICT_AFTER,
+            world.setup.maxFenced());
   }
 
   void boot() {
@@ -62,12 +72,14 @@ final class SimulatedMaster implements Host {
 
   void restartController() {
     kill();
-    world.time.after(5000, () -> {
-      if (process.isEmpty() && machine.isOn && !machine.hasDeadDisk) {
-        process = Optional.of(new Process());
-        process.get().wake(0);
-      }
-    });
+    world.time.after(
+        5000,
+        () -> {
+          if (process.isEmpty() && machine.isOn && !machine.hasDeadDisk) {
+            process = Optional.of(new Process());
+            process.get().wake(0);
+          }
+        });
   }
 
   Optional<Report> report() {
@@ -77,13 +89,16 @@ final class SimulatedMaster implements Host {
   /** Runs the controller's one-time fencing for autopilot. */
   Fencing fenceOnce(String node, String renewal) {
     Process owner = process.orElseThrow();
-    return new FenceNode(world.api.through(machine, owner::resume), this, settings).beforeReplacement(node, renewal, uptime() + 180_000);
+    return new FenceNode(world.api.through(machine, owner::resume), this, settings)
+        .beforeReplacement(node, renewal, uptime() + 180_000);
   }
 
   private Optional<Machine> at(String address) {
     if (machine.isOnNetwork() && world.isAtWiredAddress(machine)) {
       for (Machine other : world.machines.values()) {
-        if (other.address.equals(address) && (other.isOnNetwork() || other.hasLostAddress) && !other.brokenLinks.contains(machine.name)) {
+        if (other.address.equals(address)
+            && (other.isOnNetwork() || other.hasLostAddress)
+            && !other.brokenLinks.contains(machine.name)) {
           return Optional.of(other);
         }
       }
@@ -108,7 +123,11 @@ final class SimulatedMaster implements Host {
     for (NodeSpec node : world.wired.nodes()) {
       if (!node.name().value().equals(machine.name)) {
         String address = node.address().value();
-        now.add(new Peer(node.name().value(), address, at(address).filter(other -> other.runsPrograms() && other.hasJoined).isPresent()));
+        now.add(
+            new Peer(
+                node.name().value(),
+                address,
+                at(address).filter(other -> other.runsPrograms() && other.hasJoined).isPresent()));
       }
     }
     if (!now.equals(probes)) {
@@ -122,7 +141,9 @@ final class SimulatedMaster implements Host {
 
   /** Mutable: one run of the controller. */
   private final class Process implements Jobs {
-    private final Controller controller = new Controller(world.api.through(machine, this::resume), SimulatedMaster.this, this, settings);
+    private final Controller controller =
+        new Controller(
+            world.api.through(machine, this::resume), SimulatedMaster.this, this, settings);
     private final Set<Object> running = new HashSet<>();
     private long wakeUp = Long.MAX_VALUE;
     private boolean probesChanged;
@@ -141,45 +162,51 @@ final class SimulatedMaster implements Host {
     }
 
     private void run(long delay, Runnable action) {
-      world.time.after(delay, () -> {
-        if (isAlive() && machine.isPaused) {
-          run(1000, action);
-        } else if (isAlive()) {
-          try {
-            action.run();
-          } catch (Killed killed) {
-            world.count("controllers killed in a request");
-          }
-        }
-      });
+      world.time.after(
+          delay,
+          () -> {
+            if (isAlive() && machine.isPaused) {
+              run(1000, action);
+            } else if (isAlive()) {
+              try {
+                action.run();
+              } catch (Killed killed) {
+                world.count("controllers killed in a request");
+              }
+            }
+          });
     }
 
     void wake(long delay) {
       long at = uptime() + delay;
       if (at < wakeUp) {
         wakeUp = at;
-        run(delay, () -> {
-          if (wakeUp == at) {
-            wakeUp = Long.MAX_VALUE;
-            boolean changed = probesChanged;
-            probesChanged = false;
-            wake(Math.max(1, controller.tick(changed) - uptime()));
-          }
-        });
+        run(
+            delay,
+            () -> {
+              if (wakeUp == at) {
+                wakeUp = Long.MAX_VALUE;
+                boolean changed = probesChanged;
+                probesChanged = false;
+                wake(Math.max(1, controller.tick(changed) - uptime()));
+              }
+            });
       }
     }
 
     @Override
     public void start(Object key, Runnable job) {
       if (running.add(key)) {
-        run(0, () -> {
-          job.run();
-          // The watch lasts for minutes.
-          if (key != Work.ENDPOINTS) {
-            running.remove(key);
-            wake(0);
-          }
-        });
+        run(
+            0,
+            () -> {
+              job.run();
+              // The watch lasts for minutes.
+              if (key != Work.ENDPOINTS) {
+                running.remove(key);
+                wake(0);
+              }
+            });
       }
     }
 
@@ -207,7 +234,8 @@ final class SimulatedMaster implements Host {
   @Override
   public void log(String line) {
     world.note(machine.name + " logs: " + line);
-    // The controller survives a bug in one of its jobs, which must not hide that bug from this test.
+    // The controller survives a bug in one of its jobs, which must not hide that bug from this
+    // test.
     if (line.startsWith("The controller failed")) {
       assertThat(line).matches(".*: (no response|conflict|not found|no record)");
     }

@@ -1,28 +1,29 @@
 package dev.mainstay.cluster.simulation;
 
-import dev.mainstay.model.Address;
-import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.cluster.failover.ControllerReports;
-import dev.mainstay.cluster.discovery.DiscoveryError;
+import dev.mainstay.cluster.autopilot.policy.Observations;
 import dev.mainstay.cluster.autopilot.replacement.Evidence;
+import dev.mainstay.cluster.discovery.DiscoveryError;
 import dev.mainstay.cluster.discovery.FindNodes;
-import java.util.HashMap;
-import java.util.HashSet;
-import dev.mainstay.model.KubernetesVersion;
-import java.util.List;
-import java.util.Map;
+import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.report.NodeReport;
+import dev.mainstay.controller.report.Report;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.controller.report.NodeReport;
 import dev.mainstay.model.NodeSpec;
-import java.util.Optional;
 import dev.mainstay.model.Problem;
-import dev.mainstay.cluster.etcd.members.Quorum;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import dev.mainstay.cluster.autopilot.policy.Observations;
-import dev.mainstay.controller.report.Report;
+
 /** What autopilot sees of a world in one round. {@code spec} includes the pending changes. */
 record SimulatedObservations(World world, ClusterSpec spec) implements Observations, Evidence {
   static final KubernetesVersion NEWEST = new KubernetesVersion(1, 36, 99);
@@ -38,7 +39,10 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
 
   /** The lock and the logbook need a majority of the masters, at any address. */
   boolean reachesMajority() {
-    return spec.masters().stream().map(master -> world.machine(master.name())).filter(machine -> machine.hasJoined && isVisible(machine) && !machine.isCloned).count()
+    return spec.masters().stream()
+            .map(master -> world.machine(master.name()))
+            .filter(machine -> machine.hasJoined && isVisible(machine) && !machine.isCloned)
+            .count()
         >= Quorum.of(spec.masters().size());
   }
 
@@ -49,7 +53,8 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
 
   @Override
   public FindNodes.Presence presence() {
-    FindNodes.Presence presence = new FindNodes.Presence(new HashMap<>(), new HashSet<>(), Map.of());
+    FindNodes.Presence presence =
+        new FindNodes.Presence(new HashMap<>(), new HashSet<>(), Map.of());
     for (NodeSpec node : spec.machines()) {
       if (isPresent(node)) {
         presence.present().put(node.name(), 1);
@@ -63,10 +68,13 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
   @Override
   public FindNodes.Found search(boolean isUrgent) {
     FindNodes.Found found = new FindNodes.Found(new HashMap<>(), new HashMap<>());
-    for (NodeName name : isUrgent || world.random.nextBoolean() ? presence().missing() : Set.<NodeName>of()) {
+    for (NodeName name :
+        isUrgent || world.random.nextBoolean() ? presence().missing() : Set.<NodeName>of()) {
       Machine machine = world.machine(name);
       if (machine.isCloned) {
-        found.inconclusive().put(name, Problem.error(DiscoveryError.SEARCH_AMBIGUOUS, name.value(), "", ""));
+        found
+            .inconclusive()
+            .put(name, Problem.error(DiscoveryError.SEARCH_AMBIGUOUS, name.value(), "", ""));
       } else if (isVisible(machine)) {
         found.addresses().put(name, new Address(machine.address));
       }
@@ -78,19 +86,28 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
   public ControllerReports reports() {
     Map<NodeName, ControllerReports.Controller> all = new HashMap<>();
     for (NodeSpec master : spec.masters()) {
-      world.machine(master.name()).master
+      world
+          .machine(master.name())
+          .master
           .filter(_ -> isPresent(master))
           .flatMap(SimulatedMaster::report)
-          .ifPresent(report -> all.put(master.name(), new ControllerReports.Controller(60, Optional.of(withRegression(report)))));
+          .ifPresent(report ->
+              all.put(
+                  master.name(),
+                  new ControllerReports.Controller(60, Optional.of(withRegression(report)))));
     }
     return new ControllerReports(all);
   }
 
   private Report withRegression(Report report) {
-    if (world.regression != Regression.IGNORES_MASS_FAILURE_FOREVER && world.regression != Regression.IGNORES_UNHEARD_NODES) {
+    if (world.regression != Regression.IGNORES_MASS_FAILURE_FOREVER
+        && world.regression != Regression.IGNORES_UNHEARD_NODES) {
       return report;
     }
-    NodeReport.Contact ignored = world.regression == Regression.IGNORES_UNHEARD_NODES ? NodeReport.Contact.NEVER_HEARD : NodeReport.Contact.MASS_FAILURE;
+    NodeReport.Contact ignored =
+        world.regression == Regression.IGNORES_UNHEARD_NODES
+            ? NodeReport.Contact.NEVER_HEARD
+            : NodeReport.Contact.MASS_FAILURE;
     Map<String, NodeReport> nodes = new HashMap<>(report.nodes());
     nodes.values().removeIf(node -> node.contact() == ignored);
     return new Report(0, 0, List.of(), Map.of(), nodes);
@@ -98,7 +115,14 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
 
   List<ClusterApi.Member> members() {
     return world.members.stream()
-        .map(name -> new ClusterApi.Member(name, new NodeName(name).in(spec.domain()), List.of(), false, world.isHealthyMember(world.machine(name)), false))
+        .map(name ->
+            new ClusterApi.Member(
+                name,
+                new NodeName(name).in(spec.domain()),
+                List.of(),
+                false,
+                world.isHealthyMember(world.machine(name)),
+                false))
         .toList();
   }
 
@@ -107,18 +131,49 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
     if (!world.hasQuorum()) {
       return Optional.empty();
     }
-    List<ClusterApi.KubeNode> nodes = world.machines.values().stream().filter(world.api::hasNode).map(this::kubeNode).toList();
-    return Optional.of(new ClusterApi(nodes, List.of(), members(), Set.of(), "", ClusterApi.Stored.NONE, new ClusterApi.Dns("", List.of(), Set.of(), ""), Set.of(), 0, Set.of(), false, Map.of(), false, Map.of(), Optional.empty()));
+    List<ClusterApi.KubeNode> nodes =
+        world.machines.values().stream().filter(world.api::hasNode).map(this::kubeNode).toList();
+    return Optional.of(
+        new ClusterApi(
+            nodes,
+            List.of(),
+            members(),
+            Set.of(),
+            "",
+            ClusterApi.Stored.NONE,
+            new ClusterApi.Dns("", List.of(), Set.of(), ""),
+            Set.of(),
+            0,
+            Set.of(),
+            false,
+            Map.of(),
+            false,
+            Map.of(),
+            Optional.empty()));
   }
 
   private ClusterApi.KubeNode kubeNode(Machine machine) {
-    List<String> taints = machine.isCordonedByPerson || machine.isDrained ? List.of("node.kubernetes.io/unschedulable:NoSchedule") : List.of();
+    List<String> taints =
+        machine.isCordonedByPerson || machine.isDrained
+            ? List.of("node.kubernetes.io/unschedulable:NoSchedule")
+            : List.of();
     NodeMarks marks =
         new NodeMarks(
             machine.zone.isEmpty() ? Map.of() : Map.of(Node.ZONE, machine.zone),
-            machine.isDrained ? Map.of(ClusterApi.KubeNode.LEAVING, machine.isCordonedByPerson ? "cordoned" : "true") : Map.of(),
+            machine.isDrained
+                ? Map.of(
+                    ClusterApi.KubeNode.LEAVING, machine.isCordonedByPerson ? "cordoned" : "true")
+                : Map.of(),
             Optional.of(taints));
-    return new ClusterApi.KubeNode(new NodeName(machine.name).in(spec.domain()), machine.runsPrograms(), "", machine.address, "", "", machine.isDrained, marks);
+    return new ClusterApi.KubeNode(
+        new NodeName(machine.name).in(spec.domain()),
+        machine.runsPrograms(),
+        "",
+        machine.address,
+        "",
+        "",
+        machine.isDrained,
+        marks);
   }
 
   @Override
@@ -143,7 +198,10 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
 
   @Override
   public Optional<String> whyIncomplete() {
-    return spec.nodes().stream().filter(node -> !isPresent(node) || !world.machine(node.name()).hasJoined).map(NodeSpec::label).findFirst();
+    return spec.nodes().stream()
+        .filter(node -> !isPresent(node) || !world.machine(node.name()).hasJoined)
+        .map(NodeSpec::label)
+        .findFirst();
   }
 
   @Override

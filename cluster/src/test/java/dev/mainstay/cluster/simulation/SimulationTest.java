@@ -1,14 +1,18 @@
 package dev.mainstay.cluster.simulation;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.IntStream;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-/** Drives the real node controllers and the real policy of autopilot together, on a virtual clock. */
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Drives the real node controllers and the real policy of autopilot together, on a virtual clock.
+ */
 final class SimulationTest {
   private static final int SEQUENCES = Integer.getInteger("sequences", 10_000);
 
@@ -21,7 +25,10 @@ final class SimulationTest {
       sequence.run();
       return sequence.world.tally;
     } catch (AssertionError | RuntimeException violation) {
-      throw new AssertionError("seed %d: %s%n%s".formatted(seed, violation.getMessage(), String.join("\n", sequence.world.log)), violation);
+      throw new AssertionError(
+          "seed %d: %s%n%s"
+              .formatted(seed, violation.getMessage(), String.join("\n", sequence.world.log)),
+          violation);
     }
   }
 
@@ -31,7 +38,8 @@ final class SimulationTest {
     for (int seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCES; seed++) {
       run(seed, Regression.NONE).keySet().forEach(event -> tally.merge(event, 1, Integer::sum));
     }
-    System.out.println("simulation: of " + SEQUENCES + " sequences, so many had each event: " + tally);
+    System.out.println(
+        "simulation: of " + SEQUENCES + " sequences, so many had each event: " + tally);
     assertThat(tally)
         .containsKeys(
             "verdicts",
@@ -61,6 +69,7 @@ final class SimulationTest {
     "IGNORES_UNHEARD_NODES, a lost master is not replaced"
   })
   void itFindsAFaultThatIsPutBack(Regression regression, String violation) {
-    assertThatThrownBy(() -> IntStream.range(0, 1000).forEach(seed -> run(seed, regression))).hasMessageContaining(violation);
+    assertThatThrownBy(() -> IntStream.range(0, 1000).forEach(seed -> run(seed, regression)))
+        .hasMessageContaining(violation);
   }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.simulation;
 
 import java.time.Instant;
 import java.util.PriorityQueue;
+
 /**
  * Mutable: a virtual clock with a queue of events. Blocking code waits by running the events that
  * are due meanwhile, so everything happens on one thread and a seed determines the result.

@@ -1,27 +1,29 @@
 package dev.mainstay.cluster.simulation;
 
-import java.util.ArrayList;
-import dev.mainstay.model.file.AutopilotKeys;
-import dev.mainstay.model.autopilot.AutopilotSpec;
-import dev.mainstay.model.ClusterSpec;
-import java.time.Duration;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.fixture.Fixture;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
-import java.util.Optional;
-import dev.mainstay.cluster.etcd.members.Quorum;
-import java.util.random.RandomGenerator;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.autopilot.AutopilotSpec;
+import dev.mainstay.model.autopilot.Window;
+import dev.mainstay.model.file.AutopilotKeys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.util.Objects.requireNonNull;
-import dev.mainstay.model.autopilot.Window;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
 /**
  * Mutable: machines, their network and etcd around the real controllers and the real policy of
  * autopilot. The parts assert the guarantees at the moment when something acts.
@@ -31,7 +33,15 @@ final class World {
   static final Window WINDOW = Window.parse("00:01-00:03 UTC").orElseThrow();
 
   /** What a cluster starts with. */
-  record Setup(int masters, int workers, int spares, Duration after, int perDay, int maxFenced, boolean hasZones, boolean hasMaintenance) {
+  record Setup(
+      int masters,
+      int workers,
+      int spares,
+      Duration after,
+      int perDay,
+      int maxFenced,
+      boolean hasZones,
+      boolean hasMaintenance) {
     static final Setup SMALL = new Setup(3, 2, 1, Duration.ofMinutes(2), 1, 1, false, false);
   }
 
@@ -46,7 +56,9 @@ final class World {
   final SimulatedAutopilot autopilot;
   final List<String> log = new ArrayList<>();
 
-  /** The nodes for which the fence script has run, until they return or a person acknowledges them. */
+  /**
+   * The nodes for which the fence script has run, until they return or a person acknowledges them.
+   */
   final Set<String> fenced = new TreeSet<>();
 
   /** The configuration that the masters' proxies have. */
@@ -60,16 +72,21 @@ final class World {
     this.regression = regression;
     wired =
         Fixture.spec(setup.masters(), setup.workers())
-            .withSpares(IntStream.rangeClosed(1, setup.spares()).mapToObj(n -> Fixture.node("s" + n, Role.WORKER, "10.77.0.4" + n)).toList())
+            .withSpares(
+                IntStream.rangeClosed(1, setup.spares())
+                    .mapToObj(n -> Fixture.node("s" + n, Role.WORKER, "10.77.0.4" + n))
+                    .toList())
             .with(
                 AutopilotKeys.AUTOPILOT,
                 new AutopilotSpec(
                     Optional.of(new AutopilotSpec.Addresses(List.of())),
                     Optional.of(new AutopilotSpec.Replace(setup.after(), setup.perDay())),
-                    Optional.of(new AutopilotSpec.Maintenance(WINDOW, true, true)).filter(_ -> setup.hasMaintenance())));
+                    Optional.of(new AutopilotSpec.Maintenance(WINDOW, true, true))
+                        .filter(_ -> setup.hasMaintenance())));
     for (NodeSpec node : wired.machines()) {
       String zone = setup.hasZones() ? "zone-" + machines.size() % 3 : "";
-      machines.put(node.name().value(), new Machine(node.name().value(), node.address().value(), zone));
+      machines.put(
+          node.name().value(), new Machine(node.name().value(), node.address().value(), zone));
     }
     autopilot = new SimulatedAutopilot(this, wired);
     wired.nodes().forEach(this::join);
@@ -96,7 +113,9 @@ final class World {
       return;
     }
     // A master uses its own API server, and a worker can use the API from a new address.
-    if (machine.master.isPresent() ? servesApi(machine) : machine.runsPrograms() && !machine.isRestarting && hasQuorum()) {
+    if (machine.master.isPresent()
+        ? servesApi(machine)
+        : machine.runsPrograms() && !machine.isRestarting && hasQuorum()) {
       if (time.now() - machine.renewedAt > 10_000) {
         machine.leftAt = machine.renewedAt;
         machine.returnedAt = time.now();
@@ -112,7 +131,9 @@ final class World {
   /** Every change of a machine or of the network goes through this method. */
   void change(Runnable change) {
     masters().forEach(SimulatedMaster::notePackets);
-    machines.values().stream().filter(Machine::isOnNetwork).forEach(machine -> machine.unreachableSince = time.now());
+    machines.values().stream()
+        .filter(Machine::isOnNetwork)
+        .forEach(machine -> machine.unreachableSince = time.now());
     change.run();
     time.after(700, () -> masters().forEach(SimulatedMaster::updateProbes));
   }
@@ -144,7 +165,9 @@ final class World {
     note(by.machine.name + " runs the fence script for " + target.name);
     assertThat(api.hasPod(target, SimulatedPods.Kind.STATEFUL)).as("fencing frees a pod").isTrue();
     assertThat(by.hears(target.address)).as("the fenced node is reachable").isFalse();
-    assertThat(target.absentFor(time.now(), 5000)).as("time without a renewal").isGreaterThanOrEqualTo(15_000);
+    assertThat(target.absentFor(time.now(), 5000))
+        .as("time without a renewal")
+        .isGreaterThanOrEqualTo(15_000);
     assertThat(target.isCordonedByPerson).as("a cordoned node is fenced").isFalse();
     assertThat(target.hasAnnouncedShutdown).as("a node is fenced after its shutdown").isFalse();
     assertThat(api.isPausedFor(5000)).as("fencing during a pause").isFalse();
@@ -163,10 +186,17 @@ final class World {
   }
 
   private boolean isZoneDownFor(Machine node, long millis) {
-    List<Machine> zone = machines.values().stream().filter(other -> api.hasNode(other) && !other.isRetired && other.zone.equals(node.zone)).toList();
+    List<Machine> zone =
+        machines.values().stream()
+            .filter(other -> api.hasNode(other) && !other.isRetired && other.zone.equals(node.zone))
+            .toList();
     return setup.hasZones()
         && zone.size() > 1
-        && zone.stream().allMatch(other -> !other.isOnNetwork() && !other.hasLostAddress && time.now() - other.unreachableSince > millis);
+        && zone.stream()
+            .allMatch(other ->
+                !other.isOnNetwork()
+                    && !other.hasLostAddress
+                    && time.now() - other.unreachableSince > millis);
   }
 
   List<SimulatedMaster> masters() {
@@ -191,7 +221,10 @@ final class World {
   }
 
   boolean isHealthyMember(Machine machine) {
-    return members.contains(machine.name) && machine.runsPrograms() && !machine.isRestarting && isAtWiredAddress(machine);
+    return members.contains(machine.name)
+        && machine.runsPrograms()
+        && !machine.isRestarting
+        && isAtWiredAddress(machine);
   }
 
   boolean hasQuorum() {

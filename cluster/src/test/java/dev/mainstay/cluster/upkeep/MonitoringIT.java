@@ -1,17 +1,17 @@
 package dev.mainstay.cluster.upkeep;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import dev.mainstay.controller.report.Metrics;
-import dev.mainstay.controller.host.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.report.Metrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -69,7 +69,10 @@ final class MonitoringIT extends ScriptSandbox {
     assertThat(
             result.out()
                 + Scripts.onHost("etcd/etcd-backup")
-                + Metrics.of(new Settings("demo", "m1", "", "", 0, 0, 0), new dev.mainstay.controller.report.Report(0, 0, List.of(), Map.of(), Map.of()), Instant.EPOCH))
+                + Metrics.of(
+                    new Settings("demo", "m1", "", "", 0, 0, 0),
+                    new dev.mainstay.controller.report.Report(0, 0, List.of(), Map.of(), Map.of()),
+                    Instant.EPOCH))
         .contains(matches("mainstay_\\w+").toList());
   }
 

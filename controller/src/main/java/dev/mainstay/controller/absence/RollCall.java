@@ -1,14 +1,16 @@
 package dev.mainstay.controller.absence;
 
-import java.util.HashMap;
-import dev.mainstay.controller.host.Host;
-import java.util.Map;
-import dev.mainstay.controller.host.Memory;
-import dev.mainstay.controller.verdict.NodeRecord;
-import dev.mainstay.controller.report.NodeReport;
-import org.jspecify.annotations.Nullable;
-import dev.mainstay.controller.verdict.Sight;
 import static java.util.Objects.requireNonNull;
+
+import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.host.Memory;
+import dev.mainstay.controller.report.NodeReport;
+import dev.mainstay.controller.verdict.NodeRecord;
+import dev.mainstay.controller.verdict.Sight;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Mutable and thread-safe: measures for how long each node has given no sign of life while the API
  * was working. The count is stored on this master's disk and needs only the Leases, so it survives
@@ -57,7 +59,8 @@ public final class RollCall {
     long now = host.uptime();
     this.lastCall = now - 2 * GAP_MILLIS;
     this.lastRenewal = lastCall;
-    stored.forEach((name, absence) -> entries.put(name, new Entry(absence.signOfLife(), absence.millis(), now)));
+    stored.forEach((name, absence) ->
+        entries.put(name, new Entry(absence.signOfLife(), absence.millis(), now)));
   }
 
   /**
@@ -66,7 +69,8 @@ public final class RollCall {
    * @param leases by short name, including this master's
    * @param now the uptime before they were listed
    */
-  public synchronized void count(String self, Map<String, NodeRecord> leases, Sight sight, long now) {
+  public synchronized void count(
+      String self, Map<String, NodeRecord> leases, Sight sight, long now) {
     if (sight.peers().isEmpty()) {
       return;
     }
@@ -80,7 +84,8 @@ public final class RollCall {
     for (String name : sight.peers().keySet()) {
       Entry entry = requireNonNull(entries.get(name));
       boolean isSilent = sight.silent().containsKey(name);
-      // A machine that starts to respond may be booting. One that boots in a loop gets this time once.
+      // A machine that starts to respond may be booting. One that boots in a loop gets this time
+      // once.
       boolean stirs = entry.wasSilent && !isSilent && !entry.hasStirred;
       entry.hasStirred |= stirs;
       entry.wasSilent = isSilent;
@@ -117,7 +122,13 @@ public final class RollCall {
     Map<String, NodeReport.Absence> absences = new HashMap<>();
     entries.forEach((name, entry) -> {
       if (entry.isAbsent) {
-        absences.put(name, new NodeReport.Absence(entry.renewal, entry.millis / 1000, isFresh ? entry.uninterruptedMillis / 1000 : 0, entry.heldSeconds));
+        absences.put(
+            name,
+            new NodeReport.Absence(
+                entry.renewal,
+                entry.millis / 1000,
+                isFresh ? entry.uninterruptedMillis / 1000 : 0,
+                entry.heldSeconds));
       }
     });
     return absences;

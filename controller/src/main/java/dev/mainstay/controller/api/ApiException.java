@@ -1,6 +1,7 @@
 package dev.mainstay.controller.api;
 
 import java.util.function.Supplier;
+
 /** A request that has failed. If it was a change, the change may still have been made. */
 public final class ApiException extends RuntimeException {
   public static final int NO_RESPONSE = 0;

@@ -1,8 +1,10 @@
 package dev.mainstay.controller.api;
 
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
 import static java.util.Objects.requireNonNullElse;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
 /** A condition of a Node or a pod. */
 public record Condition(String type, String status, String reason, String lastTransitionTime) {
   public Condition {

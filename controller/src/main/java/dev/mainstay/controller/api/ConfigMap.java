@@ -1,7 +1,9 @@
 package dev.mainstay.controller.api;
 
-import java.util.Map;
 import static java.util.Objects.requireNonNullElse;
+
+import java.util.Map;
+
 /** A ConfigMap. */
 public record ConfigMap(Metadata metadata, Map<String, String> data) {
   public ConfigMap {

@@ -1,8 +1,10 @@
 package dev.mainstay.controller.api;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNullElse;
+
 /** An EndpointSlice without its addresses and ports. The controller keeps all of them in memory. */
 public record EndpointSlice(Metadata metadata, String addressType, List<Endpoint> endpoints) {
   /** One backend of a Service. */
@@ -25,7 +27,11 @@ public record EndpointSlice(Metadata metadata, String addressType, List<Endpoint
 
   /** Is equal for the slices of one Service and IP family. */
   public String service() {
-    return metadata.namespace() + " " + metadata.label("kubernetes.io/service-name") + " " + addressType;
+    return metadata.namespace()
+        + " "
+        + metadata.label("kubernetes.io/service-name")
+        + " "
+        + addressType;
   }
 
   public boolean isHeadless() {

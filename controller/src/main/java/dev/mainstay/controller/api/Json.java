@@ -1,16 +1,19 @@
 package dev.mainstay.controller.api;
 
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.core.JacksonException;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+
 /** Reads and writes the controller's JSON. Unknown fields are ignored. */
 public final class Json {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .changeDefaultPropertyInclusion(
-              inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL).withContentInclusion(JsonInclude.Include.ALWAYS))
+          .changeDefaultPropertyInclusion(inclusion ->
+              inclusion
+                  .withValueInclusion(JsonInclude.Include.NON_NULL)
+                  .withContentInclusion(JsonInclude.Include.ALWAYS))
           .build();
 
   private Json() {}
@@ -30,7 +33,8 @@ public final class Json {
       return value;
     } catch (JacksonException invalid) {
       throw new IllegalArgumentException(
-          "cannot read JSON as " + type.getSimpleName() + ": " + invalid.getOriginalMessage(), invalid);
+          "cannot read JSON as " + type.getSimpleName() + ": " + invalid.getOriginalMessage(),
+          invalid);
     }
   }
 

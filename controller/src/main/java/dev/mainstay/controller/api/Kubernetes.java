@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 /**
  * The API server of this master. Each method blocks for a limited time, and throws {@link
  * ApiException} if it fails. Nodes have their Kubernetes names.

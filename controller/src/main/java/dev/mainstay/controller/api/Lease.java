@@ -1,6 +1,7 @@
 package dev.mainstay.controller.api;
 
 import static java.util.Objects.requireNonNullElse;
+
 /** The Lease that a kubelet renews every ten seconds. */
 public record Lease(Metadata metadata, Spec spec) {
   /** The time is by the node's clock, so it is only compared for equality. */

@@ -1,8 +1,10 @@
 package dev.mainstay.controller.api;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.List;
 import java.util.Map;
-import static java.util.Objects.requireNonNullElse;
+
 /** The metadata of an object. A missing text is empty. */
 public record Metadata(
     String name,

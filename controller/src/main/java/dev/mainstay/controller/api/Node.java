@@ -1,10 +1,12 @@
 package dev.mainstay.controller.api;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import static java.util.Objects.requireNonNullElse;
+import org.jspecify.annotations.Nullable;
+
 /** A Node. */
 public record Node(Metadata metadata, Spec spec, Status status) {
   public static final String ZONE = "topology.kubernetes.io/zone";

@@ -1,8 +1,10 @@
 package dev.mainstay.controller.api;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import static java.util.Objects.requireNonNullElse;
+
 /** A list of objects, or one part of it. */
 public record Page<T>(Position metadata, List<T> items) {
   /** {@code next} is empty on the last page. */

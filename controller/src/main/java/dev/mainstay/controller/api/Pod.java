@@ -1,11 +1,13 @@
 package dev.mainstay.controller.api;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import static java.util.Objects.requireNonNullElse;
+import org.jspecify.annotations.Nullable;
+
 /** A pod. */
 public record Pod(Metadata metadata, Spec spec) {
   /** Identifies a pod. A later pod with the same name has another UID. */

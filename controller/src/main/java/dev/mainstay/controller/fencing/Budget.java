@@ -1,13 +1,14 @@
 package dev.mainstay.controller.fencing;
 
 import dev.mainstay.controller.api.ConfigMap;
-import java.util.HashMap;
 import dev.mainstay.controller.api.Kubernetes;
-import java.util.Map;
-import dev.mainstay.controller.verdict.NodeRecord;
-import java.util.Optional;
 import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.verdict.NodeRecord;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+
 /**
  * The ConfigMap kube-system/mainstay-fencing. A node takes its place in the budget before the
  * script runs, and keeps it after a failure, because the machine may be off anyway. The place is
@@ -30,11 +31,13 @@ public record Budget(ConfigMap stored) {
   /** The last renewal of each node that has a place, by its short name. */
   public Map<String, String> nodes() {
     Map<String, String> nodes = new TreeMap<>();
-    stored.data().forEach((key, renewal) -> {
-      if (key.startsWith(NODE)) {
-        nodes.put(key.substring(NODE.length()), renewal);
-      }
-    });
+    stored
+        .data()
+        .forEach((key, renewal) -> {
+          if (key.startsWith(NODE)) {
+            nodes.put(key.substring(NODE.length()), renewal);
+          }
+        });
     return nodes;
   }
 
@@ -48,10 +51,12 @@ public record Budget(ConfigMap stored) {
     // A Lease that was read before the budget could be older than its entry.
     Budget budget = new Budget(api.fencing());
     Map<String, String> released = new HashMap<>();
-    budget.nodes().forEach((name, renewal) ->
-        NodeRecord.read(api, settings.nodeName(name))
-            .filter(node -> !node.renewal().equals(renewal))
-            .ifPresent(_ -> released.put(NODE + name, "")));
+    budget
+        .nodes()
+        .forEach((name, renewal) ->
+            NodeRecord.read(api, settings.nodeName(name))
+                .filter(node -> !node.renewal().equals(renewal))
+                .ifPresent(_ -> released.put(NODE + name, "")));
     if (!released.isEmpty()) {
       api.change(budget.stored(), released);
     }

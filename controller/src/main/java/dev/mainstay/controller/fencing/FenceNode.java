@@ -1,25 +1,26 @@
 package dev.mainstay.controller.fencing;
 
 import dev.mainstay.controller.api.ApiException;
+import dev.mainstay.controller.api.Kubernetes;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.host.Peer;
+import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.report.Fencing;
 import dev.mainstay.controller.verdict.Detector;
 import dev.mainstay.controller.verdict.Events;
-import dev.mainstay.controller.report.Fencing;
-import java.util.HashMap;
-import dev.mainstay.controller.host.Host;
-import dev.mainstay.controller.api.Kubernetes;
-import java.util.List;
-import java.util.Map;
-import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.verdict.NodeRecord;
-import java.util.Optional;
-import dev.mainstay.controller.host.Peer;
-import dev.mainstay.controller.workloads.PodRules;
-import java.util.Set;
-import dev.mainstay.controller.host.Settings;
 import dev.mainstay.controller.verdict.Shutdowns;
 import dev.mainstay.controller.verdict.Sight;
 import dev.mainstay.controller.verdict.State;
 import dev.mainstay.controller.verdict.Taints;
+import dev.mainstay.controller.workloads.PodRules;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 /**
  * Mutable: runs the user's fence script for a dead node.
  *
@@ -76,10 +77,19 @@ public final class FenceNode {
    * @param previous the result of the previous call for this verdict
    */
   public Fencing run(Target target, Sight sight, Fencing previous) {
-    Fencing result = obstacle(target, sight).orElseGet(() -> ApiException.retryConflicts(() -> withinBudget(target)));
+    Fencing result =
+        obstacle(target, sight)
+            .orElseGet(() -> ApiException.retryConflicts(() -> withinBudget(target)));
     if (result.isWithheld() && result != previous) {
-      read(target).ifPresent(node ->
-          new Events(api, host).warning(node, "FencingWithheld", "The node is not fenced, because " + result.reason() + ". Its stateful pods do not move."));
+      read(target)
+          .ifPresent(node ->
+              new Events(api, host)
+                  .warning(
+                      node,
+                      "FencingWithheld",
+                      "The node is not fenced, because "
+                          + result.reason()
+                          + ". Its stateful pods do not move."));
     }
     return result;
   }
@@ -95,7 +105,10 @@ public final class FenceNode {
     }
     return explanation(target)
         .or(() -> when(Shutdowns.isAnnounced(node.get()), Fencing.SHUT_DOWN))
-        .or(() -> when(api.pods(name).stream().noneMatch(pod -> PodRules.isFreedByFencing(pod, api)), Fencing.NOTHING_TO_FREE))
+        .or(() ->
+            when(
+                api.pods(name).stream().noneMatch(pod -> PodRules.isFreedByFencing(pod, api)),
+                Fencing.NOTHING_TO_FREE))
         .or(() -> when(node.get().spec().unschedulable(), Fencing.CORDONED))
         .or(() -> when(isZoneDown(node.get(), sight), Fencing.ZONE_DOWN));
   }
@@ -107,15 +120,21 @@ public final class FenceNode {
       return Optional.of(Fencing.RESPONDS);
     }
     return when(node.hasCurrentVerdict() && node.state() == State.FENCED, Fencing.DONE)
-        .or(() -> when(node.hasCurrentVerdict() && node.state() == State.SHUTDOWN, Fencing.SHUT_DOWN))
+        .or(() ->
+            when(node.hasCurrentVerdict() && node.state() == State.SHUTDOWN, Fencing.SHUT_DOWN))
         .or(() -> when(node.hasMoved(), Fencing.NEW_ADDRESS))
         .or(() -> when(node.heldSeconds(host.now()) > 0, Fencing.SUSPENDED))
-        .or(() -> when(host.packetAges().getOrDefault(target.node().address(), Long.MAX_VALUE) < settings.evictAfterMillis(), Fencing.RESPONDS));
+        .or(() ->
+            when(
+                host.packetAges().getOrDefault(target.node().address(), Long.MAX_VALUE)
+                    < settings.evictAfterMillis(),
+                Fencing.RESPONDS));
   }
 
   /** Empty if the node has renewed its Lease, or has none. */
   private Optional<NodeRecord> read(Target target) {
-    return NodeRecord.read(api, settings.nodeName(target.node().name())).filter(node -> node.renewal().equals(target.renewal()));
+    return NodeRecord.read(api, settings.nodeName(target.node().name()))
+        .filter(node -> node.renewal().equals(target.renewal()));
   }
 
   /** A zone with a single node cannot be told from that node. */
@@ -149,8 +168,11 @@ public final class FenceNode {
       return Fencing.OVER_BUDGET;
     }
     String attempt = settings.node() + " " + name + " " + host.now();
-    api.change(budget.stored(), Map.of(Budget.ATTEMPT, attempt, Budget.NODE + name, target.renewal()));
-    Map<String, String> end = new HashMap<>(Map.of(Budget.ATTEMPT, "", Budget.NODE + name, budget.nodes().getOrDefault(name, "")));
+    api.change(
+        budget.stored(), Map.of(Budget.ATTEMPT, attempt, Budget.NODE + name, target.renewal()));
+    Map<String, String> end =
+        new HashMap<>(
+            Map.of(Budget.ATTEMPT, "", Budget.NODE + name, budget.nodes().getOrDefault(name, "")));
     try {
       long checked = host.uptime();
       Budget current = new Budget(api.fencing());
@@ -187,21 +209,36 @@ public final class FenceNode {
     State state = status == 0 ? State.FENCED : State.FENCE_FAILED;
     NodeRecord node =
         ApiException.retryConflicts(() ->
-                read(target).map(found ->
-                    found.hasCurrentVerdict() && found.state() == State.FENCED
-                        ? found
-                        : found.change(api, state, Map.of(NodeRecord.VERDICT, target.renewal()))))
+                read(target)
+                    .map(found ->
+                        found.hasCurrentVerdict() && found.state() == State.FENCED
+                            ? found
+                            : found.change(
+                                api, state, Map.of(NodeRecord.VERDICT, target.renewal()))))
             .orElse(null);
     if (node == null) {
-      host.log(settings.nodeName(target.node().name()) + ": The fence script exited with status " + status + ", but the node renewed its lease meanwhile.");
+      host.log(
+          settings.nodeName(target.node().name())
+              + ": The fence script exited with status "
+              + status
+              + ", but the node renewed its lease meanwhile.");
       return Fencing.RESPONDS;
     }
     new Taints(api, host).update(node.nodeName());
     Events events = new Events(api, host);
     if (status == 0) {
-      events.warning(node, "NodeFenced", "The fence script on " + settings.node() + " confirmed that the machine is off. Its stateful pods can move.");
+      events.warning(
+          node,
+          "NodeFenced",
+          "The fence script on "
+              + settings.node()
+              + " confirmed that the machine is off. Its stateful pods can move.");
     } else {
-      events.warning(node, "FencingFailed", "The fence script exited with status %d, so stateful pods do not move. Read /var/lib/mainstay/log/fence.log on %s.".formatted(status, settings.node()));
+      events.warning(
+          node,
+          "FencingFailed",
+          "The fence script exited with status %d, so stateful pods do not move. Read /var/lib/mainstay/log/fence.log on %s."
+              .formatted(status, settings.node()));
     }
     return node.state() == State.FENCED ? Fencing.DONE : Fencing.FAILED;
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+
 /**
  * The master that the controller runs on. Each method blocks for a limited time, and throws an
  * unchecked exception if it fails.

@@ -2,6 +2,7 @@ package dev.mainstay.controller.host;
 
 import java.util.Collection;
 import java.util.function.Consumer;
+
 /** Runs blocking work beside the controller's loop, so that a slow request delays nothing else. */
 public interface Jobs {
   /** Starts {@code job}, unless one with the same {@code key} is running. */

@@ -1,6 +1,7 @@
 package dev.mainstay.controller.host;
 
 import java.util.Optional;
+
 /**
  * The settings that Mainstay writes for the controller on one master.
  *
@@ -11,7 +12,13 @@ import java.util.Optional;
  * @param maxFenced how many nodes may be fenced at a time; 0 without a fence script
  */
 public record Settings(
-    String cluster, String node, String suffix, String domain, long deadAfterMillis, long evictAfterMillis, int maxFenced) {
+    String cluster,
+    String node,
+    String suffix,
+    String domain,
+    long deadAfterMillis,
+    long evictAfterMillis,
+    int maxFenced) {
   /** The name of the Node and the Lease of the node with the short name {@code name}. */
   public String nodeName(String name) {
     return name + suffix;

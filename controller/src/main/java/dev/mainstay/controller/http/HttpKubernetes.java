@@ -1,9 +1,8 @@
 package dev.mainstay.controller.http;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.controller.api.ApiException;
-import java.util.ArrayList;
-import java.time.temporal.ChronoUnit;
-import java.util.Collection;
 import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.ConfigMap;
 import dev.mainstay.controller.api.EndpointSlice;
@@ -11,19 +10,23 @@ import dev.mainstay.controller.api.Event;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Lease;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
+import dev.mainstay.controller.http.Transport.Request;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import dev.mainstay.controller.api.Node;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import dev.mainstay.controller.api.Pod;
 import java.util.Set;
 import java.util.TreeMap;
-import static java.util.Objects.requireNonNull;
-import dev.mainstay.controller.http.Transport.Request;
+import org.jspecify.annotations.Nullable;
+
 /** Translates the controller's operations into requests. */
 public final class HttpKubernetes implements Kubernetes {
-  public static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
+  public static final String LEASES =
+      "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
   public static final String FENCING = "/api/v1/namespaces/kube-system/configmaps/mainstay-fencing";
   private static final String NODES = "/api/v1/nodes";
   private static final String SLICES = "/apis/discovery.k8s.io/v1/namespaces/%s/endpointslices/%s";
@@ -33,7 +36,8 @@ public final class HttpKubernetes implements Kubernetes {
   private static final String OPERATIONS = "json-patch+json";
 
   /** The object is gone, was replaced, or fails the test of a patch. */
-  private static final Set<Integer> OBSOLETE = Set.of(ApiException.NOT_FOUND, ApiException.CONFLICT, 422);
+  private static final Set<Integer> OBSOLETE =
+      Set.of(ApiException.NOT_FOUND, ApiException.CONFLICT, 422);
 
   private final Transport transport;
   private final SliceCache slices;
@@ -71,7 +75,12 @@ public final class HttpKubernetes implements Kubernetes {
             "labels", removingEmpty(labels),
             "annotations", removingEmpty(annotations));
     return Json.read(
-        transport.send(patch("change a Lease", LEASES + "/" + lease.metadata().name(), MERGE, Map.of("metadata", metadata))),
+        transport.send(
+            patch(
+                "change a Lease",
+                LEASES + "/" + lease.metadata().name(),
+                MERGE,
+                Map.of("metadata", metadata))),
         Lease.class);
   }
 
@@ -80,9 +89,15 @@ public final class HttpKubernetes implements Kubernetes {
     String what = "change a Lease through " + host;
     String url = transport.urlOf(host) + LEASES + "/" + node;
     // This comes first, because the copy needs an existing map of annotations.
-    transport.send(patch(what, url, MERGE, Map.of("metadata", Map.of("annotations", Map.of(key, value)))));
+    transport.send(
+        patch(what, url, MERGE, Map.of("metadata", Map.of("annotations", Map.of(key, value)))));
     String target = "/metadata/annotations/" + copy.replace("/", "~1");
-    transport.send(patch(what, url, OPERATIONS, List.of(Map.of("op", "copy", "from", "/spec/renewTime", "path", target))));
+    transport.send(
+        patch(
+            what,
+            url,
+            OPERATIONS,
+            List.of(Map.of("op", "copy", "from", "/spec/renewTime", "path", target))));
   }
 
   @Override
@@ -110,29 +125,45 @@ public final class HttpKubernetes implements Kubernetes {
   @Override
   public void setCondition(Node node, Condition condition) {
     String path = NODES + "/" + node.metadata().name() + "/status";
-    transport.send(patch("change the status of a Node", path, STRATEGIC, status(node.metadata().uid(), condition)));
+    transport.send(
+        patch(
+            "change the status of a Node",
+            path,
+            STRATEGIC,
+            status(node.metadata().uid(), condition)));
   }
 
   @Override
   public List<Pod> pods(String node) {
     return list(
         "list the pods of a node",
-        "/api/v1/pods?fieldSelector=spec.nodeName%3D" + node + ",status.phase!%3DSucceeded,status.phase!%3DFailed",
+        "/api/v1/pods?fieldSelector=spec.nodeName%3D"
+            + node
+            + ",status.phase!%3DSucceeded,status.phase!%3DFailed",
         Pod.class);
   }
 
   @Override
   public boolean isLocalClaim(String namespace, String claim) {
-    return find("read a claim", "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + claim, Claim.class)
+    return find(
+            "read a claim",
+            "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + claim,
+            Claim.class)
         .map(found -> found.spec().volumeName())
-        .flatMap(name -> find("read a volume", "/api/v1/persistentvolumes/" + name, PersistentVolume.class))
+        .flatMap(name ->
+            find("read a volume", "/api/v1/persistentvolumes/" + name, PersistentVolume.class))
         .filter(PersistentVolume::isLocal)
         .isPresent();
   }
 
   @Override
   public void setCondition(Pod.Ref pod, Condition condition) {
-    unlessObsolete(patch("change the status of a pod", path(pod) + "/status", STRATEGIC, status(pod.uid(), condition)));
+    unlessObsolete(
+        patch(
+            "change the status of a pod",
+            path(pod) + "/status",
+            STRATEGIC,
+            status(pod.uid(), condition)));
   }
 
   @Override
@@ -158,10 +189,21 @@ public final class HttpKubernetes implements Kubernetes {
       String uid = requireNonNull(slice.endpoints().get(position).targetRef()).uid();
       String path = "/endpoints/" + position;
       operations.add(Map.of("op", "test", "path", path + "/targetRef/uid", "value", uid));
-      operations.add(Map.of("op", "add", "path", path + "/conditions", "value", Map.of("ready", false, "serving", false)));
+      operations.add(
+          Map.of(
+              "op",
+              "add",
+              "path",
+              path + "/conditions",
+              "value",
+              Map.of("ready", false, "serving", false)));
     }
     unlessObsolete(
-        patch("change an EndpointSlice", SLICES.formatted(slice.metadata().namespace(), slice.metadata().name()), OPERATIONS, operations));
+        patch(
+            "change an EndpointSlice",
+            SLICES.formatted(slice.metadata().namespace(), slice.metadata().name()),
+            OPERATIONS,
+            operations));
   }
 
   @Override
@@ -182,7 +224,9 @@ public final class HttpKubernetes implements Kubernetes {
             "change an EndpointSlice",
             API_SLICE,
             OPERATIONS,
-            List.of(Map.of("op", "test", "path", path + "/addresses/0", "value", address), Map.of("op", "remove", "path", path))));
+            List.of(
+                Map.of("op", "test", "path", path + "/addresses/0", "value", address),
+                Map.of("op", "remove", "path", path))));
   }
 
   @Override
@@ -198,8 +242,14 @@ public final class HttpKubernetes implements Kubernetes {
   @Override
   public ConfigMap change(ConfigMap fencing, Map<String, String> data) {
     Map<String, Object> change =
-        Map.of("metadata", Map.of("resourceVersion", fencing.metadata().resourceVersion()), "data", removingEmpty(data));
-    return Json.read(transport.send(patch("change the ConfigMap mainstay-fencing", FENCING, MERGE, change)), ConfigMap.class);
+        Map.of(
+            "metadata",
+            Map.of("resourceVersion", fencing.metadata().resourceVersion()),
+            "data",
+            removingEmpty(data));
+    return Json.read(
+        transport.send(patch("change the ConfigMap mainstay-fencing", FENCING, MERGE, change)),
+        ConfigMap.class);
   }
 
   @Override
@@ -218,7 +268,12 @@ public final class HttpKubernetes implements Kubernetes {
             "lastTimestamp", time);
     ignoring(
         Set.of(ApiException.CONFLICT),
-        new Request("create an Event", "POST", "/api/v1/namespaces/default/events", "json", Json.write(body)));
+        new Request(
+            "create an Event",
+            "POST",
+            "/api/v1/namespaces/default/events",
+            "json",
+            Json.write(body)));
   }
 
   private static String path(Pod.Ref pod) {
@@ -226,7 +281,8 @@ public final class HttpKubernetes implements Kubernetes {
   }
 
   private static Map<String, Object> status(String uid, Condition condition) {
-    return Map.of("metadata", Map.of("uid", uid), "status", Map.of("conditions", List.of(condition)));
+    return Map.of(
+        "metadata", Map.of("uid", uid), "status", Map.of("conditions", List.of(condition)));
   }
 
   private static Request patch(String what, String path, String mediaType, Object body) {
@@ -246,7 +302,8 @@ public final class HttpKubernetes implements Kubernetes {
   }
 
   private <T> Optional<T> find(String what, String path, Class<T> type) {
-    return ignoring(Set.of(ApiException.NOT_FOUND), Request.get(what, path)).map(body -> Json.read(body, type));
+    return ignoring(Set.of(ApiException.NOT_FOUND), Request.get(what, path))
+        .map(body -> Json.read(body, type));
   }
 
   private void unlessObsolete(Request request) {

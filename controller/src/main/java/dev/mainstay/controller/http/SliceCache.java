@@ -1,16 +1,18 @@
 package dev.mainstay.controller.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.mainstay.controller.api.ApiException;
-import java.util.Collection;
-import java.util.concurrent.ConcurrentHashMap;
 import dev.mainstay.controller.api.EndpointSlice;
-import java.util.Iterator;
 import dev.mainstay.controller.api.Json;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Mutable: a copy of the EndpointSlices that a watch keeps current. A failover cannot wait for a
  * list of all slices in a large cluster.
@@ -36,7 +38,8 @@ final class SliceCache {
   Collection<EndpointSlice> all() {
     Map<String, EndpointSlice> current = slices;
     if (current == null) {
-      throw new ApiException(ApiException.NO_RESPONSE, "the EndpointSlices have not been listed yet");
+      throw new ApiException(
+          ApiException.NO_RESPONSE, "the EndpointSlices have not been listed yet");
     }
     return List.copyOf(current.values());
   }
@@ -52,7 +55,9 @@ final class SliceCache {
         transport.follow(
             Transport.Request.get(
                 "watch the EndpointSlices",
-                PATH + "&watch=true&allowWatchBookmarks=true&timeoutSeconds=240&resourceVersion=" + reached))) {
+                PATH
+                    + "&watch=true&allowWatchBookmarks=true&timeoutSeconds=240&resourceVersion="
+                    + reached))) {
       working.run();
       for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
         Change change = Json.read(each.next().getBytes(UTF_8), Change.class);

@@ -1,20 +1,21 @@
 package dev.mainstay.controller.http;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.io.ByteArrayInputStream;
-import java.security.cert.CertificateFactory;
-import java.security.GeneralSecurityException;
-import java.io.IOException;
-import java.security.KeyFactory;
-import javax.net.ssl.KeyManagerFactory;
-import java.security.KeyStore;
 import java.util.List;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.regex.Pattern;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import java.security.cert.X509Certificate;
+
 /** Builds a TLS context from the result of {@link Access#issueCredentials}. */
 final class Tls {
   private static final Pattern BLOCK = Pattern.compile("-----BEGIN [A-Z ]+-----([^-]+)-----END");
@@ -23,7 +24,11 @@ final class Tls {
 
   static SSLContext context(String pem) {
     List<byte[]> blocks =
-        BLOCK.matcher(pem).results().map(block -> Base64.getMimeDecoder().decode(block.group(1))).toList();
+        BLOCK
+            .matcher(pem)
+            .results()
+            .map(block -> Base64.getMimeDecoder().decode(block.group(1)))
+            .toList();
     if (blocks.size() < 3) {
       throw new IllegalStateException("the credentials are incomplete");
     }
@@ -32,7 +37,8 @@ final class Tls {
       for (byte[] block : blocks.subList(1, blocks.size())) {
         certificates.add(
             (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(block)));
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(block)));
       }
       // The stores stay in memory. PKCS #12 would spend time on deriving a key from the password.
       KeyStore own = emptyStore();
@@ -53,7 +59,8 @@ final class Tls {
       context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException | IOException invalid) {
-      throw new IllegalStateException("cannot use the credentials: " + invalid.getMessage(), invalid);
+      throw new IllegalStateException(
+          "cannot use the credentials: " + invalid.getMessage(), invalid);
     }
   }
 

@@ -1,30 +1,32 @@
 package dev.mainstay.controller.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
 import dev.mainstay.controller.api.ApiException;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.api.Page;
 import java.net.ConnectException;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import dev.mainstay.controller.api.Json;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.mainstay.controller.api.Page;
-import javax.net.ssl.SSLException;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.net.URI;
-import java.net.URLEncoder;
-import static java.util.Objects.requireNonNullElse;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
 /** Mutable and thread-safe: sends requests to an API server, and keeps the credentials valid. */
 public final class Transport {
   /** A request that is lost in an election of etcd must be repeated soon. */
@@ -71,7 +73,8 @@ public final class Transport {
   byte[] send(Request request) {
     Duration timeout = timeouts.getOrDefault(request.what(), SHORTEST_TIMEOUT);
     long start = System.nanoTime();
-    HttpResponse<byte[]> response = exchange(request, HttpResponse.BodyHandlers.ofByteArray(), timeout);
+    HttpResponse<byte[]> response =
+        exchange(request, HttpResponse.BodyHandlers.ofByteArray(), timeout);
     if (System.nanoTime() - start < SHORTEST_TIMEOUT.toNanos() / 2) {
       timeouts.remove(request.what());
     }
@@ -87,13 +90,15 @@ public final class Transport {
         exchange(request, HttpResponse.BodyHandlers.ofLines(), LONGEST_TIMEOUT);
     if (response.statusCode() / 100 != 2) {
       try (Stream<String> body = response.body()) {
-        throw rejection(request, response.statusCode(), body.collect(Collectors.joining()).getBytes(UTF_8));
+        throw rejection(
+            request, response.statusCode(), body.collect(Collectors.joining()).getBytes(UTF_8));
       }
     }
     return response.body();
   }
 
-  private <T> HttpResponse<T> exchange(Request request, HttpResponse.BodyHandler<T> body, Duration timeout) {
+  private <T> HttpResponse<T> exchange(
+      Request request, HttpResponse.BodyHandler<T> body, Duration timeout) {
     CompletableFuture<HttpResponse<T>> response =
         client()
             .sendAsync(
@@ -111,7 +116,8 @@ public final class Transport {
       return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
       response.cancel(true);
-      timeouts.put(request.what(), Collections.min(List.of(timeout.multipliedBy(4), LONGEST_TIMEOUT)));
+      timeouts.put(
+          request.what(), Collections.min(List.of(timeout.multipliedBy(4), LONGEST_TIMEOUT)));
       throw noResponse(request, "no response within " + timeout.toSeconds() + " s");
     } catch (ExecutionException failed) {
       Throwable cause = requireNonNullElse(failed.getCause(), failed);
@@ -120,7 +126,9 @@ public final class Transport {
       }
       throw noResponse(
           request,
-          cause instanceof ConnectException ? "the API server does not accept connections" : cause.toString());
+          cause instanceof ConnectException
+              ? "the API server does not accept connections"
+              : cause.toString());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw noResponse(request, "the request was interrupted");
@@ -143,7 +151,8 @@ public final class Transport {
     } else if (status == 403) {
       repairRole();
     }
-    return new ApiException(status, "cannot %s: %s (HTTP status %d)".formatted(request.what(), message, status));
+    return new ApiException(
+        status, "cannot %s: %s (HTTP status %d)".formatted(request.what(), message, status));
   }
 
   /** The role is missing in a new cluster, and after the restore of an older backup. */
@@ -188,9 +197,12 @@ public final class Transport {
     String next = "";
     do {
       byte[] body =
-          send(Request.get(what, next.isEmpty() ? path : path + "&continue=" + URLEncoder.encode(next, UTF_8)));
+          send(
+              Request.get(
+                  what,
+                  next.isEmpty() ? path : path + "&continue=" + URLEncoder.encode(next, UTF_8)));
       Page<T> page = Page.read(body, type);
-pages.accept(page);
+      pages.accept(page);
       next = page.metadata().next();
     } while (!next.isEmpty());
   }

@@ -1,30 +1,31 @@
 package dev.mainstay.controller.linux;
 
-import java.net.Proxy;
-import dev.mainstay.controller.http.Access;
-import java.time.Duration;
-import java.nio.file.Files;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.host.Memory;
+import dev.mainstay.controller.host.Peer;
+import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.http.Access;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Instant;
-import dev.mainstay.controller.api.Json;
-import java.util.List;
-import java.util.Map;
-import dev.mainstay.controller.host.Memory;
 import java.net.NetworkInterface;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import dev.mainstay.controller.host.Peer;
-
-import java.util.Set;
-import dev.mainstay.controller.host.Settings;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Mutable: a master. Short steps that need its keys run in the service's script. */
 public final class LinuxHost implements Host, Access {
   private static final String SCRIPT = "/etc/mainstay/node-failover.sh";
@@ -59,7 +60,8 @@ public final class LinuxHost implements Host, Access {
 
   @Override
   public boolean hasJoined() {
-    return Files.exists(Path.of("/etc/kubernetes/manifests/kube-apiserver.yaml")) && Files.exists(Path.of("/etc/kubernetes/pki/ca.key"));
+    return Files.exists(Path.of("/etc/kubernetes/manifests/kube-apiserver.yaml"))
+        && Files.exists(Path.of("/etc/kubernetes/pki/ca.key"));
   }
 
   @Override
@@ -91,8 +93,13 @@ public final class LinuxHost implements Host, Access {
   }
 
   static long shortestRoundTrip(String output) {
-    return ROUND_TRIP.matcher(output).results()
-        .mapToLong(time -> time.group(1) != null ? (long) Double.parseDouble(time.group(1)) : Long.parseLong(time.group(2)) / 1000)
+    return ROUND_TRIP
+        .matcher(output)
+        .results()
+        .mapToLong(time ->
+            time.group(1) != null
+                ? (long) Double.parseDouble(time.group(1))
+                : Long.parseLong(time.group(2)) / 1000)
         .min()
         .orElse(0);
   }
@@ -108,7 +115,9 @@ public final class LinuxHost implements Host, Access {
               .map(line -> line.substring(0, line.indexOf(' ')))
               .findFirst()
               .orElseThrow(() -> new IOException(HOSTS + " does not list this master"));
-      return NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address)) == null ? Optional.of(address) : Optional.empty();
+      return NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address)) == null
+          ? Optional.of(address)
+          : Optional.empty();
     } catch (IOException failed) {
       throw new IllegalStateException("cannot find this master's address: " + failed, failed);
     }
@@ -121,7 +130,9 @@ public final class LinuxHost implements Host, Access {
 
   @Override
   public int runFenceScript(Peer node) {
-    return Programs.run(Duration.ofSeconds(75), "", "bash", SCRIPT, "power-off", node.name(), node.address()).status();
+    return Programs.run(
+            Duration.ofSeconds(75), "", "bash", SCRIPT, "power-off", node.name(), node.address())
+        .status();
   }
 
   @Override
@@ -131,7 +142,9 @@ public final class LinuxHost implements Host, Access {
       socket.setSoTimeout(1000);
       socket.getOutputStream().write("GET /health HTTP/1.0\r\n\r\n".getBytes(UTF_8));
       String response = new String(socket.getInputStream().readNBytes(4096), UTF_8);
-      return response.contains("NO LEADER") ? EtcdHealth.NO_LEADER : response.startsWith("HTTP/1.0 200") ? EtcdHealth.HEALTHY : EtcdHealth.UNKNOWN;
+      return response.contains("NO LEADER")
+          ? EtcdHealth.NO_LEADER
+          : response.startsWith("HTTP/1.0 200") ? EtcdHealth.HEALTHY : EtcdHealth.UNKNOWN;
     } catch (IOException noResponse) {
       return EtcdHealth.UNKNOWN;
     }
@@ -139,13 +152,17 @@ public final class LinuxHost implements Host, Access {
 
   @Override
   public Optional<String> restartKubeletForStoppedComponent() {
-    return Programs.output(Duration.ofMinutes(2), "", "bash", SCRIPT, "end-back-off").lines().findFirst();
+    return Programs.output(Duration.ofMinutes(2), "", "bash", SCRIPT, "end-back-off")
+        .lines()
+        .findFirst();
   }
 
   @Override
   public Memory load() {
     try {
-      return Files.exists(MEMORY) ? Json.read(Files.readAllBytes(MEMORY), Memory.class) : Memory.EMPTY;
+      return Files.exists(MEMORY)
+          ? Json.read(Files.readAllBytes(MEMORY), Memory.class)
+          : Memory.EMPTY;
     } catch (IOException failed) {
       throw new IllegalStateException("cannot read " + MEMORY + ": " + failed, failed);
     }

@@ -1,17 +1,19 @@
 package dev.mainstay.controller.linux;
 
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.controller.host.Peer;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
-import java.nio.file.Path;
-import dev.mainstay.controller.host.Peer;
-import java.nio.channels.SocketChannel;
 import java.net.UnixDomainSocketAddress;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.List;
+
 /** Follows the health checks of the local HAProxy. */
 public final class LocalProxy {
   private static final Path ADMIN = Path.of("/run/mainstay-proxy/admin.sock");
@@ -25,16 +27,20 @@ public final class LocalProxy {
    */
   public static Process listen(Runnable changed) {
     Process socat =
-        Programs.start(new ProcessBuilder("socat", "-u", "UNIX-RECV:" + LOG + ",unlink-early,mode=666", "-").redirectError(ProcessBuilder.Redirect.INHERIT));
-    Thread.ofPlatform().daemon().start(() -> {
-      try (InputStream messages = socat.getInputStream()) {
-        for (byte[] buffer = new byte[65536]; messages.read(buffer) >= 0; ) {
-          changed.run();
-        }
-      } catch (IOException closed) {
-        socat.destroy();
-      }
-    });
+        Programs.start(
+            new ProcessBuilder("socat", "-u", "UNIX-RECV:" + LOG + ",unlink-early,mode=666", "-")
+                .redirectError(ProcessBuilder.Redirect.INHERIT));
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          try (InputStream messages = socat.getInputStream()) {
+            for (byte[] buffer = new byte[65536]; messages.read(buffer) >= 0; ) {
+              changed.run();
+            }
+          } catch (IOException closed) {
+            socat.destroy();
+          }
+        });
     return socat;
   }
 
@@ -45,7 +51,9 @@ public final class LocalProxy {
       socket.write(ByteBuffer.wrap(("show servers state " + backend + "\n").getBytes(UTF_8)));
       socket.configureBlocking(false).register(selector, SelectionKey.OP_READ);
       ByteArrayOutputStream answer = new ByteArrayOutputStream();
-      for (ByteBuffer buffer = ByteBuffer.allocate(16384); socket.read(buffer) >= 0; buffer.clear()) {
+      for (ByteBuffer buffer = ByteBuffer.allocate(16384);
+          socket.read(buffer) >= 0;
+          buffer.clear()) {
         answer.write(buffer.array(), 0, buffer.position());
         if (buffer.position() == 0 && selector.select(_ -> {}, 2000) == 0) {
           throw new IOException("no response within 2 s");
@@ -53,7 +61,8 @@ public final class LocalProxy {
       }
       return parse(backend, answer.toString(UTF_8));
     } catch (IOException failed) {
-      throw new IllegalStateException("cannot query the local proxy: " + failed.getMessage(), failed);
+      throw new IllegalStateException(
+          "cannot query the local proxy: " + failed.getMessage(), failed);
     }
   }
 
@@ -62,7 +71,11 @@ public final class LocalProxy {
     return states
         .lines()
         .map(line -> line.split(" ", 15))
-        .filter(fields -> fields.length == 15 && fields[1].equals(backend) && !fields[4].equals("-") && !fields[13].equals("0"))
+        .filter(fields ->
+            fields.length == 15
+                && fields[1].equals(backend)
+                && !fields[4].equals("-")
+                && !fields[13].equals("0"))
         .map(fields -> new Peer(fields[3], fields[4], !fields[5].equals("0")))
         .toList();
   }

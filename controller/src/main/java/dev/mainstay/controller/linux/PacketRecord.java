@@ -3,8 +3,9 @@ package dev.mainstay.controller.linux;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.Set;
+import java.util.regex.Pattern;
+
 /** Mutable: the nftables set in which the kernel records the last packet from each node. */
 final class PacketRecord {
   private static final String TABLE = "inet mainstay-node-failover";
@@ -12,16 +13,21 @@ final class PacketRecord {
   private static final long DAY_MILLIS = 86_400_000;
 
   /** The JSON output of nft has only whole seconds. */
-  private static final Pattern ELEMENT = Pattern.compile("([0-9a-f]*[.:][0-9a-f.:]+)(?: timeout \\w+)? expires (\\w+)");
+  private static final Pattern ELEMENT =
+      Pattern.compile("([0-9a-f]*[.:][0-9a-f.:]+)(?: timeout \\w+)? expires (\\w+)");
 
   private static final Pattern PART = Pattern.compile("(\\d+)(ms|[dhms])");
-  private static final Map<String, Long> UNITS = Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", DAY_MILLIS);
+  private static final Map<String, Long> UNITS =
+      Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", DAY_MILLIS);
 
   private Set<String> recorded = Set.of();
 
   /** The record outlasts the controller, but not a reload of the firewall. */
   void record(Set<String> addresses) {
-    if (addresses.equals(recorded) && Programs.run(TIMEOUT, "", "nft", "-t", "list chain " + TABLE + " prerouting").output().contains("@heard")) {
+    if (addresses.equals(recorded)
+        && Programs.run(TIMEOUT, "", "nft", "-t", "list chain " + TABLE + " prerouting")
+            .output()
+            .contains("@heard")) {
       return;
     }
     boolean isIpv6 = addresses.iterator().next().contains(":");
@@ -49,10 +55,18 @@ final class PacketRecord {
 
   static Map<String, Long> parse(String set) {
     Map<String, Long> ages = new HashMap<>();
-    ELEMENT.matcher(set).results().forEach(element ->
-        ages.put(
-            element.group(1),
-            DAY_MILLIS - PART.matcher(element.group(2)).results().mapToLong(part -> Long.parseLong(part.group(1)) * UNITS.getOrDefault(part.group(2), 0L)).sum()));
+    ELEMENT
+        .matcher(set)
+        .results()
+        .forEach(element ->
+            ages.put(
+                element.group(1),
+                DAY_MILLIS
+                    - PART.matcher(element.group(2))
+                        .results()
+                        .mapToLong(part ->
+                            Long.parseLong(part.group(1)) * UNITS.getOrDefault(part.group(2), 0L))
+                        .sum()));
     return ages;
   }
 }

@@ -1,15 +1,17 @@
 package dev.mainstay.controller.linux;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Runs programs of the host. */
 final class Programs {
   private Programs() {}
@@ -17,7 +19,9 @@ final class Programs {
   /** The exit status and both outputs of a program. */
   record Result(int status, String output, String errors) {}
 
-  /** Throws {@link IllegalStateException} if the program cannot start, or exceeds {@code timeout}. */
+  /**
+   * Throws {@link IllegalStateException} if the program cannot start, or exceeds {@code timeout}.
+   */
   static Result run(Duration timeout, String input, String... command) {
     Process process = start(new ProcessBuilder(command));
     try {
@@ -29,11 +33,16 @@ final class Programs {
       if (!process.waitFor(timeout)) {
         throw new TimeoutException();
       }
-      return new Result(process.exitValue(), new String(output.get(5, TimeUnit.SECONDS), UTF_8), new String(errors.get(5, TimeUnit.SECONDS), UTF_8));
+      return new Result(
+          process.exitValue(),
+          new String(output.get(5, TimeUnit.SECONDS), UTF_8),
+          new String(errors.get(5, TimeUnit.SECONDS), UTF_8));
     } catch (TimeoutException late) {
-      throw new IllegalStateException(command[0] + " did not finish within " + timeout.toSeconds() + " s", late);
+      throw new IllegalStateException(
+          command[0] + " did not finish within " + timeout.toSeconds() + " s", late);
     } catch (IOException | ExecutionException failed) {
-      throw new IllegalStateException("cannot run " + command[0] + ": " + failed.getMessage(), failed);
+      throw new IllegalStateException(
+          "cannot run " + command[0] + ": " + failed.getMessage(), failed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(command[0] + " was interrupted", interrupted);
@@ -49,7 +58,8 @@ final class Programs {
   static String output(Duration timeout, String input, String... command) {
     Result result = run(timeout, input, command);
     if (result.status() != 0) {
-      throw new IllegalStateException(command[0] + " exited with status " + result.status() + ": " + result.errors());
+      throw new IllegalStateException(
+          command[0] + " exited with status " + result.status() + ": " + result.errors());
     }
     return result.output();
   }

@@ -1,16 +1,17 @@
 package dev.mainstay.controller.linux;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Collection;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import dev.mainstay.controller.host.Jobs;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
 /** Mutable and thread-safe: runs each job in a virtual thread. */
 public final class ThreadJobs implements Jobs {
   /** An API server allows at least 100 streams on one connection. */
@@ -45,7 +46,10 @@ public final class ThreadJobs implements Jobs {
 
   /** A job that has been running for longer than {@code limit}. */
   public Optional<Object> stuck(Duration limit) {
-    return startTimes.entrySet().stream().filter(job -> System.nanoTime() - job.getValue() > limit.toNanos()).map(Map.Entry::getKey).findFirst();
+    return startTimes.entrySet().stream()
+        .filter(job -> System.nanoTime() - job.getValue() > limit.toNanos())
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   @Override

@@ -1,4 +1,7 @@
-/** Implements the controller's host with systemd, nftables and the local proxy. It makes no decisions. */
+/**
+ * Implements the controller's host with systemd, nftables and the local proxy. It makes no
+ * decisions.
+ */
 @NullMarked
 package dev.mainstay.controller.linux;
 

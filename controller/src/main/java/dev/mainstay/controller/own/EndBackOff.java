@@ -1,6 +1,7 @@
 package dev.mainstay.controller.own;
 
 import dev.mainstay.controller.host.Host;
+
 /**
  * Mutable: ends the restart back-off of the control plane after a partition. The kubelet would wait
  * for up to five minutes.
@@ -41,10 +42,14 @@ public final class EndBackOff {
     leaderlessChecks = 0;
     if (remainingChecks > 0) {
       remainingChecks--;
-      host.restartKubeletForStoppedComponent().ifPresent(component -> {
-        host.log("etcd has a quorum again. Restarted the kubelet, so that " + component + " starts without a delay.");
-        remainingChecks = 0;
-      });
+      host.restartKubeletForStoppedComponent()
+          .ifPresent(component -> {
+            host.log(
+                "etcd has a quorum again. Restarted the kubelet, so that "
+                    + component
+                    + " starts without a delay.");
+            remainingChecks = 0;
+          });
     }
   }
 }

@@ -1,12 +1,13 @@
 package dev.mainstay.controller.own;
 
 import dev.mainstay.controller.api.ApiException;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.api.Kubernetes;
+import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.host.Settings;
 import dev.mainstay.controller.verdict.NodeRecord;
 import java.util.Set;
-import dev.mainstay.controller.host.Settings;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * Mutable: keeps a master with a new address from being fenced or replaced. The other etcd members
  * reject it, so it cannot renew its Lease, and tells another master's API server instead.
@@ -50,7 +51,8 @@ public final class NewAddress {
       translated = missing;
     } else if (renewals.size() >= 3) {
       translated = missing;
-      host.log("This master works without having its address " + missing + ", so it is behind NAT.");
+      host.log(
+          "This master works without having its address " + missing + ", so it is behind NAT.");
     } else if (host.uptime() >= nextReport) {
       report();
     }
@@ -63,7 +65,12 @@ public final class NewAddress {
         continue;
       }
       try {
-        api.annotateThrough(master + "." + settings.domain(), settings.nodeName(settings.node()), NodeRecord.MOVED, NodeRecord.MOVED_AT, host.now().toString());
+        api.annotateThrough(
+            master + "." + settings.domain(),
+            settings.nodeName(settings.node()),
+            NodeRecord.MOVED,
+            NodeRecord.MOVED_AT,
+            host.now().toString());
         nextReport = host.uptime() + REPORT_MILLIS;
         return;
       } catch (ApiException failed) {

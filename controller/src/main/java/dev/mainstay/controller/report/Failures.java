@@ -1,13 +1,15 @@
 package dev.mainstay.controller.report;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.mainstay.controller.host.Host;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import dev.mainstay.controller.host.Host;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import static java.util.Objects.requireNonNullElse;
+
 /** Mutable and thread-safe: counts failed work, and logs each kind of failure once. */
 public final class Failures {
   /** A kind of work that fails and succeeds in turns is logged again after this time. */
@@ -63,13 +65,21 @@ public final class Failures {
   private synchronized void failed(Key key, String cause) {
     long now = host.uptime();
     String line = cause.strip().replace('\n', ' ');
-    String message = line.length() > LONGEST_MESSAGE ? line.substring(0, LONGEST_MESSAGE) + "..." : line;
-    failing.merge(key, new Failing(now, message), (first, _) -> new Failing(first.since(), message));
+    String message =
+        line.length() > LONGEST_MESSAGE ? line.substring(0, LONGEST_MESSAGE) + "..." : line;
+    failing.merge(
+        key, new Failing(now, message), (first, _) -> new Failing(first.since(), message));
     counts.merge(key.work(), 1L, Long::sum);
-    if (!logged.contains(key.work()) && now - loggedAt.getOrDefault(key.work(), now - QUIET_MILLIS) >= QUIET_MILLIS) {
+    if (!logged.contains(key.work())
+        && now - loggedAt.getOrDefault(key.work(), now - QUIET_MILLIS) >= QUIET_MILLIS) {
       logged.add(key.work());
       loggedAt.put(key.work(), now);
-      host.log("The controller failed to %s%s: %s".formatted(key.work().phrase(), key.node().isEmpty() ? "" : " (" + key.node() + ")", message));
+      host.log(
+          "The controller failed to %s%s: %s"
+              .formatted(
+                  key.work().phrase(),
+                  key.node().isEmpty() ? "" : " (" + key.node() + ")",
+                  message));
     }
   }
 
@@ -77,7 +87,12 @@ public final class Failures {
   public synchronized List<Report.Failure> current() {
     long now = host.uptime();
     return failing.entrySet().stream()
-        .map(one -> new Report.Failure(one.getKey().work(), one.getKey().node(), (now - one.getValue().since()) / 1000, one.getValue().message()))
+        .map(one ->
+            new Report.Failure(
+                one.getKey().work(),
+                one.getKey().node(),
+                (now - one.getValue().since()) / 1000,
+                one.getValue().message()))
         .toList();
   }
 

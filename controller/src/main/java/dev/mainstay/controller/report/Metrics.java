@@ -1,10 +1,11 @@
 package dev.mainstay.controller.report;
 
+import dev.mainstay.controller.host.Settings;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
-import dev.mainstay.controller.host.Settings;
 import java.util.TreeMap;
+
 /** Formats a report for Prometheus. */
 public final class Metrics {
   private final StringBuilder text = new StringBuilder();
@@ -18,23 +19,35 @@ public final class Metrics {
     Metrics metrics = new Metrics(settings);
     Map<String, Long> states = new TreeMap<>();
     Map<String, Long> withheld = new TreeMap<>();
-    report.nodes().forEach((name, node) -> {
-      NodeReport.Progress progress = node.progress();
-      if (!progress.state().isEmpty()) {
-        states.put(label("target", name) + label("state", progress.state()), 1L);
-      }
-      if (progress.fencing().isWithheld()) {
-        withheld.put(label("target", name) + label("reason", word(progress.fencing())), 1L);
-      }
-    });
+    report
+        .nodes()
+        .forEach((name, node) -> {
+          NodeReport.Progress progress = node.progress();
+          if (!progress.state().isEmpty()) {
+            states.put(label("target", name) + label("state", progress.state()), 1L);
+          }
+          if (progress.fencing().isWithheld()) {
+            withheld.put(label("target", name) + label("reason", word(progress.fencing())), 1L);
+          }
+        });
     Map<String, Long> errors = new TreeMap<>();
     for (Work work : Work.values()) {
       errors.put(label("kind", word(work)), report.errors().getOrDefault(work, 0L));
     }
-    metrics.add("mainstay_failover_verdicts_total", "How often this master has cast the deciding vote that a node is dead.", Map.of("", report.verdicts()));
-    metrics.add("mainstay_failover_state", "1 for the state of each node that is dead or has recently returned.", states);
-    metrics.add("mainstay_failover_fencing_withheld", "1 for each dead node whose stateful pods wait for a person.", withheld);
-    metrics.add("mainstay_failover_errors_total", "How often each kind of work has failed.", errors);
+    metrics.add(
+        "mainstay_failover_verdicts_total",
+        "How often this master has cast the deciding vote that a node is dead.",
+        Map.of("", report.verdicts()));
+    metrics.add(
+        "mainstay_failover_state",
+        "1 for the state of each node that is dead or has recently returned.",
+        states);
+    metrics.add(
+        "mainstay_failover_fencing_withheld",
+        "1 for each dead node whose stateful pods wait for a person.",
+        withheld);
+    metrics.add(
+        "mainstay_failover_errors_total", "How often each kind of work has failed.", errors);
     metrics.add(
         "mainstay_failover_last_success_timestamp_seconds",
         "When the node controller last checked all nodes.",

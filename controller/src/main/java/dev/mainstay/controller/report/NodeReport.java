@@ -1,6 +1,7 @@
 package dev.mainstay.controller.report;
 
 import static java.util.Objects.requireNonNull;
+
 /** What one master knows about one node. Each decision has its own part. */
 public record NodeReport(Contact contact, long silentSeconds, Progress progress, Absence absence) {
   public NodeReport {
@@ -40,7 +41,8 @@ public record NodeReport(Contact contact, long silentSeconds, Progress progress,
    *
    * @param state the word on the node's Lease; empty without a verdict
    */
-  public record Progress(String state, boolean hasLeftServices, Eviction eviction, Fencing fencing) {
+  public record Progress(
+      String state, boolean hasLeftServices, Eviction eviction, Fencing fencing) {
     public static final Progress NONE = new Progress("", false, Eviction.WAITING, Fencing.WAITING);
   }
 

@@ -2,6 +2,7 @@ package dev.mainstay.controller.report;
 
 import java.util.List;
 import java.util.Map;
+
 /**
  * The state of one controller. Times are relative to the moment of the report.
  *

@@ -1,4 +1,6 @@
-/** What the controller reports about itself and about missing nodes. Mainstay reads these records. */
+/**
+ * What the controller reports about itself and about missing nodes. Mainstay reads these records.
+ */
 @NullMarked
 package dev.mainstay.controller.report;
 

@@ -1,16 +1,17 @@
 package dev.mainstay.controller.verdict;
 
+import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.host.Peer;
+import dev.mainstay.controller.host.Settings;
+import dev.mainstay.controller.report.NodeReport.Contact;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import dev.mainstay.controller.host.Host;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import dev.mainstay.controller.host.Peer;
 import java.util.Set;
-import dev.mainstay.controller.host.Settings;
-import dev.mainstay.controller.report.NodeReport.Contact;
+
 /**
  * Mutable: finds the nodes that this master suspects. It uses the probes of the local proxy and the
  * kernel's record of packets, so it depends on no process on the other node.
@@ -116,7 +117,8 @@ public final class Detector {
       if (mostAreSilent || together.contains(peer.name())) {
         silent.put(peer.name(), new Sight.Silence(Contact.MASS_FAILURE, last));
       } else if (!peer.isUp() && now - last >= timeout) {
-        long certain = last + timeout + 8 * roundTrips.computeIfAbsent(peer.address(), host::roundTrip);
+        long certain =
+            last + timeout + 8 * roundTrips.computeIfAbsent(peer.address(), host::roundTrip);
         if (now >= certain) {
           silent.put(peer.name(), new Sight.Silence(Contact.SUSPECTED, last));
         } else {
@@ -129,6 +131,10 @@ public final class Detector {
 
   private boolean isInLargeGroup(long last, int nodes) {
     int limit = Math.clamp(nodes / 3, 1, 10);
-    return silentSince.values().stream().filter(other -> Math.abs(other - last) <= TOGETHER_MILLIS).limit(limit + 1L).count() > limit;
+    return silentSince.values().stream()
+            .filter(other -> Math.abs(other - last) <= TOGETHER_MILLIS)
+            .limit(limit + 1L)
+            .count()
+        > limit;
   }
 }

@@ -1,9 +1,10 @@
 package dev.mainstay.controller.verdict;
 
 import dev.mainstay.controller.api.Event;
-import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.api.Kubernetes;
+import dev.mainstay.controller.host.Host;
 import java.util.Locale;
+
 /** Logs what happens to a node, and records it as an Event. The timeline reads these log lines. */
 public record Events(Kubernetes api, Host host) {
   public void warning(NodeRecord node, String reason, String message) {
@@ -16,8 +17,19 @@ public record Events(Kubernetes api, Host host) {
 
   /** The name follows from the verdict, so several masters create only one Event. */
   private void record(NodeRecord node, String type, String reason, String message) {
-    String digits = node.verdict().chars().filter(c -> c >= '0' && c <= '9').limit(30).collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append).toString();
-    String name = node.nodeName() + "." + reason.toLowerCase(Locale.ROOT) + "." + (digits.isEmpty() ? "0" : digits);
+    String digits =
+        node.verdict()
+            .chars()
+            .filter(c -> c >= '0' && c <= '9')
+            .limit(30)
+            .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+            .toString();
+    String name =
+        node.nodeName()
+            + "."
+            + reason.toLowerCase(Locale.ROOT)
+            + "."
+            + (digits.isEmpty() ? "0" : digits);
     api.create(new Event(name, node.nodeName(), type, reason, message, host.now()));
     host.log(node.nodeName() + ": " + message);
   }

@@ -1,13 +1,14 @@
 package dev.mainstay.controller.verdict;
 
-import java.time.Instant;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Lease;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
 /**
  * The masters' record on the Lease of one node. A vote and a verdict name the renewal that they
  * follow, so the next renewal invalidates them without any clock. Earlier releases use the same
@@ -73,12 +74,19 @@ public record NodeRecord(Lease lease) {
 
   /** For how many seconds a drill or a reboot still forbids fencing. */
   public long heldSeconds(Instant now) {
-    return times(NO_FENCE_UNTIL).stream().mapToLong(until -> Math.max(0, until - now.getEpochSecond())).max().orElse(0);
+    return times(NO_FENCE_UNTIL).stream()
+        .mapToLong(until -> Math.max(0, until - now.getEpochSecond()))
+        .max()
+        .orElse(0);
   }
 
-  /** When the node has returned in the last ten minutes, in seconds since the epoch; newest first. */
+  /**
+   * When the node has returned in the last ten minutes, in seconds since the epoch; newest first.
+   */
   public List<Long> recentReturns(Instant now) {
-    return times(RETURNS).stream().filter(time -> Math.abs(now.getEpochSecond() - time) <= RECENT_SECONDS).toList();
+    return times(RETURNS).stream()
+        .filter(time -> Math.abs(now.getEpochSecond() - time) <= RECENT_SECONDS)
+        .toList();
   }
 
   /** Fails with a conflict if the Lease has changed. An empty value removes its annotation. */
@@ -94,6 +102,9 @@ public record NodeRecord(Lease lease) {
     String text = lease.metadata().annotation(annotation);
     return text.isEmpty()
         ? List.of()
-        : Stream.of(text.split(" ", -1)).filter(EPOCH_SECONDS.asMatchPredicate()).map(Long::valueOf).toList();
+        : Stream.of(text.split(" ", -1))
+            .filter(EPOCH_SECONDS.asMatchPredicate())
+            .map(Long::valueOf)
+            .toList();
   }
 }

@@ -1,7 +1,10 @@
 package dev.mainstay.controller.verdict;
 
 import dev.mainstay.controller.api.Node;
-/** Recognizes a node that has announced its shutdown. It stops its own pods, and may be rebooting. */
+
+/**
+ * Recognizes a node that has announced its shutdown. It stops its own pods, and may be rebooting.
+ */
 public final class Shutdowns {
   /** Its value is the ID of the boot that ends. */
   public static final String MARK = NodeRecord.PREFIX + "shutdown";
@@ -11,6 +14,9 @@ public final class Shutdowns {
   public static boolean isAnnounced(Node node) {
     String mark = node.metadata().annotation(MARK);
     return (!mark.isEmpty() && mark.equals(node.status().nodeInfo().bootId()))
-        || node.ready().map(Node.Condition::message).filter(message -> message.contains("node is shutting down")).isPresent();
+        || node.ready()
+            .map(Node.Condition::message)
+            .filter(message -> message.contains("node is shutting down"))
+            .isPresent();
   }
 }

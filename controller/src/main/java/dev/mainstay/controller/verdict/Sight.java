@@ -1,10 +1,11 @@
 package dev.mainstay.controller.verdict;
 
+import dev.mainstay.controller.host.Peer;
+import dev.mainstay.controller.report.NodeReport.Contact;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import dev.mainstay.controller.host.Peer;
-import dev.mainstay.controller.report.NodeReport.Contact;
+
 /**
  * What this master has received from the other nodes, by their short names.
  *
@@ -19,13 +20,16 @@ public record Sight(Map<String, Peer> peers, List<String> masters, Map<String, S
   public record Silence(Contact contact, long since) {}
 
   public Optional<Silence> suspicion(String node) {
-    return Optional.ofNullable(silent.get(node)).filter(silence -> silence.contact() == Contact.SUSPECTED);
+    return Optional.ofNullable(silent.get(node))
+        .filter(silence -> silence.contact() == Contact.SUSPECTED);
   }
 
   public Contact contact(String node) {
     Silence silence = silent.get(node);
     Peer peer = peers.get(node);
-    return silence != null ? silence.contact() : peer == null || peer.isUp() ? Contact.KUBELET : Contact.PACKETS;
+    return silence != null
+        ? silence.contact()
+        : peer == null || peer.isUp() ? Contact.KUBELET : Contact.PACKETS;
   }
 
   /** The size of the cluster. */

@@ -1,24 +1,34 @@
 package dev.mainstay.controller.verdict;
 
 import dev.mainstay.controller.api.ApiException;
-import java.util.ArrayList;
 import dev.mainstay.controller.api.Condition;
-import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.api.Kubernetes;
-import java.util.List;
 import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.host.Host;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+
 /** Makes a Node match the state on its Lease. */
 public record Taints(Kubernetes api, Host host) {
-  public static final Node.Taint DEAD = new Node.Taint(NodeRecord.PREFIX + "dead", null, "NoSchedule", null);
+  public static final Node.Taint DEAD =
+      new Node.Taint(NodeRecord.PREFIX + "dead", null, "NoSchedule", null);
 
   /** The same key with another value belongs to the user. */
-  public static final Node.Taint OUT_OF_SERVICE = new Node.Taint("node.kubernetes.io/out-of-service", "mainstay", "NoExecute", null);
+  public static final Node.Taint OUT_OF_SERVICE =
+      new Node.Taint("node.kubernetes.io/out-of-service", "mainstay", "NoExecute", null);
 
   public void update(String nodeName) {
     ApiException.retryConflicts(() -> {
       // The Lease is read last. A node that returns later changes its Node, so the patch fails.
-      api.node(nodeName).ifPresent(node -> update(node, NodeRecord.read(api, nodeName).filter(NodeRecord::hasCurrentVerdict).map(NodeRecord::state).orElse(State.NONE)));
+      api.node(nodeName)
+          .ifPresent(node ->
+              update(
+                  node,
+                  NodeRecord.read(api, nodeName)
+                      .filter(NodeRecord::hasCurrentVerdict)
+                      .map(NodeRecord::state)
+                      .orElse(State.NONE)));
       return true;
     });
   }
@@ -38,7 +48,8 @@ public record Taints(Kubernetes api, Host host) {
 
   private static void set(List<Node.Taint> taints, Node.Taint own, boolean isWanted) {
     if (!isWanted) {
-      taints.removeIf(taint -> taint.key().equals(own.key()) && Objects.equals(taint.value(), own.value()));
+      taints.removeIf(
+          taint -> taint.key().equals(own.key()) && Objects.equals(taint.value(), own.value()));
     } else if (taints.stream().noneMatch(taint -> taint.key().equals(own.key()))) {
       taints.add(own);
     }

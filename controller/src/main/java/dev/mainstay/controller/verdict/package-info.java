@@ -1,4 +1,7 @@
-/** Finds unreachable nodes, and holds the protocol of votes and verdicts on their Leases. It touches no pod. */
+/**
+ * Finds unreachable nodes, and holds the protocol of votes and verdicts on their Leases. It touches
+ * no pod.
+ */
 @NullMarked
 package dev.mainstay.controller.verdict;
 

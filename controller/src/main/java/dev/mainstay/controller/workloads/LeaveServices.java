@@ -1,21 +1,24 @@
 package dev.mainstay.controller.workloads;
 
-import java.util.Collection;
-import java.util.ArrayList;
 import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.EndpointSlice;
-import java.util.HashSet;
+import dev.mainstay.controller.api.Kubernetes;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.host.Jobs;
-import dev.mainstay.controller.api.Kubernetes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import dev.mainstay.controller.api.Pod;
 import java.util.Set;
-import static java.util.Objects.requireNonNull;
-/** Takes the pods of a dead node out of their Services. A running kubelet reverts that, and restarts nothing. */
+
+/**
+ * Takes the pods of a dead node out of their Services. A running kubelet reverts that, and restarts
+ * nothing.
+ */
 public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
   /**
    * What leaves the Services.
@@ -34,7 +37,9 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
     Departure departure = departure(api.endpointSlices(), nodeName, unreachable);
     List<Runnable> changes = new ArrayList<>();
     if (isMaster) {
-      departure.positions().forEach((slice, positions) -> changes.add(() -> api.stopServing(slice, positions)));
+      departure
+          .positions()
+          .forEach((slice, positions) -> changes.add(() -> api.stopServing(slice, positions)));
     }
     Condition unready = Condition.of("Ready", "False", "NodeDeclaredDead", host.now());
     departure.pods().forEach(pod -> changes.add(() -> api.setCondition(pod, unready)));
@@ -42,13 +47,16 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
   }
 
   /**
-   * A pod stays ready only if none of its Services has a ready endpoint elsewhere. Readiness belongs
-   * to the pod, so it cannot leave one Service and stay in another.
+   * A pod stays ready only if none of its Services has a ready endpoint elsewhere. Readiness
+   * belongs to the pod, so it cannot leave one Service and stay in another.
    */
-  static Departure departure(Collection<EndpointSlice> slices, String nodeName, Set<String> unreachable) {
+  static Departure departure(
+      Collection<EndpointSlice> slices, String nodeName, Set<String> unreachable) {
     Set<String> surviving = new HashSet<>();
     for (EndpointSlice slice : slices) {
-      if (slice.endpoints().stream().anyMatch(endpoint -> endpoint.conditions().ready() && !unreachable.contains(endpoint.nodeName()))) {
+      if (slice.endpoints().stream()
+          .anyMatch(endpoint ->
+              endpoint.conditions().ready() && !unreachable.contains(endpoint.nodeName()))) {
         surviving.add(slice.service());
       }
     }
@@ -57,9 +65,13 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
       for (int position = 0; position < slice.endpoints().size(); position++) {
         EndpointSlice.Endpoint endpoint = slice.endpoints().get(position);
         EndpointSlice.Target pod = endpoint.targetRef();
-        if (endpoint.nodeName().equals(nodeName) && endpoint.conditions().serving() && pod != null && surviving.contains(slice.service())) {
+        if (endpoint.nodeName().equals(nodeName)
+            && endpoint.conditions().serving()
+            && pod != null
+            && surviving.contains(slice.service())) {
           departure.pods().add(new Pod.Ref(slice.metadata().namespace(), pod.name(), pod.uid()));
-          // Headless Services wait for the next controller, because they often publish unready pods.
+          // Headless Services wait for the next controller, because they often publish unready
+          // pods.
           if (!slice.isHeadless()) {
             departure.positions().computeIfAbsent(slice, _ -> new ArrayList<>()).add(position);
           }
@@ -77,5 +89,4 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
       api.removeApiServer(address, servers.indexOf(address));
     }
   }
-
 }

@@ -1,57 +1,77 @@
 package dev.mainstay.controller.workloads;
 
 import dev.mainstay.controller.api.Kubernetes;
-import java.util.List;
 import dev.mainstay.controller.api.Node;
-import java.util.Optional;
 import dev.mainstay.controller.api.Pod;
+import dev.mainstay.controller.verdict.Taints;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import dev.mainstay.controller.verdict.Taints;
-/** Decides which pods may be evicted from a node that may still be running, and which need fencing. */
+
+/**
+ * Decides which pods may be evicted from a node that may still be running, and which need fencing.
+ */
 public final class PodRules {
   /** Their pods are interchangeable, and run twice in every rollout. */
-  private static final Set<String> REPLICATING = Set.of("apps/v1 ReplicaSet", "v1 ReplicationController");
+  private static final Set<String> REPLICATING =
+      Set.of("apps/v1 ReplicaSet", "v1 ReplicationController");
 
   private static final Set<String> BOUND_TO_NODE = Set.of("apps/v1 DaemonSet", "v1 Node");
 
   /** Volumes whose content no other pod shares or needs. An unknown type is not among them. */
-  private static final Set<String> PRIVATE_VOLUMES = Set.of("emptyDir", "configMap", "secret", "downwardAPI", "projected", "image", "gitRepo");
+  private static final Set<String> PRIVATE_VOLUMES =
+      Set.of("emptyDir", "configMap", "secret", "downwardAPI", "projected", "image", "gitRepo");
 
-  private static final Node.Taint UNREACHABLE = new Node.Taint("node.kubernetes.io/unreachable", null, "NoExecute", null);
+  private static final Node.Taint UNREACHABLE =
+      new Node.Taint("node.kubernetes.io/unreachable", null, "NoExecute", null);
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
   private static final Long DEFAULT_TOLERATION = 300L;
 
   private PodRules() {}
 
-  /** Whether the pod is safe to run twice, or asks for an eviction within {@code evictAfterSeconds}. */
+  /**
+   * Whether the pod is safe to run twice, or asks for an eviction within {@code evictAfterSeconds}.
+   */
   public static boolean mayEvict(Pod pod, long evictAfterSeconds) {
     if (!pod.metadata().deletionTimestamp().isEmpty() || BOUND_TO_NODE.contains(pod.controller())) {
       return false;
     }
     if (!hasDefaultTolerations(pod)) {
-      return toleration(pod, UNREACHABLE).map(Pod.Toleration::tolerationSeconds).filter(seconds -> seconds <= evictAfterSeconds).isPresent();
+      return toleration(pod, UNREACHABLE)
+          .map(Pod.Toleration::tolerationSeconds)
+          .filter(seconds -> seconds <= evictAfterSeconds)
+          .isPresent();
     }
     return REPLICATING.contains(pod.controller())
         && pod.spec().resourceClaims().isEmpty()
         && pod.spec().volumes().stream().allMatch(volume -> isHarmless(pod, volume))
-        && !pod.metadata().annotation("cluster-autoscaler.kubernetes.io/safe-to-evict").equals("false")
+        && !pod.metadata()
+            .annotation("cluster-autoscaler.kubernetes.io/safe-to-evict")
+            .equals("false")
         && !pod.metadata().annotation("karpenter.sh/do-not-disrupt").equals("true");
   }
 
-  /** Whether the scheduler might put a copy of the pod on {@code node}. Affinities and resources are ignored. */
+  /**
+   * Whether the scheduler might put a copy of the pod on {@code node}. Affinities and resources are
+   * ignored.
+   */
   public static boolean fits(Pod pod, Node node) {
     return node.isReady()
         && !node.spec().unschedulable()
         && node.metadata().labels().entrySet().containsAll(pod.spec().nodeSelector().entrySet())
-        && node.spec().taints().stream().allMatch(taint -> taint.effect().equals("PreferNoSchedule") || toleration(pod, taint).isPresent());
+        && node.spec().taints().stream()
+            .allMatch(taint ->
+                taint.effect().equals("PreferNoSchedule") || toleration(pod, taint).isPresent());
   }
 
   /** Whether the pod holds a name or a volume that only fencing frees. */
   public static boolean isStateful(Pod pod) {
     return !BOUND_TO_NODE.contains(pod.controller())
         && (pod.controller().endsWith(" StatefulSet")
-            || pod.spec().volumes().stream().map(Pod.Volume::type).anyMatch(type -> !PRIVATE_VOLUMES.contains(type) && !type.equals("hostPath")));
+            || pod.spec().volumes().stream()
+                .map(Pod.Volume::type)
+                .anyMatch(type -> !PRIVATE_VOLUMES.contains(type) && !type.equals("hostPath")));
   }
 
   /** Whether fencing would let this stateful pod start elsewhere. */
@@ -65,23 +85,30 @@ public final class PodRules {
 
   private static boolean staysOnFencedNode(Pod pod) {
     return pod.metadata().deletionTimestamp().isEmpty()
-        && toleration(pod, Taints.OUT_OF_SERVICE).filter(toleration -> toleration.tolerationSeconds() == null).isPresent();
+        && toleration(pod, Taints.OUT_OF_SERVICE)
+            .filter(toleration -> toleration.tolerationSeconds() == null)
+            .isPresent();
   }
 
   /** As in Kubernetes, the first matching toleration counts. */
   private static Optional<Pod.Toleration> toleration(Pod pod, Node.Taint taint) {
-    return pod.spec().tolerations().stream().filter(toleration -> toleration.tolerates(taint)).findFirst();
+    return pod.spec().tolerations().stream()
+        .filter(toleration -> toleration.tolerates(taint))
+        .findFirst();
   }
 
   /** The API server gives a pod without its own tolerations these two, in this order. */
   private static boolean hasDefaultTolerations(Pod pod) {
     List<Pod.Toleration> all = pod.spec().tolerations();
     int position = toleration(pod, UNREACHABLE).map(all::indexOf).orElse(0);
-    return position > 0 && isDefault(all.get(position - 1), NOT_READY) && isDefault(all.get(position), UNREACHABLE.key());
+    return position > 0
+        && isDefault(all.get(position - 1), NOT_READY)
+        && isDefault(all.get(position), UNREACHABLE.key());
   }
 
   private static boolean isDefault(Pod.Toleration toleration, String key) {
-    return toleration.key().equals(key) && DEFAULT_TOLERATION.equals(toleration.tolerationSeconds());
+    return toleration.key().equals(key)
+        && DEFAULT_TOLERATION.equals(toleration.tolerationSeconds());
   }
 
   private static boolean isHarmless(Pod pod, Pod.Volume volume) {

@@ -1,18 +1,25 @@
 package dev.mainstay.controller.http;
 
-import org.junit.jupiter.params.provider.CsvSource;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.controller.api.Json;
 import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.junit.jupiter.params.provider.CsvSource;
+
 final class PersistentVolumeTest {
   @ParameterizedTest
-  @CsvSource({"kubernetes.io/hostname, true", "topology.topolvm.io/node, true", "topology.kubernetes.io/zone, false"})
+  @CsvSource({
+    "kubernetes.io/hostname, true",
+    "topology.topolvm.io/node, true",
+    "topology.kubernetes.io/zone, false"
+  })
   void aVolumeOfOneNodeIsLocal(String key, boolean isLocal) {
     String json =
         """
         {"spec":{"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[{"key":"%s","operator":"In","values":["a"]}]}]}}}}
         """;
-    assertThat(Json.read(json.replace("%s", key).getBytes(UTF_8), PersistentVolume.class).isLocal()).isEqualTo(isLocal);
+    assertThat(Json.read(json.replace("%s", key).getBytes(UTF_8), PersistentVolume.class).isLocal())
+        .isEqualTo(isLocal);
   }
 }

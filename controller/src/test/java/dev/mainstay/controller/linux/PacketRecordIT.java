@@ -1,12 +1,14 @@
 package dev.mainstay.controller.linux;
 
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** The nftables rules on a real kernel, in a network namespace of their own. */
 @Tag("root")
 final class PacketRecordIT {
@@ -19,7 +21,10 @@ final class PacketRecordIT {
       record.record(addresses);
       knock(own);
       record.record(Set.of(own));
-      System.out.println(record.ages().entrySet().stream().map(age -> age.getKey() + " " + (age.getValue() < 50_000)).toList());
+      System.out.println(
+          record.ages().entrySet().stream()
+              .map(age -> age.getKey() + " " + (age.getValue() < 50_000))
+              .toList());
       Programs.output(Duration.ofMinutes(1), "", "nft", "flush ruleset");
       record.record(Set.of(own));
       System.out.println(record.ages().keySet());
@@ -49,6 +54,7 @@ final class PacketRecordIT {
             "-cp",
             System.getProperty("java.class.path"),
             Probe.class.getName());
-    assertThat(output.lines()).containsExactly("[" + network + "1 true]", "[]", "[" + network + "1]");
+    assertThat(output.lines())
+        .containsExactly("[" + network + "1 true]", "[]", "[" + network + "1]");
   }
 }

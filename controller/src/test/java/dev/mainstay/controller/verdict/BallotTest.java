@@ -1,15 +1,17 @@
 package dev.mainstay.controller.verdict;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Instant;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Lease;
-import org.junit.jupiter.params.ParameterizedTest;
+import dev.mainstay.controller.verdict.Ballot.Action;
+import java.time.Instant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.mainstay.controller.verdict.Ballot.Action;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 final class BallotTest {
   @ParameterizedTest
   @CsvSource({
@@ -30,8 +32,30 @@ final class BallotTest {
     "DEAD, false, true, true, 0, 3, false, 99, true, NONE",
     "FENCED, true, true, false, 0, 3, false, 99, true, REVERT"
   })
-  void followsTheProtocol(State state, boolean outdated, boolean suspected, boolean voted, int others, int masters, boolean unsteady, long quiet, boolean overdue, Action action) {
-    assertThat(new Ballot(state, outdated, suspected, voted, others, masters, unsteady, quiet * 1000, overdue).action()).isEqualTo(action);
+  void followsTheProtocol(
+      State state,
+      boolean outdated,
+      boolean suspected,
+      boolean voted,
+      int others,
+      int masters,
+      boolean unsteady,
+      long quiet,
+      boolean overdue,
+      Action action) {
+    assertThat(
+            new Ballot(
+                    state,
+                    outdated,
+                    suspected,
+                    voted,
+                    others,
+                    masters,
+                    unsteady,
+                    quiet * 1000,
+                    overdue)
+                .action())
+        .isEqualTo(action);
   }
 
   @Test
@@ -41,7 +65,9 @@ final class BallotTest {
         {"metadata":{"labels":{"@/state":"odd"},"annotations":{"@/returns":"a[$(reboot)] 1800000000 1700000000",
         "@/no-fence-until":"x","vote.@/m1":"2","vote.@/m2":"1"}},"spec":{"renewTime":"2"}}
         """;
-    NodeRecord record = new NodeRecord(Json.read(json.replace("@", "failover.mainstay.dev").getBytes(UTF_8), Lease.class));
+    NodeRecord record =
+        new NodeRecord(
+            Json.read(json.replace("@", "failover.mainstay.dev").getBytes(UTF_8), Lease.class));
     Instant now = Instant.ofEpochSecond(1_800_000_010);
     assertThat(Stream.of("m1", "m2", "m3").filter(record::hasVoteOf)).containsExactly("m1");
     assertThat(record.recentReturns(now)).containsExactly(1_800_000_000L);

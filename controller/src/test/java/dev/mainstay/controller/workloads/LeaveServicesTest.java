@@ -1,21 +1,24 @@
 package dev.mainstay.controller.workloads;
 
-import java.util.concurrent.CopyOnWriteArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.controller.api.EndpointSlice;
+import dev.mainstay.controller.api.Metadata;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import dev.mainstay.controller.api.Metadata;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 final class LeaveServicesTest {
   private final List<String> changes = new CopyOnWriteArrayList<>();
 
   /** Each endpoint is "POD NODE", followed by "unready" if it is not ready. */
   private static EndpointSlice slice(String name, String... endpoints) {
-    Map<String, String> labels = new HashMap<>(Map.of("kubernetes.io/service-name", name.replaceFirst("-\\d$", "")));
+    Map<String, String> labels =
+        new HashMap<>(Map.of("kubernetes.io/service-name", name.replaceFirst("-\\d$", "")));
     if (name.startsWith("headless")) {
       labels.put("service.kubernetes.io/headless", "");
     }
@@ -24,27 +27,42 @@ final class LeaveServicesTest {
         "IPv4",
         Stream.of(endpoints)
             .map(endpoint -> endpoint.split(" ", 3))
-            .map(words -> new EndpointSlice.Endpoint(new EndpointSlice.Conditions(words.length == 2, words.length == 2), words[1], new EndpointSlice.Target(words[0], "")))
+            .map(words ->
+                new EndpointSlice.Endpoint(
+                    new EndpointSlice.Conditions(words.length == 2, words.length == 2),
+                    words[1],
+                    new EndpointSlice.Target(words[0], "")))
             .toList());
   }
 
   private void leave(boolean isMaster, EndpointSlice... slices) {
-    LeaveServices.Departure departure = LeaveServices.departure(List.of(slices), "w1", Set.of("w1", "w2"));
+    LeaveServices.Departure departure =
+        LeaveServices.departure(List.of(slices), "w1", Set.of("w1", "w2"));
     departure.pods().forEach(pod -> changes.add(pod.name()));
     if (isMaster) {
-      departure.positions().forEach((slice, positions) -> changes.add(slice.metadata().name() + positions));
+      departure
+          .positions()
+          .forEach((slice, positions) -> changes.add(slice.metadata().name() + positions));
     }
   }
 
   @Test
   void aServiceKeepsItsLastEndpoint() {
-    leave(true, slice("single", "a w1"), slice("slow", "b w1", "c w3 unready"), slice("both", "d w1", "e w2"));
+    leave(
+        true,
+        slice("single", "a w1"),
+        slice("slow", "b w1", "c w3 unready"),
+        slice("both", "d w1", "e w2"));
     assertThat(changes).isEmpty();
   }
 
   @Test
   void aPodLeavesASharedServiceAlthoughItIsTheLastEndpointOfAnother() {
-    leave(false, slice("web-1", "shared w1", "a w1"), slice("web-2", "b w10"), slice("admin", "shared w1"));
+    leave(
+        false,
+        slice("web-1", "shared w1", "a w1"),
+        slice("web-2", "b w10"),
+        slice("admin", "shared w1"));
     assertThat(changes).containsExactly("shared", "a");
   }
 

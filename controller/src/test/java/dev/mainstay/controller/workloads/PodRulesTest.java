@@ -1,19 +1,23 @@
 package dev.mainstay.controller.workloads;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.mainstay.controller.api.Json;
-import java.util.List;
-import dev.mainstay.controller.api.Node;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.mainstay.controller.api.Pod;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 final class PodRulesTest {
-  private static final String DEFAULTS = toleration("not-ready", "300") + "," + toleration("unreachable", "300");
+  private static final String DEFAULTS =
+      toleration("not-ready", "300") + "," + toleration("unreachable", "300");
 
   private static String toleration(String key, String seconds) {
-    return "{'key':'node.kubernetes.io/%s','operator':'Exists','effect':'NoExecute','tolerationSeconds':%s}".formatted(key, seconds);
+    return "{'key':'node.kubernetes.io/%s','operator':'Exists','effect':'NoExecute','tolerationSeconds':%s}"
+        .formatted(key, seconds);
   }
 
   private static <T> T read(String json, Class<T> type) {
@@ -21,8 +25,15 @@ final class PodRulesTest {
   }
 
   private static Pod pod(String owner, String tolerations, String more) {
-    String owners = owner.isEmpty() ? "" : "{'apiVersion':'%s','kind':'%s','controller':true}".formatted((Object[]) owner.split(" ", 2));
-    return read("{'metadata':{'name':'a','ownerReferences':[%s]},'spec':{'tolerations':[%s]%s}}".formatted(owners, tolerations, more), Pod.class);
+    String owners =
+        owner.isEmpty()
+            ? ""
+            : "{'apiVersion':'%s','kind':'%s','controller':true}"
+                .formatted((Object[]) owner.split(" ", 2));
+    return read(
+        "{'metadata':{'name':'a','ownerReferences':[%s]},'spec':{'tolerations':[%s]%s}}"
+            .formatted(owners, tolerations, more),
+        Pod.class);
   }
 
   private static Pod replica(String more) {
@@ -49,8 +60,15 @@ final class PodRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "emptyDir, true", "projected, true", "secret, true", "persistentVolumeClaim, false",
-    "ephemeral, false", "csi, false", "nfs, false", "rbd, false", "aFutureType, false"
+    "emptyDir, true",
+    "projected, true",
+    "secret, true",
+    "persistentVolumeClaim, false",
+    "ephemeral, false",
+    "csi, false",
+    "nfs, false",
+    "rbd, false",
+    "aFutureType, false"
   })
   void aVolumeThatMayBeSharedNeedsFencing(String type, boolean isEvicted) {
     Pod pod = replica(",'volumes':[{'name':'data','" + type + "':{}}]");
@@ -60,16 +78,23 @@ final class PodRulesTest {
 
   @Test
   void aHostPathMustBeReadOnlyInEveryContainer() {
-    String reader = ",'volumes':[{'name':'data','hostPath':{'path':'/srv'}}],'containers':[{'volumeMounts':[{'name':'data','readOnly':true},{'name':'tmp'}]}]";
+    String reader =
+        ",'volumes':[{'name':'data','hostPath':{'path':'/srv'}}],'containers':[{'volumeMounts':[{'name':'data','readOnly':true},{'name':'tmp'}]}]";
     assertThat(PodRules.mayEvict(replica(reader), 30)).isTrue();
-    assertThat(PodRules.mayEvict(replica(reader + ",'initContainers':[{'volumeMounts':[{'name':'data'}]}]"), 30)).isFalse();
+    assertThat(
+            PodRules.mayEvict(
+                replica(reader + ",'initContainers':[{'volumeMounts':[{'name':'data'}]}]"), 30))
+        .isFalse();
     assertThat(PodRules.mayEvict(replica(",'resourceClaims':[{'name':'gpu'}]"), 30)).isFalse();
   }
 
   @Test
   void aPodsOwnTolerationDecides() {
     String notReady = toleration("not-ready", "300");
-    assertThat(PodRules.mayEvict(pod("batch/v1 Job", toleration("unreachable", "30") + "," + notReady, ""), 30)).isTrue();
+    assertThat(
+            PodRules.mayEvict(
+                pod("batch/v1 Job", toleration("unreachable", "30") + "," + notReady, ""), 30))
+        .isTrue();
     assertThat(
             List.of(
                 toleration("unreachable", "31") + "," + notReady,
@@ -82,13 +107,15 @@ final class PodRulesTest {
 
   @Test
   void aPodFitsOnlyANodeThatCouldRunIt() {
-    String node = "{'metadata':{'labels':{'disk':'ssd'}},'spec':{%s},'status':{'conditions':[{'type':'Ready','status':'True'}]}}";
+    String node =
+        "{'metadata':{'labels':{'disk':'ssd'}},'spec':{%s},'status':{'conditions':[{'type':'Ready','status':'True'}]}}";
     Pod pod = replica(",'nodeSelector':{'disk':'ssd'}");
     assertThat(PodRules.fits(pod, read(node.formatted(""), Node.class))).isTrue();
     assertThat(
             List.of(
                 node.formatted("'unschedulable':true"),
-                node.formatted("'taints':[{'key':'node-role.kubernetes.io/control-plane','effect':'NoSchedule'}]"),
+                node.formatted(
+                    "'taints':[{'key':'node-role.kubernetes.io/control-plane','effect':'NoSchedule'}]"),
                 node.formatted("").replace("ssd", "hdd"),
                 node.formatted("").replace("True", "Unknown")))
         .noneMatch(other -> PodRules.fits(pod, read(other, Node.class)));

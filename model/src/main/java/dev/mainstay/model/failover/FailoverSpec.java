@@ -16,7 +16,11 @@ import java.util.TreeMap;
  * @param evictAfter how long a node must be unreachable before it is fenced and its pods are
  *     evicted
  */
-public record FailoverSpec(Optional<Boolean> fast, Optional<Duration> deadAfter, Duration evictAfter, Optional<Fence> fence) {
+public record FailoverSpec(
+    Optional<Boolean> fast,
+    Optional<Duration> deadAfter,
+    Duration evictAfter,
+    Optional<Fence> fence) {
   public static final FailoverSpec DEFAULT =
       new FailoverSpec(Optional.empty(), Duration.ofSeconds(30), Optional.empty());
 
@@ -36,7 +40,7 @@ public record FailoverSpec(Optional<Boolean> fast, Optional<Duration> deadAfter,
       this(script, env, DEFAULT_MAX_NODES);
     }
 
-public Fence {
+    public Fence {
       env = Collections.unmodifiableMap(new TreeMap<>(env));
     }
   }

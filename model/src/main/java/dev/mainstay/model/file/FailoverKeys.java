@@ -38,8 +38,13 @@ public final class FailoverKeys {
                   "The script's environment variables. Specify each value directly, or use `{env:"
                       + " NAME}` or `{file: PATH}`. Only root on the masters can read them.")
               .storedAs(FailoverKeys::storedVariables),
-  key("maxNodes", Type.integer(1, 100), "How many nodes the script may power off. A node counts until it returns, or until you run `mainstay fence --acknowledge NODE`.")
-  .byDefault(FailoverSpec.Fence.DEFAULT_MAX_NODES).storedAs(FailoverSpec.Fence::maxNodes));
+          key(
+                  "maxNodes",
+                  Type.integer(1, 100),
+                  "How many nodes the script may power off. A node counts until it returns, or"
+                      + " until you run `mainstay fence --acknowledge NODE`.")
+              .byDefault(FailoverSpec.Fence.DEFAULT_MAX_NODES)
+              .storedAs(FailoverSpec.Fence::maxNodes));
 
   private static final List<Key<FailoverSpec>> KEYS =
       List.of(
@@ -58,8 +63,8 @@ public final class FailoverKeys {
                   "evictAfter",
                   Type.DURATION,
                   "How long a node must be unreachable before the masters evict its stateless pods"
-                      + " and consider fencing it, from 20s to 5m. Pods with a longer toleration of their own"
-                      + " are not evicted early.")
+                      + " and consider fencing it, from 20s to 5m. Pods with a longer toleration of"
+                      + " their own are not evicted early.")
               .byDefault(GoDuration.text(FailoverSpec.DEFAULT.evictAfter()))
               .example("failover: {evictAfter: 45s}")
               .storedAs(failover -> GoDuration.text(failover.evictAfter())),
@@ -71,10 +76,15 @@ public final class FailoverKeys {
                   "failover:\n"
                       + "  fence: {script: fence.sh, env: {BMC_PASSWORD: {env: BMC_PASSWORD}}}")
               .containing(FailoverSpec::fence, FENCE),
-  key("deadAfter", Type.DURATION, "How long a node must send no packet before the masters declare it dead, from 1s to 40s. Increase it for [virtual machines that pause](../tasks/failover.md#virtual-machines-that-pause).")
-  .defaultRule("0.8s, and more in clusters with over 100 nodes.")
-  .example("failover: {deadAfter: 35s, evictAfter: 1m}")
-  .storedAs(failover -> failover.deadAfter().map(GoDuration::text)));
+          key(
+                  "deadAfter",
+                  Type.DURATION,
+                  "How long a node must send no packet before the masters declare it dead, from 1s"
+                      + " to 40s. Increase it for [virtual machines that"
+                      + " pause](../tasks/failover.md#virtual-machines-that-pause).")
+              .defaultRule("0.8s, and more in clusters with over 100 nodes.")
+              .example("failover: {deadAfter: 35s, evictAfter: 1m}")
+              .storedAs(failover -> failover.deadAfter().map(GoDuration::text)));
 
   public static final FeatureKey<FailoverSpec> FAILOVER =
       key(
@@ -107,17 +117,37 @@ public final class FailoverKeys {
     Section failover = top.section("failover");
     return Optional.of(
         new FailoverSpec(
-  failover.bool("fast"),
-  duration(failover, "deadAfter", Duration.ofSeconds(1), Duration.ofSeconds(40), "Kubernetes itself notices an unreachable node after 50s."),
-  duration(failover, "evictAfter", SHORTEST, LONGEST, "A node needs 20s to prove that it is running, and Kubernetes itself evicts pods after 5m.").orElse(FailoverSpec.DEFAULT.evictAfter()),
-  fence(failover, fields)));
+            failover.bool("fast"),
+            duration(
+                failover,
+                "deadAfter",
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(40),
+                "Kubernetes itself notices an unreachable node after 50s."),
+            duration(
+                    failover,
+                    "evictAfter",
+                    SHORTEST,
+                    LONGEST,
+                    "A node needs 20s to prove that it is running, and Kubernetes itself evicts"
+                        + " pods after 5m.")
+                .orElse(FailoverSpec.DEFAULT.evictAfter()),
+            fence(failover, fields)));
   }
 
-  private static Optional<Duration> duration(Section failover, String key, Duration shortest, Duration longest, String why) {
+  private static Optional<Duration> duration(
+      Section failover, String key, Duration shortest, Duration longest, String why) {
     Optional<String> text = failover.text(key);
-    Optional<Duration> valid = text.flatMap(GoDuration::parse).filter(time -> time.compareTo(shortest) >= 0 && time.compareTo(longest) <= 0);
+    Optional<Duration> valid =
+        text.flatMap(GoDuration::parse)
+            .filter(time -> time.compareTo(shortest) >= 0 && time.compareTo(longest) <= 0);
     if (text.isPresent() && valid.isEmpty()) {
-      failover.error(ClusterFileError.INVALID_DURATION, key, "must be from %s to %s, not %s".formatted(GoDuration.text(shortest), GoDuration.text(longest), text.get()), why);
+      failover.error(
+          ClusterFileError.INVALID_DURATION,
+          key,
+          "must be from %s to %s, not %s"
+              .formatted(GoDuration.text(shortest), GoDuration.text(longest), text.get()),
+          why);
     }
     return valid;
   }
@@ -141,6 +171,10 @@ public final class FailoverKeys {
         .get("fence")
         .flatMap(mapping -> fields.required(mapping, fence, "script", "fence.sh"))
         .flatMap(script -> fields.file(script, " This key takes a script file, not a command."))
-        .map(script -> new FailoverSpec.Fence(script, env, fence.number("maxNodes").orElse(FailoverSpec.Fence.DEFAULT_MAX_NODES)));
+        .map(script ->
+            new FailoverSpec.Fence(
+                script,
+                env,
+                fence.number("maxNodes").orElse(FailoverSpec.Fence.DEFAULT_MAX_NODES)));
   }
 }

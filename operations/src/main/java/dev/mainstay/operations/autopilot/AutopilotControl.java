@@ -1,13 +1,11 @@
 package dev.mainstay.operations.autopilot;
 
-import java.util.ArrayList;
-import java.util.List;
-import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import dev.mainstay.cluster.autopilot.run.LocatedCluster;
 import dev.mainstay.cluster.autopilot.run.Searches;
 import dev.mainstay.cluster.lock.ClusterLock;
@@ -22,7 +20,9 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Owner;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,7 +44,12 @@ public record AutopilotControl(ManagedCluster cluster) {
       List<Problem> problems = new ArrayList<>(round.alerts());
       reading.logbook().progress().ifPresent(problems::add);
       problems.addAll(
-          Replacements.explain(located.spec(), reading.logbook(), reading.pause().paused(), located.evidence(hosts, cluster.spec(), cluster.clock()), cluster.clock().instant()));
+          Replacements.explain(
+              located.spec(),
+              reading.logbook(),
+              reading.pause().paused(),
+              located.evidence(hosts, cluster.spec(), cluster.clock()),
+              cluster.clock().instant()));
       return round.with(Optional.empty(), problems);
     }
   }

@@ -12,7 +12,8 @@ import java.util.Set;
  *
  * @param sequence identifies the logbook that the decision is based on
  * @param absent the names of the machines that were not found
- * @param onlyMoves whether the unfinished upgrade among the changes keeps waiting, while moves and replacements are made; the server stores this name
+ * @param onlyMoves whether the unfinished upgrade among the changes keeps waiting, while moves and
+ *     replacements are made; the server stores this name
  */
 public record Task(
     List<Change> changes, long sequence, Set<String> absent, Instant at, boolean onlyMoves) {

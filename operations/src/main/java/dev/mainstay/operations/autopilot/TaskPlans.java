@@ -1,6 +1,5 @@
 package dev.mainstay.operations.autopilot;
 
-import java.util.stream.Collectors;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.BundleException;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Makes the plans of one task.
@@ -77,7 +77,8 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
   Changes next(Consumer<String> suspend) throws InterruptedException {
     Changes changes = ordinaryPlan();
     StepPolicy policy = new StepPolicy(target.spec(), task.changes());
-    Plan<Action> plan = policy.check(task.onlyMoves() ? policy.withoutUpgrade(changes.plan()) : changes.plan());
+    Plan<Action> plan =
+        policy.check(task.onlyMoves() ? policy.withoutUpgrade(changes.plan()) : changes.plan());
     Optional<NodeSpec> rebooted =
         Change.find(applied.logbook().pending(), Kind.UPDATE_OS)
             .map(Change::nodeName)
@@ -91,8 +92,10 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
     return changes.with(withRetirement(plan, changes, suspend));
   }
 
-  private Plan<Action> withRetirement(Plan<Action> plan, Changes changes, Consumer<String> suspend) throws InterruptedException {
-    List<Change> replacements = task.changes().stream().filter(change -> change.kind() == Kind.REPLACE).toList();
+  private Plan<Action> withRetirement(Plan<Action> plan, Changes changes, Consumer<String> suspend)
+      throws InterruptedException {
+    List<Change> replacements =
+        task.changes().stream().filter(change -> change.kind() == Kind.REPLACE).toList();
     if (replacements.isEmpty()) {
       return plan;
     }
@@ -103,12 +106,21 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
         throw unreachable;
       }
     }
-    Set<String> retired = new LogbookStore(hosts).read(target.spec().masters()).requireMajorityOf(target.spec()).logbook().retired();
-    List<Change> open = replacements.stream().filter(change -> !retired.contains(change.node())).toList();
+    Set<String> retired =
+        new LogbookStore(hosts)
+            .read(target.spec().masters())
+            .requireMajorityOf(target.spec())
+            .logbook()
+            .retired();
+    List<Change> open =
+        replacements.stream().filter(change -> !retired.contains(change.node())).toList();
     ClusterSpec before = applied.toObserve(applied.logbook().pending());
     return open.isEmpty()
         ? plan
-        : new RetireDeadNode(before, open.stream().map(change -> before.node(change.nodeName()).orElseThrow()).toList(), suspend)
+        : new RetireDeadNode(
+                before,
+                open.stream().map(change -> before.node(change.nodeName()).orElseThrow()).toList(),
+                suspend)
             .addTo(plan, open.stream().map(Change::to).collect(Collectors.toSet()));
   }
 

@@ -2,7 +2,6 @@ package dev.mainstay.operations.autopilot;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.autopilot.logbook.Entry;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.run.LocatedCluster;
@@ -60,7 +59,8 @@ final class TaskRun {
     requireCurrent();
     Optional<String> hopeless = whyHopeless(plans.applied().logbook());
     if (hopeless.isPresent()) {
-      Problem halt = update(logbook -> logbook.fail(hopeless.get(), isRepair())).failure().orElseThrow();
+      Problem halt =
+          update(logbook -> logbook.fail(hopeless.get(), isRepair())).failure().orElseThrow();
       throw new Failure.Failed(halt.code(), halt.where(), halt.what(), halt.remedy());
     }
     PlanRunner runner = new PlanRunner(plans.target(), approval, observer, stop);
@@ -103,7 +103,9 @@ final class TaskRun {
         .or(() ->
             spec.nodes().stream()
                 .map(node -> node.name().value())
-                .filter(name -> Change.find(logbook.pending(), Kind.UPDATE_OS, Kind.PREPARE).isPresent() && plans.task().absent().contains(name))
+                .filter(name ->
+                    Change.find(logbook.pending(), Kind.UPDATE_OS, Kind.PREPARE).isPresent()
+                        && plans.task().absent().contains(name))
                 .findFirst()
                 .map(name -> name + " has not come back"));
   }
@@ -160,7 +162,8 @@ final class TaskRun {
           plans.task().onlyMoves()
               ? logbook.suspend("the repairs are finished, but not all nodes are upgraded")
               : logbook.finish());
-      plans.task().changes().stream().filter(change -> change.kind() == Kind.REPLACE)
+      plans.task().changes().stream()
+          .filter(change -> change.kind() == Kind.REPLACE)
           .map(Change::nodeName)
           .forEach(new KnownHosts(plans.target().home().knownHosts())::forget);
     } else if (suspension.isPresent() && failure.isEmpty()) {

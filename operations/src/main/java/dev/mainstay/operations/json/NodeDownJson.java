@@ -31,7 +31,14 @@ public record NodeDownJson(
    *
    * @param spanMs from the first to the last failed request, including stable periods between them
    */
-  public record RowJson(String name, String result, @Nullable Long outageMs, @Nullable Long spanMs, int sent, int failed, String note) {}
+  public record RowJson(
+      String name,
+      String result,
+      @Nullable Long outageMs,
+      @Nullable Long spanMs,
+      int sent,
+      int failed,
+      String note) {}
 
   public static NodeDownJson of(NodeDownReport report) {
     NodeDownPlan plan = report.plan();

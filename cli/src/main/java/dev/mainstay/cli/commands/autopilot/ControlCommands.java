@@ -9,7 +9,6 @@ import dev.mainstay.model.autopilot.ClusterFileEdits;
 import dev.mainstay.operations.UpdateClusterFile;
 import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.json.AutopilotJson;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -48,10 +47,13 @@ final class ControlCommands {
       new AutopilotView(session, options.mode(session)).status(control.status());
       return ExitCode.DONE;
     }
-
   }
 
-  @Command(name = "status", description = "Show whether autopilot may act, what it has done, and what will become of each missing node.")
+  @Command(
+      name = "status",
+      description =
+          "Show whether autopilot may act, what it has done, and what will become of each missing"
+              + " node.")
   static final class Status extends Control {
     Status(Session session) {
       super(session);

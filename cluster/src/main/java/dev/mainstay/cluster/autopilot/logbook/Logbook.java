@@ -1,14 +1,13 @@
 package dev.mainstay.cluster.autopilot.logbook;
 
-import java.time.Duration;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.logbook.Entry.Outcome;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Change.Kind;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,11 +88,15 @@ public record Logbook(
     return entries.stream().filter(entry -> entry.has(kinds) && entry.at().isAfter(time)).count();
   }
 
-  /** The replacements that have retired their nodes, and have started after {@code time}; oldest first. */
+  /**
+   * The replacements that have retired their nodes, and have started after {@code time}; oldest
+   * first.
+   */
   public List<Change> replacementsSince(Instant time) {
     return entries.stream()
         .filter(entry -> entry.at().isAfter(time))
-        .flatMap(entry -> (entry.outcome() == Outcome.UNFINISHED ? pending() : entry.changes()).stream())
+        .flatMap(
+            entry -> (entry.outcome() == Outcome.UNFINISHED ? pending() : entry.changes()).stream())
         .filter(change -> change.kind() == Kind.REPLACE)
         .toList();
   }
@@ -103,7 +106,9 @@ public record Logbook(
     // The sequence is at least the time of the last write.
     return unfinished()
         .filter(entry -> entry.attempts() > 0 && !entry.detail().isEmpty())
-        .map(entry -> Instant.ofEpochMilli(sequence).plus(Duration.ofMinutes(entry.attempts() < ATTEMPTS ? 1 : 30)))
+        .map(entry ->
+            Instant.ofEpochMilli(sequence)
+                .plus(Duration.ofMinutes(entry.attempts() < ATTEMPTS ? 1 : 30)))
         .orElse(Instant.MIN);
   }
 
@@ -113,7 +118,11 @@ public record Logbook(
         unfinished().filter(entry -> !pending().isEmpty() || entry.changes().equals(changes));
     if (resumed.isPresent()) {
       // The daily limits count a replacement from the time of its entry.
-      boolean isNew = pending().isEmpty() || changes.stream().anyMatch(change -> change.kind() == Kind.REPLACE && !retired.contains(change.node()));
+      boolean isNew =
+          pending().isEmpty()
+              || changes.stream()
+                  .anyMatch(
+                      change -> change.kind() == Kind.REPLACE && !retired.contains(change.node()));
       return withLast(
           new Entry(
               isNew ? now : resumed.get().at(),
@@ -146,10 +155,14 @@ public record Logbook(
             sequence, applied, entries.subList(0, entries.size() - 1), retired, updated, halt);
   }
 
-  /** From now on, the replacements among {@code changes} are finished even if their machines return. */
+  /**
+   * From now on, the replacements among {@code changes} are finished even if their machines return.
+   */
   public Logbook retire(List<Change> changes) {
     Set<String> all = new HashSet<>(retired);
-    changes.stream().filter(change -> change.kind() == Kind.REPLACE).forEach(change -> all.add(change.node()));
+    changes.stream()
+        .filter(change -> change.kind() == Kind.REPLACE)
+        .forEach(change -> all.add(change.node()));
     return new Logbook(sequence, applied, entries, all, updated, halt);
   }
 
@@ -168,8 +181,8 @@ public record Logbook(
   }
 
   /**
-   * Records a run that has stopped by its own decision. The action is forgotten if it has changed no
-   * node, and a replacement is forgotten if it has not retired its node.
+   * Records a run that has stopped by its own decision. The action is forgotten if it has changed
+   * no node, and a replacement is forgotten if it has not retired its node.
    */
   public Logbook postpone(String why, boolean hasUpgradedNode) {
     Entry entry = entries.getLast();
@@ -180,8 +193,8 @@ public record Logbook(
   }
 
   /**
-   * A replacement is tried until it succeeds. Address changes get a few attempts, because hosts that
-   * are still booting can make them fail. A failed upgrade stops only maintenance.
+   * A replacement is tried until it succeeds. Address changes get a few attempts, because hosts
+   * that are still booting can make them fail. A failed upgrade stops only maintenance.
    *
    * @param isRepair whether the run has left an unfinished upgrade alone
    */
@@ -193,7 +206,8 @@ public record Logbook(
     if (entry.has(Kind.REPLACE)) {
       return pending().isEmpty()
           ? withdraw()
-          : withLast(new Entry(entry.at(), pending(), Outcome.UNFINISHED, entry.attempts(), why), halt);
+          : withLast(
+              new Entry(entry.at(), pending(), Outcome.UNFINISHED, entry.attempts(), why), halt);
     }
     if (entry.has(Kind.PREPARE, Kind.UPDATE_OS)) {
       return failMaintenance(why);
@@ -204,7 +218,10 @@ public record Logbook(
   /** Why the unfinished action must not start again; empty if it may. */
   public Optional<String> whyHopeless(boolean isRepair) {
     return unfinished()
-        .filter(entry -> entry.attempts() >= ATTEMPTS && !entry.has(Kind.REPLACE) && !(isRepair && entry.has(Kind.UPGRADE)))
+        .filter(entry ->
+            entry.attempts() >= ATTEMPTS
+                && !entry.has(Kind.REPLACE)
+                && !(isRepair && entry.has(Kind.UPGRADE)))
         .map(entry -> "it was interrupted " + entry.attempts() + " times");
   }
 
@@ -214,8 +231,8 @@ public record Logbook(
   }
 
   /**
-   * Whether {@code changes} add repairs to an unfinished upgrade, or such a run was interrupted. The
-   * upgrade itself waits then.
+   * Whether {@code changes} add repairs to an unfinished upgrade, or such a run was interrupted.
+   * The upgrade itself waits then.
    */
   public boolean repairsDuringUpgrade(List<Change> changes) {
     return unfinished()
@@ -233,7 +250,10 @@ public record Logbook(
             entry -> entry.outcome() == Outcome.DONE && entry.changes().stream().anyMatch(change));
   }
 
-  /** Ends a halt, and the wait after a failure. A failed repair or upgrade continues where it stopped. */
+  /**
+   * Ends a halt, and the wait after a failure. A failed repair or upgrade continues where it
+   * stopped.
+   */
   public Logbook resume() {
     if (!nextAttempt().equals(Instant.MIN)) {
       Entry entry = entries.getLast();
@@ -273,7 +293,9 @@ public record Logbook(
     }
     String cause =
         entries.reversed().stream()
-            .filter(entry -> (entry.outcome() != Outcome.UNFINISHED || entry.has(Kind.UPGRADE)) && !entry.detail().isEmpty())
+            .filter(entry ->
+                (entry.outcome() != Outcome.UNFINISHED || entry.has(Kind.UPGRADE))
+                    && !entry.detail().isEmpty())
             .findFirst()
             .map(
                 entry -> "it could not " + Change.describe(entry.changes()) + ": " + entry.detail())

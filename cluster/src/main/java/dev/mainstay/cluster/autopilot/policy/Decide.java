@@ -1,16 +1,15 @@
 package dev.mainstay.cluster.autopilot.policy;
 
-import dev.mainstay.cluster.autopilot.replacement.Outlook;
-import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
 import dev.mainstay.cluster.autopilot.logbook.Entry;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.replacement.Outlook;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -80,7 +79,12 @@ public final class Decide {
         .filter(outlook -> !(outlook instanceof Outlook.Planned))
         .forEach(outlook -> alerts.add(outlook.problem()));
     List<Change> replacements =
-        moves.isEmpty() && chosen.stream().map(Change::nodeName).noneMatch(name -> mayBeElsewhere(name, found)) ? chosen : List.of();
+        moves.isEmpty()
+                && chosen.stream()
+                    .map(Change::nodeName)
+                    .noneMatch(name -> mayBeElsewhere(name, found))
+            ? chosen
+            : List.of();
     if (!logbook.pending().isEmpty()) {
       return resume(moves, replacements);
     }
@@ -97,7 +101,8 @@ public final class Decide {
     if (logbook.halt() != Logbook.Halt.NONE) {
       return List.of();
     }
-    boolean isComplete = spec.nodes().stream().noneMatch(node -> presence.missing().contains(node.name()));
+    boolean isComplete =
+        spec.nodes().stream().noneMatch(node -> presence.missing().contains(node.name()));
     List<Change> spare = isComplete ? outdatedSpare() : List.of();
     return spare.isEmpty() ? maintenance() : spare;
   }
@@ -124,7 +129,8 @@ public final class Decide {
         ? new Outlook.Blocked(
             planned.node(),
             "it may be running at another address",
-            Message.of("If it is, set that address in the cluster file and run %s.", mainstay("apply")))
+            Message.of(
+                "If it is, set that address in the cluster file and run %s.", mainstay("apply")))
         : planned;
   }
 
@@ -185,20 +191,30 @@ public final class Decide {
   }
 
   /** Repairs join the unfinished action, and never wait for maintenance. */
-  private List<Change> resume(List<Change> moves, List<Change> replacements) throws InterruptedException {
+  private List<Change> resume(List<Change> moves, List<Change> replacements)
+      throws InterruptedException {
     Entry entry = logbook.unfinished().orElseThrow();
-    List<Change> pending = moves.isEmpty() ? Replacements.withReachableSpares(spec, logbook, seen.evidence(), now) : logbook.pending();
+    List<Change> pending =
+        moves.isEmpty()
+            ? Replacements.withReachableSpares(spec, logbook, seen.evidence(), now)
+            : logbook.pending();
     if (!pending.equals(logbook.pending())) {
       return pending;
     }
     // An update that a replacement cannot wait for is given up when it is resumed.
     boolean isUpdate = entry.has(Kind.UPDATE_OS, Kind.PREPARE);
-    List<Change> changes = Stream.of(logbook.pending(), moves, isUpdate ? List.<Change>of() : replacements).flatMap(List::stream).toList();
+    List<Change> changes =
+        Stream.of(logbook.pending(), moves, isUpdate ? List.<Change>of() : replacements)
+            .flatMap(List::stream)
+            .toList();
     boolean waits;
     if (!moves.isEmpty() || !replacements.isEmpty()) {
       waits = false;
     } else if (entry.has(Kind.UPGRADE) && !logbook.repairsDuringUpgrade(changes)) {
-      waits = logbook.halt() != Logbook.Halt.NONE || window().isEmpty() || isHeldBy(seen.whyIncomplete());
+      waits =
+          logbook.halt() != Logbook.Halt.NONE
+              || window().isEmpty()
+              || isHeldBy(seen.whyIncomplete());
     } else if (entry.has(Kind.UPDATE_OS)) {
       waits = !isOverdue(entry, now) && seen.whyIncomplete().isPresent();
     } else {

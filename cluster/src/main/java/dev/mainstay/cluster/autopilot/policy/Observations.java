@@ -2,11 +2,7 @@ package dev.mainstay.cluster.autopilot.policy;
 
 import dev.mainstay.cluster.autopilot.replacement.Evidence;
 import dev.mainstay.cluster.discovery.FindNodes;
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.KubernetesVersion;
-import dev.mainstay.model.NodeName;
-import dev.mainstay.model.NodeSpec;
-import java.util.List;
 import java.util.Optional;
 
 /**

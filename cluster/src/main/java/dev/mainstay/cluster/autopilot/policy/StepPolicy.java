@@ -1,12 +1,5 @@
 package dev.mainstay.cluster.autopilot.policy;
 
-import java.util.ArrayList;
-import dev.mainstay.cluster.plan.Autonomy;
-import dev.mainstay.cluster.plan.ClusterReason;
-import dev.mainstay.engine.Phase;
-import dev.mainstay.cluster.nodes.join.PlanJoins;
-import dev.mainstay.cluster.plan.Steps;
-import dev.mainstay.cluster.nodes.settings.UploadConfig;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
@@ -14,14 +7,20 @@ import dev.mainstay.cluster.autopilot.AutopilotReason;
 import dev.mainstay.cluster.etcd.bucket.ConnectBucket;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
+import dev.mainstay.cluster.nodes.join.PlanJoins;
 import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;
 import dev.mainstay.cluster.nodes.remove.RemovalAction;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
+import dev.mainstay.cluster.nodes.settings.UploadConfig;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
@@ -31,6 +30,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Change.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -79,13 +79,20 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
             StepReason.ARTIFACTS_MISSING,
             StepReason.DESCRIPTION_DIFFERS,
             AutopilotReason.LOGBOOK_DIFFERS);
-    Plan<Action> repairs = plan.without(step -> later.contains(step.reason()) && !(isOnSpare(step) && step.reason() == StepReason.ARTIFACTS_MISSING));
-    return repairs.phases().stream().anyMatch(phase -> phase.path().equals(PlanJoins.MASTERS) && !phase.steps().isEmpty())
+    Plan<Action> repairs =
+        plan.without(step ->
+            later.contains(step.reason())
+                && !(isOnSpare(step) && step.reason() == StepReason.ARTIFACTS_MISSING));
+    return repairs.phases().stream()
+            .anyMatch(phase -> phase.path().equals(PlanJoins.MASTERS) && !phase.steps().isEmpty())
         ? withNewVersionStored(repairs)
         : repairs;
   }
 
-  /** kubeadm gives a joining master the stored version. The first master may have died before it stored the new one. */
+  /**
+   * kubeadm gives a joining master the stored version. The first master may have died before it
+   * stored the new one.
+   */
   private Plan<Action> withNewVersionStored(Plan<Action> plan) {
     List<Phase<Action>> phases = new ArrayList<>();
     for (Phase<Action> phase : plan.phases()) {
@@ -95,7 +102,9 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
             Steps.onCluster(
                 PlanSettings.SETTINGS + "/join-version",
                 StepReason.SETTINGS_DIFFER,
-                "store the version " + spec.kubernetes() + " for joining nodes in the ConfigMap kubeadm-config",
+                "store the version "
+                    + spec.kubernetes()
+                    + " for joining nodes in the ConfigMap kubeadm-config",
                 steps.getFirst().after(),
                 new UploadConfig(UploadConfig.Settings.NODES, List.of()));
         steps.replaceAll(step -> step.alsoAfter(Set.of(store.id())));
@@ -126,23 +135,30 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
     if (isOnSpare(step)) {
       return step.reason() != StepReason.CLUSTER_MISSING;
     }
-    Autonomy autonomy = step.reason() instanceof ClusterReason reason ? reason.autonomy() : Autonomy.NEVER;
+    Autonomy autonomy =
+        step.reason() instanceof ClusterReason reason ? reason.autonomy() : Autonomy.NEVER;
     return switch (autonomy) {
       case NEVER -> false;
       case ALWAYS -> true;
-      case WITH_AUTOMATIC_RENEWAL -> spec.certificates().renewal() == CertificateSpec.Renewal.AUTOMATIC;
+      case WITH_AUTOMATIC_RENEWAL ->
+          spec.certificates().renewal() == CertificateSpec.Renewal.AUTOMATIC;
       case IF_HARMLESS_TO_HOST ->
           step.action() instanceof ConfigureHost host
               ? (has(Kind.UPGRADE) || !host.drift().changesNode())
-                  && host.writtenFiles().stream().noneMatch(file -> USER_FILES.stream().anyMatch(file.path()::startsWith))
+                  && host.writtenFiles().stream()
+                      .noneMatch(file -> USER_FILES.stream().anyMatch(file.path()::startsWith))
               : step.id().startsWith(PlanPermissions.PHASE);
       // A new network can bring the first nameserver.
       case IF_IMPLIED ->
           step.id().equals(Planning.API_PHASE + "/dns")
-              || (has(Kind.UPGRADE) && Stream.of(PlanUpgrade.MASTERS, PlanSettings.SETTINGS).anyMatch(step.id()::startsWith));
+              || (has(Kind.UPGRADE)
+                  && Stream.of(PlanUpgrade.MASTERS, PlanSettings.SETTINGS)
+                      .anyMatch(step.id()::startsWith));
       case FOR_MOVE -> has(Kind.MOVE, Kind.CATCH_UP);
-      case FOR_MOVE_WITHOUT_FILES -> has(Kind.MOVE, Kind.CATCH_UP) && step.action().writtenFiles().isEmpty();
-      case FOR_REPLACED_MEMBER -> concerns(step, Kind.REPLACE) && step.action() instanceof RemovalAction.RemoveMember;
+      case FOR_MOVE_WITHOUT_FILES ->
+          has(Kind.MOVE, Kind.CATCH_UP) && step.action().writtenFiles().isEmpty();
+      case FOR_REPLACED_MEMBER ->
+          concerns(step, Kind.REPLACE) && step.action() instanceof RemovalAction.RemoveMember;
       case FOR_UPGRADE -> has(Kind.UPGRADE);
       case FOR_UPGRADE_OR_IF_HARMLESS -> has(Kind.UPGRADE) || step.disrupts() == Disruption.NONE;
       case FOR_SPARE -> concerns(step, Kind.PREPARE);
@@ -152,7 +168,8 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   }
 
   private boolean isOnSpare(Step<Action> step) {
-    return changes.stream().anyMatch(change -> change.kind() == Kind.REPLACE && change.to().equals(step.node()));
+    return changes.stream()
+        .anyMatch(change -> change.kind() == Kind.REPLACE && change.to().equals(step.node()));
   }
 
   private boolean has(Kind... kinds) {
@@ -160,6 +177,7 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   }
 
   private boolean concerns(Step<Action> step, Kind kind) {
-    return changes.stream().anyMatch(change -> change.kind() == kind && change.node().equals(step.node()));
+    return changes.stream()
+        .anyMatch(change -> change.kind() == kind && change.node().equals(step.node()));
   }
 }

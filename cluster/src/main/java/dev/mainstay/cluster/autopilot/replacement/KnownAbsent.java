@@ -27,6 +27,10 @@ public record KnownAbsent(Hosts hosts, Set<NodeName> absent) implements Hosts {
   /** The failure of a machine that is not at its address. */
   private static Failure missing(NodeSpec machine) {
     return new Failure.Unreachable(
-        ReplacementError.AUTOPILOT_NODE_MISSING, machine.label(), "does not respond at this address", "Check its power and its network.", true);
+        ReplacementError.AUTOPILOT_NODE_MISSING,
+        machine.label(),
+        "does not respond at this address",
+        "Check its power and its network.",
+        true);
   }
 }

@@ -1,23 +1,24 @@
 package dev.mainstay.cluster.autopilot.replacement;
 
-import dev.mainstay.cluster.spares.FindNodeData;
-import java.time.Clock;
-import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.cluster.failover.ControllerReports;
-import java.time.Duration;
-import dev.mainstay.model.Failure;
 import dev.mainstay.cluster.discovery.FindNodes;
-import dev.mainstay.ssh.Hosts;
+import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.spares.FindNodeData;
 import dev.mainstay.cluster.spares.InspectSpares;
-import java.util.List;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
-import org.jspecify.annotations.Nullable;
-import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import dev.mainstay.cluster.remote.Queries;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /** Mutable: queries the hosts for one decision, each fact at most once. */
 public final class LiveEvidence implements Evidence {
   private final Hosts hosts;
@@ -31,7 +32,12 @@ public final class LiveEvidence implements Evidence {
   private boolean hasAskedApi;
 
   /** {@code withLocalFiles} provides {@code spec} in the form that a plan needs. */
-  public LiveEvidence(Hosts hosts, ClusterSpec spec, Supplier<ClusterSpec> withLocalFiles, FindNodes.Presence presence, Clock clock) {
+  public LiveEvidence(
+      Hosts hosts,
+      ClusterSpec spec,
+      Supplier<ClusterSpec> withLocalFiles,
+      FindNodes.Presence presence,
+      Clock clock) {
     this.hosts = hosts;
     this.spec = spec;
     this.withLocalFiles = withLocalFiles;
@@ -80,12 +86,16 @@ public final class LiveEvidence implements Evidence {
   @Override
   public List<NodeName> readySpares() throws InterruptedException {
     if (spares == null) {
-      spares = new InspectSpares(new KnownAbsent(hosts, presence.missing()), clock).ready(withLocalFiles.get());
+      spares =
+          new InspectSpares(new KnownAbsent(hosts, presence.missing()), clock)
+              .ready(withLocalFiles.get());
     }
     return spares;
   }
 
   private List<NodeSpec> masters() {
-    return spec.masters().stream().filter(master -> presence.present().containsKey(master.name())).toList();
+    return spec.masters().stream()
+        .filter(master -> presence.present().containsKey(master.name()))
+        .toList();
   }
 }

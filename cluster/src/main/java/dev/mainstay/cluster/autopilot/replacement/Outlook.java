@@ -1,12 +1,14 @@
 package dev.mainstay.cluster.autopilot.replacement;
 
-import java.time.Duration;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import static dev.mainstay.model.SuggestedCommand.mainstay;
+import java.time.Duration;
+
 /** What will become of one missing node. */
 public sealed interface Outlook {
   NodeSpec node();
@@ -23,11 +25,22 @@ public sealed interface Outlook {
   default Problem problem() {
     return switch (this) {
       case Planned(NodeSpec node, Duration remaining, NodeName spare) ->
-          missing(node, "will be replaced with the spare %s %s, if autopilot is running".formatted(spare, remaining.isPositive() ? "in about " + roughly(remaining) : "now"));
+          missing(
+              node,
+              "will be replaced with the spare %s %s, if autopilot is running"
+                  .formatted(
+                      spare, remaining.isPositive() ? "in about " + roughly(remaining) : "now"));
       case Waiting(NodeSpec node, Duration after) ->
-          missing(node, "is missing, and may be replaced when it has been absent for " + GoDuration.text(after));
+          missing(
+              node,
+              "is missing, and may be replaced when it has been absent for "
+                  + GoDuration.text(after));
       case Blocked(NodeSpec node, String why, Message advice) ->
-          Problem.warning(ReplacementError.AUTOPILOT_CANNOT_REPLACE, node.label(), "is not replaced, because " + why, advice);
+          Problem.warning(
+              ReplacementError.AUTOPILOT_CANNOT_REPLACE,
+              node.label(),
+              "is not replaced, because " + why,
+              advice);
     };
   }
 
@@ -36,10 +49,14 @@ public sealed interface Outlook {
         ReplacementError.AUTOPILOT_NODE_MISSING,
         node.label(),
         what,
-        Message.of("Check its power and its network. To keep the node, cordon it or run %s.", mainstay("autopilot pause")));
+        Message.of(
+            "Check its power and its network. To keep the node, cordon it or run %s.",
+            mainstay("autopilot pause")));
   }
 
   private static String roughly(Duration time) {
-    return time.toSeconds() < 120 ? time.toSeconds() + " s" : Math.ceilDiv(time.toSeconds(), 60) + " minutes";
+    return time.toSeconds() < 120
+        ? time.toSeconds() + " s"
+        : Math.ceilDiv(time.toSeconds(), 60) + " minutes";
   }
 }

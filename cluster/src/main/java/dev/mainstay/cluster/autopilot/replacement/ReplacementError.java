@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.autopilot.replacement;
 
 import dev.mainstay.model.ErrorCode;
+
 /** Error codes for missing nodes. */
 public enum ReplacementError implements ErrorCode {
   AUTOPILOT_CANNOT_REPLACE,

@@ -1,33 +1,35 @@
 package dev.mainstay.cluster.autopilot.replacement;
 
-import dev.mainstay.cluster.spares.SpareChoice;
-import java.util.ArrayList;
-import dev.mainstay.model.file.AutopilotKeys;
-import dev.mainstay.model.autopilot.AutopilotSpec;
-import dev.mainstay.model.autopilot.Change;
-import java.time.temporal.ChronoUnit;
-import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.model.ClusterSpec;
-import java.util.stream.Collectors;
-import dev.mainstay.cluster.failover.ControllerReports;
-import java.time.Duration;
-import dev.mainstay.model.Failure;
-import java.util.function.Function;
-import java.util.HashSet;
-import java.time.Instant;
-import java.util.List;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.spares.SpareChoice;
+import dev.mainstay.controller.report.NodeReport;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.controller.report.NodeReport;
 import dev.mainstay.model.NodeSpec;
-import java.util.Optional;
 import dev.mainstay.model.Problem;
-import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.autopilot.AutopilotSpec;
+import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.file.AutopilotKeys;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 /**
  * Mutable: the conditions for replacing nodes with spares. Every condition that is not met becomes
  * part of an {@link Outlook}, so a replacement never fails to happen without a reason.
@@ -62,7 +64,10 @@ public final class Replacements {
     this.seen = seen;
     this.now = now;
     this.limits = spec.get(AutopilotKeys.AUTOPILOT).replace().orElse(AutopilotSpec.Replace.DEFAULT);
-    this.missing = spec.nodes().stream().filter(node -> seen.presence().missing().contains(node.name())).toList();
+    this.missing =
+        spec.nodes().stream()
+            .filter(node -> seen.presence().missing().contains(node.name()))
+            .toList();
   }
 
   /**
@@ -71,19 +76,25 @@ public final class Replacements {
    *
    * @param spec the applied configuration with the logbook's pending changes
    */
-  public static List<Outlook> due(ClusterSpec spec, Logbook logbook, Evidence seen, Instant now) throws InterruptedException {
+  public static List<Outlook> due(ClusterSpec spec, Logbook logbook, Evidence seen, Instant now)
+      throws InterruptedException {
     Replacements replacements = new Replacements(spec, logbook, seen, now);
     return replacements.assess(replacements.limits.lead());
   }
 
   /** The same for a person. It checks all conditions, however early it is. */
-  public static List<Problem> explain(ClusterSpec spec, Logbook logbook, boolean isPaused, Evidence seen, Instant now) throws InterruptedException {
+  public static List<Problem> explain(
+      ClusterSpec spec, Logbook logbook, boolean isPaused, Evidence seen, Instant now)
+      throws InterruptedException {
     boolean isHeld = isPaused || logbook.halt() == Logbook.Halt.ALL;
     return new Replacements(spec, logbook, seen, now)
         .assess(ChronoUnit.FOREVER.getDuration()).stream()
             .map(outlook ->
                 isHeld && outlook instanceof Outlook.Planned
-                    ? new Outlook.Blocked(outlook.node(), isPaused ? "autopilot is paused" : "autopilot has stopped", Message.of("Run %s.", mainstay("autopilot resume")))
+                    ? new Outlook.Blocked(
+                        outlook.node(),
+                        isPaused ? "autopilot is paused" : "autopilot has stopped",
+                        Message.of("Run %s.", mainstay("autopilot resume")))
                     : outlook)
             .map(Outlook::problem)
             .toList();
@@ -93,33 +104,43 @@ public final class Replacements {
   public static List<Change> choose(List<Outlook> outlooks) {
     List<Change> changes = new ArrayList<>();
     for (Outlook outlook : outlooks) {
-      if (outlook instanceof Outlook.Planned(NodeSpec node, _, NodeName spare) && (node.isMaster() || changes.isEmpty())) {
+      if (outlook instanceof Outlook.Planned(NodeSpec node, _, NodeName spare)
+          && (node.isMaster() || changes.isEmpty())) {
         changes.add(Change.replace(node, spare));
       }
     }
     return changes;
   }
 
-  /** The pending changes. A spare that was lost before it has joined is exchanged for another one. */
-  public static List<Change> withReachableSpares(ClusterSpec spec, Logbook logbook, Evidence seen, Instant now) throws InterruptedException {
+  /**
+   * The pending changes. A spare that was lost before it has joined is exchanged for another one.
+   */
+  public static List<Change> withReachableSpares(
+      ClusterSpec spec, Logbook logbook, Evidence seen, Instant now) throws InterruptedException {
     Replacements replacements = new Replacements(spec, logbook, seen, now);
     List<Change> changes = new ArrayList<>();
     for (Change change : logbook.pending()) {
-      changes.add(change.kind() == Change.Kind.REPLACE ? replacements.withReachableSpare(change) : change);
+      changes.add(
+          change.kind() == Change.Kind.REPLACE ? replacements.withReachableSpare(change) : change);
     }
     return changes;
   }
 
   private Change withReachableSpare(Change change) throws InterruptedException {
     NodeSpec spare = spec.node(new NodeName(change.to())).filter(missing::contains).orElse(null);
-    if (spare == null || now.isBefore(logbook.unfinished().orElseThrow().at().plus(limits.after()))) {
+    if (spare == null
+        || now.isBefore(logbook.unfinished().orElseThrow().at().plus(limits.after()))) {
       return change;
     }
     // A learner that has not started yet has no name.
     boolean hasNotJoined =
         seen.api()
             .filter(api -> api.node(spec.kubernetesName(spare)).isEmpty())
-            .filter(api -> api.members().stream().noneMatch(member -> member.learner() || member.name().equals(spec.kubernetesName(spare).value())))
+            .filter(api ->
+                api.members().stream()
+                    .noneMatch(member ->
+                        member.learner()
+                            || member.name().equals(spec.kubernetesName(spare).value())))
             .isPresent();
     return hasNotJoined && withSpare(spare, Duration.ZERO) instanceof Outlook.Planned other
         ? new Change(change.kind(), change.node(), change.from(), other.spare().value())
@@ -127,10 +148,12 @@ public final class Replacements {
   }
 
   /** How long it takes at least until all {@code nodes} have been absent for long enough. */
-  public static Duration untilAllAreDue(ClusterSpec spec, List<NodeSpec> nodes, ControllerReports reports) {
+  public static Duration untilAllAreDue(
+      ClusterSpec spec, List<NodeSpec> nodes, ControllerReports reports) {
     Duration after = spec.get(AutopilotKeys.AUTOPILOT).replace().orElseThrow().after();
     return nodes.stream()
-        .map(node -> reports.untilAbsentFor(after, node.name(), spec.masters().size()).orElse(after))
+        .map(
+            node -> reports.untilAbsentFor(after, node.name(), spec.masters().size()).orElse(after))
         .reduce(Duration.ZERO, (one, other) -> one.compareTo(other) > 0 ? one : other);
   }
 
@@ -145,21 +168,27 @@ public final class Replacements {
     }
     // If one master cannot be replaced, its member keeps all others from being replaced.
     Set<NodeName> planned =
-        outlooks.stream().filter(outlook -> outlook instanceof Outlook.Planned).map(outlook -> outlook.node().name()).collect(Collectors.toSet());
+        outlooks.stream()
+            .filter(outlook -> outlook instanceof Outlook.Planned)
+            .map(outlook -> outlook.node().name())
+            .collect(Collectors.toSet());
     if (planned.isEmpty()) {
       return outlooks;
     }
     ClusterApi api = seen.api().orElseThrow();
     outlooks.replaceAll(outlook ->
         planned.contains(outlook.node().name())
-            ? otherMember(api, outlook.node().isMaster() ? planned : Set.of()).<Outlook>map(why -> blocked(outlook.node(), why)).orElse(outlook)
+            ? otherMember(api, outlook.node().isMaster() ? planned : Set.of())
+                .<Outlook>map(why -> blocked(outlook.node(), why))
+                .orElse(outlook)
             : outlook);
     return outlooks;
   }
 
   /** Empty if the node is not missing in any way. */
   private Optional<Outlook> assess(NodeSpec node, Duration horizon) throws InterruptedException {
-    Optional<Duration> remaining = seen.reports().untilAbsentFor(limits.after(), node.name(), spec.masters().size());
+    Optional<Duration> remaining =
+        seen.reports().untilAbsentFor(limits.after(), node.name(), spec.masters().size());
     if (!missing.contains(node)) {
       String why =
           seen.presence().present().containsKey(node.name())
@@ -168,7 +197,14 @@ public final class Replacements {
       // A machine that has just booted responds to SSH before its kubelet starts.
       return remaining
           .filter(time -> time.compareTo(limits.lead()) <= 0 || !horizon.equals(limits.lead()))
-          .map(_ -> new Outlook.Blocked(node, why, Message.of("Run %s to find the cause, and repair the node. Or power the machine off, so that autopilot replaces it.", mainstay("status"))));
+          .map(_ ->
+              new Outlook.Blocked(
+                  node,
+                  why,
+                  Message.of(
+                      "Run %s to find the cause, and repair the node. Or power the machine off, so"
+                          + " that autopilot replaces it.",
+                      mainstay("status"))));
     }
     if (!spec.isReplaceable(node)) {
       return Optional.of(blocked(node, "it has `replace: false`"));
@@ -183,7 +219,8 @@ public final class Replacements {
       Optional<Outlook> obstacle = obstacle(node);
       return obstacle.isPresent() ? obstacle : Optional.of(withSpare(node, remaining.get()));
     } catch (Failure unknown) {
-      return Optional.of(new Outlook.Blocked(node, "a check has failed: " + unknown.what(), unknown.remedy()));
+      return Optional.of(
+          new Outlook.Blocked(node, "a check has failed: " + unknown.what(), unknown.remedy()));
     }
   }
 
@@ -192,8 +229,11 @@ public final class Replacements {
     if (reporting < Math.max(2, Quorum.of(spec.masters().size()))) {
       return new Outlook.Blocked(
           node,
-          "only %d of %d masters have a running node controller".formatted(reporting, spec.masters().size()),
-          Message.of("Replacement needs three masters and `failover.fast`. Run %s to check the masters.", mainstay("status")));
+          "only %d of %d masters have a running node controller"
+              .formatted(reporting, spec.masters().size()),
+          Message.of(
+              "Replacement needs three masters and `failover.fast`. Run %s to check the masters.",
+              mainstay("status")));
     }
     return new Outlook.Blocked(
         node,
@@ -203,15 +243,29 @@ public final class Replacements {
 
   private Optional<Outlook> obstacle(NodeSpec node) throws InterruptedException {
     if (!node.isMaster() && missing.size() > Math.clamp(spec.nodes().size() / 3, 1, MOST_MISSING)) {
-      return Optional.of(blocked(node, "%d nodes are missing, which looks like a failure of the network or the power".formatted(missing.size())));
+      return Optional.of(
+          blocked(
+              node,
+              "%d nodes are missing, which looks like a failure of the network or the power"
+                  .formatted(missing.size())));
     }
     ClusterApi api = seen.api().filter(found -> new Quorum(found.members()).isThere()).orElse(null);
     if (api == null) {
-      return Optional.of(new Outlook.Blocked(node, "etcd has no quorum, or could not be queried", Message.of("Run %s to find the cause.", mainstay("status"))));
+      return Optional.of(
+          new Outlook.Blocked(
+              node,
+              "etcd has no quorum, or could not be queried",
+              Message.of("Run %s to find the cause.", mainstay("status"))));
     }
     String name = spec.kubernetesName(node).value();
     if (api.node(spec.kubernetesName(node)).filter(Replacements::isCordonedByOthers).isPresent()) {
-      return Optional.of(new Outlook.Blocked(node, "it is cordoned, so a person may be working on it", Message.of("Bring the node back. To let autopilot replace it, run `kubectl uncordon %s`.", name)));
+      return Optional.of(
+          new Outlook.Blocked(
+              node,
+              "it is cordoned, so a person may be working on it",
+              Message.of(
+                  "Bring the node back. To let autopilot replace it, run `kubectl uncordon %s`.",
+                  name)));
     }
     if (api.members().stream().anyMatch(member -> member.name().equals(name) && member.healthy())) {
       return Optional.of(blocked(node, "its etcd member responds"));
@@ -220,48 +274,76 @@ public final class Replacements {
       return Optional.of(blocked(node, "its whole zone is unreachable"));
     }
     if (!node.isMaster()
-        && seen.reports().about(node.name()).stream().anyMatch(report -> report.contact() == NodeReport.Contact.KUBELET)
+        && seen.reports().about(node.name()).stream()
+            .anyMatch(report -> report.contact() == NodeReport.Contact.KUBELET)
         && !seen.hasLostAddress(node)) {
-      return Optional.of(blocked(node, "its kubelet accepts connections, so its pods may be running"));
+      return Optional.of(
+          blocked(node, "its kubelet accepts connections, so its pods may be running"));
     }
-    if (replacedToday(node.role()) >= (node.isMaster() ? limits.mastersPerDay() : limits.perDay())) {
-      return Optional.of(blocked(node, "the limit `autopilot.replace.%s` is reached for the last 24 hours".formatted(node.isMaster() ? "mastersPerDay" : "perDay")));
+    if (replacedToday(node.role())
+        >= (node.isMaster() ? limits.mastersPerDay() : limits.perDay())) {
+      return Optional.of(
+          blocked(
+              node,
+              "the limit `autopilot.replace.%s` is reached for the last 24 hours"
+                  .formatted(node.isMaster() ? "mastersPerDay" : "perDay")));
     }
     List<String> data = seen.localData(node);
-    return data.isEmpty() ? Optional.empty() : Optional.of(blocked(node, "it has local data: " + String.join(", ", data)));
+    return data.isEmpty()
+        ? Optional.empty()
+        : Optional.of(blocked(node, "it has local data: " + String.join(", ", data)));
   }
 
   private Outlook withSpare(NodeSpec node, Duration remaining) throws InterruptedException {
-    List<NodeName> ready = seen.readySpares().stream().filter(spare -> !takenSpares.contains(spare)).toList();
+    List<NodeName> ready =
+        seen.readySpares().stream().filter(spare -> !takenSpares.contains(spare)).toList();
     Optional<NodeName> spare = SpareChoice.of(spec, node, ready);
     spare.ifPresent(takenSpares::add);
-    return spare.<Outlook>map(name -> new Outlook.Planned(node, remaining, name))
-        .orElseGet(() -> blocked(node, ready.isEmpty() ? "no spare is ready" : "no ready spare is meant for its role and its pool"));
+    return spare
+        .<Outlook>map(name -> new Outlook.Planned(node, remaining, name))
+        .orElseGet(() ->
+            blocked(
+                node,
+                ready.isEmpty()
+                    ? "no spare is ready"
+                    : "no ready spare is meant for its role and its pool"));
   }
 
   /** Mainstay's own drain does not count, unless the node was already cordoned before it. */
   private static boolean isCordonedByOthers(ClusterApi.KubeNode node) {
     return node.marks().taints().orElse(List.of()).contains(CORDON)
-        && (!node.drained() || "cordoned".equals(node.marks().annotations().get(ClusterApi.KubeNode.LEAVING)));
+        && (!node.drained()
+            || "cordoned".equals(node.marks().annotations().get(ClusterApi.KubeNode.LEAVING)));
   }
 
   /** A zone with a single node cannot be told from that node. */
   private boolean isZoneDown(ClusterApi api, NodeSpec node) {
-    Function<NodeSpec, Optional<String>> zone = one -> api.node(spec.kubernetesName(one)).map(found -> found.marks().labels().get(ZONE));
+    Function<NodeSpec, Optional<String>> zone =
+        one -> api.node(spec.kubernetesName(one)).map(found -> found.marks().labels().get(ZONE));
     Optional<String> own = zone.apply(node);
-    List<NodeSpec> members = own.isEmpty() ? List.of() : spec.nodes().stream().filter(other -> zone.apply(other).equals(own)).toList();
+    List<NodeSpec> members =
+        own.isEmpty()
+            ? List.of()
+            : spec.nodes().stream().filter(other -> zone.apply(other).equals(own)).toList();
     return members.size() > 1 && missing.containsAll(members);
   }
 
-  /** kubeadm adds no member while another one is unhealthy. An unfinished replacement handles its own members. */
+  /**
+   * kubeadm adds no member while another one is unhealthy. An unfinished replacement handles its
+   * own members.
+   */
   private Optional<String> otherMember(ClusterApi api, Set<NodeName> leaving) {
     Set<String> handled = new HashSet<>();
     leaving.forEach(name -> handled.add(name.value()));
-    logbook.pending().stream().filter(change -> change.kind() == Change.Kind.REPLACE).forEach(change -> handled.add(change.node()));
+    logbook.pending().stream()
+        .filter(change -> change.kind() == Change.Kind.REPLACE)
+        .forEach(change -> handled.add(change.node()));
     return api.members().stream()
         .filter(member -> !member.healthy() && !member.learner())
-        .filter(member -> spec.nodeNameOf(member.name()).filter(name -> handled.contains(name.value())).isEmpty())
-        .map(member -> "the etcd member " + member.name() + " is also unhealthy, and cannot be replaced yet")
+        .filter(member ->
+            spec.nodeNameOf(member.name()).filter(name -> handled.contains(name.value())).isEmpty())
+        .map(member ->
+            "the etcd member " + member.name() + " is also unhealthy, and cannot be replaced yet")
         .findFirst()
         .or(() ->
             api.members().stream()
@@ -273,7 +355,9 @@ public final class Replacements {
   /** A replacement whose spare has left the cluster counts for both roles. */
   private long replacedToday(Role role) {
     List<Change> changes = logbook.replacementsSince(now.minus(Duration.ofDays(1)));
-    return changes.stream().filter(change -> roleOf(change.to(), changes).map(role::equals).orElse(true)).count();
+    return changes.stream()
+        .filter(change -> roleOf(change.to(), changes).map(role::equals).orElse(true))
+        .count();
   }
 
   private Optional<Role> roleOf(String spare, List<Change> later) {
@@ -288,6 +372,9 @@ public final class Replacements {
     return new Outlook.Blocked(
         node,
         why,
-        Message.of("Bring the node back. Or give it the address of a new machine in the cluster file, and run %s.", mainstay("apply --replace " + node.name())));
+        Message.of(
+            "Bring the node back. Or give it the address of a new machine in the cluster file, and"
+                + " run %s.",
+            mainstay("apply --replace " + node.name())));
   }
 }

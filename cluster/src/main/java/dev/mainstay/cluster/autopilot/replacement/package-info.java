@@ -1,4 +1,7 @@
-/** Decides whether and when a missing node is replaced. Autopilot acts on the result, and the status shows it. */
+/**
+ * Decides whether and when a missing node is replaced. Autopilot acts on the result, and the status
+ * shows it.
+ */
 @NullMarked
 package dev.mainstay.cluster.autopilot.replacement;
 

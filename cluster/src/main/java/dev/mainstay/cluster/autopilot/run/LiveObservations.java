@@ -1,23 +1,18 @@
 package dev.mainstay.cluster.autopilot.run;
 
-import dev.mainstay.cluster.autopilot.replacement.Evidence;
-import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
-import dev.mainstay.cluster.addons.FindLocalVolumes;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.policy.Observations;
+import dev.mainstay.cluster.autopilot.replacement.Evidence;
+import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.cluster.health.ClusterHealth;
-import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.spares.InspectSpares;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;

@@ -1,14 +1,13 @@
 package dev.mainstay.cluster.autopilot.run;
 
-import java.time.Clock;
-import dev.mainstay.cluster.autopilot.replacement.Evidence;
-import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
-import dev.mainstay.cluster.autopilot.replacement.LiveEvidence;
 import dev.mainstay.cluster.autopilot.AutopilotError;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.replacement.Evidence;
+import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
+import dev.mainstay.cluster.autopilot.replacement.LiveEvidence;
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
@@ -17,6 +16,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -144,6 +144,11 @@ public record LocatedCluster(
   /** The facts about its missing nodes, which are queried when they are needed. */
   public Evidence evidence(Hosts hosts, ClusterSpec file, Clock clock) {
     Logbook logbook = reading.logbook();
-    return new LiveEvidence(hosts, spec, () -> new AppliedSpec(logbook, file).toPlan(logbook.pending()), presence, clock);
+    return new LiveEvidence(
+        hosts,
+        spec,
+        () -> new AppliedSpec(logbook, file).toPlan(logbook.pending()),
+        presence,
+        clock);
   }
 }

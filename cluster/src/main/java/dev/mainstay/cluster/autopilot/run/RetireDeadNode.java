@@ -1,38 +1,39 @@
 package dev.mainstay.cluster.autopilot.run;
 
-import dev.mainstay.engine.Apply.Progress;
-import dev.mainstay.cluster.plan.Action;
-import java.util.ArrayList;
-import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.cluster.autopilot.AutopilotReason;
-import dev.mainstay.model.autopilot.AutopilotSpec;
-import dev.mainstay.model.ClusterSpec;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.function.Consumer;
-import dev.mainstay.cluster.failover.ControllerReports;
-import dev.mainstay.engine.Disruption;
-import java.time.Duration;
-import dev.mainstay.model.file.FailoverKeys;
-import dev.mainstay.model.Failure;
-import dev.mainstay.controller.report.Fencing;
-import dev.mainstay.model.GoDuration;
-import java.util.HashSet;
-import java.util.List;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.model.NodeSpec;
-import java.util.Optional;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.cluster.nodes.remove.PlanRemovals;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.controller.report.Fencing;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.cluster.nodes.remove.PlanRemovals;
-import dev.mainstay.cluster.remote.Queries;
-import dev.mainstay.cluster.autopilot.replacement.Replacements;
-import dev.mainstay.cluster.steps.RunnableAction;
-import java.util.Set;
 import dev.mainstay.engine.Step;
-import dev.mainstay.cluster.steps.StepContext;
-import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.autopilot.AutopilotSpec;
+import dev.mainstay.model.file.AutopilotKeys;
+import dev.mainstay.model.file.FailoverKeys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /**
  * The first step of a replacement. It is the last point at which a returning node stays in the
  * cluster.
@@ -41,7 +42,8 @@ import java.util.stream.Stream;
  * @param nodes one worker, or all masters that are replaced together
  * @param cancel stops the run for a reason
  */
-public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer<String> cancel) implements RunnableAction {
+public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer<String> cancel)
+    implements RunnableAction {
   private static final String PHASE = "nodes/dead";
 
   /** A count that has not reached its goal by then has been interrupted. */
@@ -58,16 +60,29 @@ public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer
             nodes.getFirst(),
             AutopilotReason.NODE_DEAD,
             "wait until a majority of the masters has seen no sign of life from %s for %s%s"
-                .formatted(names(), GoDuration.text(limits().after()), fences() ? "; then run the fence script if that frees stateful pods" : ""),
+                .formatted(
+                    names(),
+                    GoDuration.text(limits().after()),
+                    fences() ? "; then run the fence script if that frees stateful pods" : ""),
             Disruption.NODE,
             Set.of(),
             this);
-    List<Phase<Action>> phases = new ArrayList<>(List.of(new Phase<>(PHASE, "confirm that the node is dead", List.of(first))));
+    List<Phase<Action>> phases =
+        new ArrayList<>(
+            List.of(new Phase<>(PHASE, "confirm that the node is dead", List.of(first))));
     Set<String> preparation = new HashSet<>(Set.of(first.id()));
     for (Phase<Action> phase : plan.phases()) {
-      Set<String> after = phase.path().equals(PlanRemovals.REMOVE) ? preparation : Set.of(first.id());
-      phases.add(new Phase<>(phase.path(), phase.title(), phase.steps().stream().map(step -> step.alsoAfter(after)).toList()));
-      phase.steps().stream().filter(step -> spares.contains(step.node())).map(Step::id).forEach(preparation::add);
+      Set<String> after =
+          phase.path().equals(PlanRemovals.REMOVE) ? preparation : Set.of(first.id());
+      phases.add(
+          new Phase<>(
+              phase.path(),
+              phase.title(),
+              phase.steps().stream().map(step -> step.alsoAfter(after)).toList()));
+      phase.steps().stream()
+          .filter(step -> spares.contains(step.node()))
+          .map(Step::id)
+          .forEach(preparation::add);
     }
     return new Plan<>(phases);
   }
@@ -99,31 +114,54 @@ public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer
       return false;
     }
     new LogbookStore(context.remote())
-        .update(context.spec(), logbook -> logbook.retire(logbook.unfinished().orElseThrow().changes()), context.observe().clock().instant());
+        .update(
+            context.spec(),
+            logbook -> logbook.retire(logbook.unfinished().orElseThrow().changes()),
+            context.observe().clock().instant());
     return true;
   }
 
-  /** A node that is not fenced is replaced anyway. Its Node then keeps its stateful pods, and the status warns. */
-  private void fence(StepContext context, NodeSpec node, ControllerReports reports, Progress progress) throws InterruptedException {
+  /**
+   * A node that is not fenced is replaced anyway. Its Node then keeps its stateful pods, and the
+   * status warns.
+   */
+  private void fence(
+      StepContext context, NodeSpec node, ControllerReports reports, Progress progress)
+      throws InterruptedException {
     progress.at("fencing " + node.name());
-    String renewal = reports.about(node.name()).stream().map(report -> report.absence().renewal()).max(Comparator.naturalOrder()).orElse("");
+    String renewal =
+        reports.about(node.name()).stream()
+            .map(report -> report.absence().renewal())
+            .max(Comparator.naturalOrder())
+            .orElse("");
     try {
       String result =
-          context.remote().run(context.controlPlane().readyMaster(), "fencing " + node.name(), "failover/fence", List.of(node.name().value(), renewal), Duration.ofMinutes(5));
+          context
+              .remote()
+              .run(
+                  context.controlPlane().readyMaster(),
+                  "fencing " + node.name(),
+                  "failover/fence",
+                  List.of(node.name().value(), renewal),
+                  Duration.ofMinutes(5));
       Stream.of(Fencing.values())
           .filter(fencing -> fencing != Fencing.DONE && result.strip().endsWith(fencing.name()))
-          .forEach(fencing -> progress.at(node.name() + " is not fenced, because " + fencing.reason()));
+          .forEach(
+              fencing -> progress.at(node.name() + " is not fenced, because " + fencing.reason()));
     } catch (Failure failed) {
       progress.at(node.name() + " is not fenced: " + failed.what());
     }
   }
 
   /** Empty if a node has given a sign of life, or if the masters' evidence was interrupted. */
-  private Optional<ControllerReports> awaitAbsence(StepContext context, Progress progress) throws InterruptedException {
+  private Optional<ControllerReports> awaitAbsence(StepContext context, Progress progress)
+      throws InterruptedException {
     progress.at("waiting for the evidence of the masters");
     long giveUp = System.nanoTime() + LONGEST_WAIT.toNanos();
     while (!context.remote().endsWaits() && System.nanoTime() < giveUp) {
-      ControllerReports reports = ControllerReports.query(new Queries(context.remote()), applied, context.facts().reachable(applied.masters()));
+      ControllerReports reports =
+          ControllerReports.query(
+              new Queries(context.remote()), applied, context.facts().reachable(applied.masters()));
       Duration remaining = Replacements.untilAllAreDue(applied, nodes, reports);
       if (!remaining.isPositive()) {
         return Optional.of(reports);

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.drill.nodedown;
 
-import java.util.Comparator;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.network.virtualip;
 
-import dev.mainstay.cluster.plan.Autonomy;
-import dev.mainstay.cluster.plan.ClusterReason;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Artifact;
@@ -10,11 +8,12 @@ import dev.mainstay.bundle.virtualip.Keepalived;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
-import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
@@ -150,9 +149,9 @@ public record PlanVirtualIp(ClusterSpec spec, ClusterFacts facts, Bundle bundle,
   private enum Why implements ClusterReason {
     VIRTUAL_IP_DIFFERS;
 
-@Override
-public Autonomy autonomy() {
-return Autonomy.ALWAYS;
-}
+    @Override
+    public Autonomy autonomy() {
+      return Autonomy.ALWAYS;
+    }
   }
 }

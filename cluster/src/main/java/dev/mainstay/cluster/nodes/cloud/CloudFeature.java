@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.nodes.cloud;
 
-import dev.mainstay.cluster.plan.Autonomy;
-import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.cluster.certificates.serving.ApproveRequests;
 import dev.mainstay.cluster.certificates.serving.ServingRequests;
 import dev.mainstay.cluster.hosts.Stage;
@@ -16,10 +14,11 @@ import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
-import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
@@ -34,10 +33,10 @@ public final class CloudFeature implements Feature {
   private enum Why implements ClusterReason {
     NODE_UNINITIALIZED;
 
-@Override
-public Autonomy autonomy() {
-return Autonomy.ALWAYS;
-}
+    @Override
+    public Autonomy autonomy() {
+      return Autonomy.ALWAYS;
+    }
   }
 
   @Override

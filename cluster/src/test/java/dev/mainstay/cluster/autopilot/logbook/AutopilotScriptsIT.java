@@ -30,5 +30,4 @@ final class AutopilotScriptsIT extends ScriptSandbox {
         .as(result.err())
         .contains(new Pause(11, true, "$(reboot)"));
   }
-
 }

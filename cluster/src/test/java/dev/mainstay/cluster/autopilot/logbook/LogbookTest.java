@@ -14,7 +14,8 @@ final class LogbookTest {
   private static final NodeName NODE = new NodeName("w1");
   private static final List<Change> REPLACE =
       List.of(new Change(Change.Kind.REPLACE, "w1", "192.0.2.2", "s1"));
-  private static final Logbook REPLACING = Logbook.NONE.start(REPLACE, Instant.EPOCH).retire(REPLACE);
+  private static final Logbook REPLACING =
+      Logbook.NONE.start(REPLACE, Instant.EPOCH).retire(REPLACE);
 
   @Test
   void aFailedReplacementIsTriedAgainAfterAPause() {
@@ -22,7 +23,8 @@ final class LogbookTest {
     assertThat(failed.pending()).isEqualTo(REPLACE);
     assertThat(failed.progress().orElseThrow().what()).contains("no disk");
     assertThat(failed.nextAttempt()).isEqualTo(Instant.EPOCH.plusSeconds(60));
-    Logbook often = failed.start(REPLACE, Instant.EPOCH).start(REPLACE, Instant.EPOCH).fail("no disk", false);
+    Logbook often =
+        failed.start(REPLACE, Instant.EPOCH).start(REPLACE, Instant.EPOCH).fail("no disk", false);
     assertThat(often.nextAttempt()).isEqualTo(Instant.EPOCH.plusSeconds(1800));
     assertThat(often.whyHopeless(false)).isEmpty();
     assertThat(often.resume().nextAttempt()).isEqualTo(Instant.MIN);
