@@ -76,7 +76,9 @@ final class Consequences {
     if (action == Ballot.Action.PRONOUNCE
         || action == Ballot.Action.ISOLATE
         || action == Ballot.Action.EVACUATE) {
-      isDone = once(Work.SERVICES, current, () -> leaveServices(record, sight));
+      // The Event comes second, so that it is true.
+      isDone = once(Work.SERVICES, current, () -> leaveServices(record, sight))
+       && once(Work.EVENTS, current, () -> new Events(api, host).warning(record, "NodeDeclaredDead", "A majority of the masters cannot reach the node. Its pods leave their Services."));
     }
     haveTainted |= state != State.NONE;
     if (haveTainted) {
@@ -158,15 +160,9 @@ final class Consequences {
       parts.add(() -> services.removeApiServer(peer(sight).address()));
     }
     context.jobs().each(parts, Runnable::run);
-    // The Event comes last, so that it is true.
-    new Events(api, host)
-        .warning(
-            record,
-            "NodeDeclaredDead",
-            "A majority of the masters cannot reach the node. Its pods leave their Services.");
-  }
+    }
 
-  private void updateNode(NodeRecord record) {
+private void updateNode(NodeRecord record) {
     if (record.state() == State.DEAD
         && api.node(record.nodeName()).filter(Shutdowns::isAnnounced).isPresent()) {
       ApiException.retryConflicts(() ->

@@ -95,8 +95,9 @@ final class Review {
     state = record.state();
     boolean areSettled = consequences.start(record, action, sight);
     if (untilOverdue != Long.MAX_VALUE) {
-      return Math.min(
-          areSettled ? Detector.INTERVAL_MILLIS : 1000,
+      // Work that keeps failing must not flood the API.
+ boolean isUrgent = !areSettled && start - quietSince < 10_000;
+ return Math.min(isUrgent ? 500 : Detector.INTERVAL_MILLIS,
           untilOverdue > 0 ? untilOverdue + 20 : Long.MAX_VALUE);
     }
     if (state == State.RETURNED && areSettled && record.recentReturns(host.now()).isEmpty()) {

@@ -8,6 +8,11 @@ for name in etcd-backup renewal defrag metrics repair shutdown; do
 done
 remove_failover
 remove_node_controller
+# A controller that still runs creates these again, so the last master's deletion counts.
+if [ "$1" = master ]; then
+  kubectl_here --request-timeout 20s -n kube-node-lease delete --ignore-not-found {cluster,}role{,binding}/mainstay:node-controller > /dev/null
+  kubectl_here --request-timeout 20s -n kube-system delete --ignore-not-found configmap mainstay-fencing > /dev/null
+fi
 if grep -q '^# BEGIN failover' /etc/mainstay/haproxy.cfg; then
   sed '/^# BEGIN failover/,/^# END failover/d' /etc/mainstay/haproxy.cfg > /run/mainstay/haproxy.cfg
   check_proxy_config /run/mainstay/haproxy.cfg
