@@ -77,8 +77,18 @@ final class Consequences {
         || action == Ballot.Action.ISOLATE
         || action == Ballot.Action.EVACUATE) {
       // The Event comes second, so that it is true.
-      isDone = once(Work.SERVICES, current, () -> leaveServices(record, sight))
-       && once(Work.EVENTS, current, () -> new Events(api, host).warning(record, "NodeDeclaredDead", "A majority of the masters cannot reach the node. Its pods leave their Services."));
+      isDone =
+          once(Work.SERVICES, current, () -> leaveServices(record, sight))
+              && once(
+                  Work.EVENTS,
+                  current,
+                  () ->
+                      new Events(api, host)
+                          .warning(
+                              record,
+                              "NodeDeclaredDead",
+                              "A majority of the masters cannot reach the node. Its pods leave"
+                                  + " their Services."));
     }
     haveTainted |= state != State.NONE;
     if (haveTainted) {
@@ -160,9 +170,9 @@ final class Consequences {
       parts.add(() -> services.removeApiServer(peer(sight).address()));
     }
     context.jobs().each(parts, Runnable::run);
-    }
+  }
 
-private void updateNode(NodeRecord record) {
+  private void updateNode(NodeRecord record) {
     if (record.state() == State.DEAD
         && api.node(record.nodeName()).filter(Shutdowns::isAnnounced).isPresent()) {
       ApiException.retryConflicts(() ->

@@ -96,8 +96,9 @@ final class Review {
     boolean areSettled = consequences.start(record, action, sight);
     if (untilOverdue != Long.MAX_VALUE) {
       // Work that keeps failing must not flood the API.
- boolean isUrgent = !areSettled && start - quietSince < 10_000;
- return Math.min(isUrgent ? 500 : Detector.INTERVAL_MILLIS,
+      boolean isUrgent = !areSettled && start - quietSince < 10_000;
+      return Math.min(
+          isUrgent ? 500 : Detector.INTERVAL_MILLIS,
           untilOverdue > 0 ? untilOverdue + 20 : Long.MAX_VALUE);
     }
     if (state == State.RETURNED && areSettled && record.recentReturns(host.now()).isEmpty()) {

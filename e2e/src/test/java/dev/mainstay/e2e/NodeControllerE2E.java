@@ -162,6 +162,9 @@ final class NodeControllerE2E {
   @Order(1)
   void oneApplyReplacesTheShellServiceAndRestartsNoPod() {
     CLUSTER.on("m1", "tar -cPf /root/shell.tar " + FILES);
+    assertThat(CLUSTER.mainstay("fence", "--pause").exit())
+        .as("the shell service knows no pause")
+        .isEqualTo(6);
     List<String> before = containers();
     CLUSTER.applyTwice();
     assertThat(containers()).isEqualTo(before);

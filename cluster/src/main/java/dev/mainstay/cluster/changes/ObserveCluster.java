@@ -11,6 +11,7 @@ import dev.mainstay.cluster.certificates.NodeCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.etcd.ClusterBackup;
+import dev.mainstay.cluster.failover.FailoverFeature;
 import dev.mainstay.cluster.hosts.EncryptionState;
 import dev.mainstay.cluster.network.pods.NetworkManifests;
 import dev.mainstay.cluster.nodes.join.Rebuild;
@@ -62,7 +63,12 @@ record ObserveCluster(
     /** Adds {@code bundle}, and reads the local files that the cluster file refers to. */
     PlanInput input(Bundle bundle) {
       ClusterSpec spec = cluster.spec();
-      return new PlanInput(cluster, bundle, clusterId, Features.files(spec), Map.of())
+      return new PlanInput(
+              cluster,
+              bundle,
+              clusterId,
+              FailoverFeature.runnableWith(bundle, spec, Features.files(spec)),
+              Map.of())
           .with(requests)
           .with(logbook)
           .with(certificates)

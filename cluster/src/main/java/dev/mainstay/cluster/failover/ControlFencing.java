@@ -26,7 +26,18 @@ import tools.jackson.databind.node.ObjectNode;
 public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
   /** {@code by} appears in the status. */
   public void pause(String by) throws InterruptedException {
-    change(observe(), Budget.PAUSED, by);
+    ClusterFacts facts = observe();
+    if (ControllerReports.query(new Queries(hosts), spec, facts.reachable(spec.masters()))
+        .byMaster()
+        .values()
+        .stream()
+        .anyMatch(ControllerReports.Controller::isEarlier)) {
+      throw new Failure.Refused(
+          FailoverError.FENCING_PAUSE_UNSUPPORTED,
+          "cannot pause fencing, because a master runs the failover service of an earlier release",
+          Message.of("Nothing was changed. Run %s first.", mainstay("apply")));
+    }
+    change(facts, Budget.PAUSED, by);
   }
 
   public void resume() throws InterruptedException {

@@ -40,8 +40,9 @@ public record ControllerReports(Map<NodeName, Controller> byMaster) {
    * One running service.
    *
    * @param report empty if it is missing or outdated
+   * @param isEarlier whether it is the shell service of an earlier release
    */
-  public record Controller(long runningSeconds, Optional<Report> report) {}
+  public record Controller(long runningSeconds, Optional<Report> report, boolean isEarlier) {}
 
   public ControllerReports {
     byMaster = Collections.unmodifiableMap(new TreeMap<>(byMaster));
@@ -81,7 +82,7 @@ public record ControllerReports(Map<NodeName, Controller> byMaster) {
     } catch (IllegalArgumentException unreadable) {
       report = Optional.empty();
     }
-    return Optional.of(new Controller(Long.parseLong(value.apply("started")), report));
+    return Optional.of(new Controller(Long.parseLong(value.apply("started")), report, isEarlier));
   }
 
   /** The shell service of earlier releases reports only for how long it has seen a node dead. */

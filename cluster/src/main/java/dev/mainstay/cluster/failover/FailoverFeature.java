@@ -2,6 +2,10 @@ package dev.mainstay.cluster.failover;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.tools.ControllerProgram;
+import dev.mainstay.bundle.tools.JavaRuntime;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
@@ -139,5 +143,24 @@ public final class FailoverFeature implements Feature {
         .forEach(
             (master, controller) -> problems.addAll(ControllerHealth.problems(master, controller)));
     return problems;
+  }
+
+  /**
+   * {@code files} without the changes to a master's service if {@code bundle} could not run the new
+   * one.
+   */
+  public static NodeFiles runnableWith(Bundle bundle, ClusterSpec spec, NodeFiles files) {
+    List<String> delivered = bundle.addonArtifacts().stream().map(Artifact::name).toList();
+    if (!spec.get(FailoverKeys.FAILOVER).isFast()
+        || delivered.containsAll(List.of(JavaRuntime.NAME, ControllerProgram.NAME))) {
+      return files;
+    }
+    return (node, host) ->
+        files.of(node, host).stream()
+            .filter(file ->
+                !node.isMaster()
+                    || !FailoverFiles.isOfNodeService(file)
+                    || !host.installed().hasFile(file.path()))
+            .toList();
   }
 }

@@ -17,6 +17,7 @@ import dev.mainstay.model.file.FailoverKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The failover services, and the fence script with its secrets. */
@@ -104,7 +105,12 @@ final class FailoverFiles {
             failover.deadAfter().orElse(Duration.ZERO).toMillis(),
             FailoverChecks.probeIntervalMillis(spec) + GRACE_MILLIS),
         failover.evictAfter().toMillis(),
-        failover.fence().map(FailoverSpec.Fence::maxNodes).orElse(0));
+        failover.fence().map(FailoverSpec.Fence::maxNodes).orElse(0),
+        Optional.ofNullable(
+                spec.settings().apiServer().get("default-unreachable-toleration-seconds"))
+            .filter(seconds -> seconds.matches("\\d{1,18}"))
+            .map(Long::valueOf)
+            .orElse(300L));
   }
 
   private static List<HostFile> fenceIfAvailable(
@@ -143,5 +149,9 @@ final class FailoverFiles {
     return List.of(
         new HostFile(SCRIPT, "600", script, HostFile.BYTES),
         new HostFile(VARIABLES, "600", variables.toString()));
+  }
+
+  static boolean isOfNodeService(HostFile file) {
+    return file.path().equals(RUNNER) || HostService.NODE_FAILOVER.paths().contains(file.path());
   }
 }

@@ -26,12 +26,14 @@ public record InspectSpares(Hosts hosts, Clock clock) {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /**
-   * The spares that are reachable, fit and prepared for the version of {@code spec}, in file order.
+   * The spares that are reachable, fit and prepared for the minor version of {@code spec}, in file
+   * order. A replacement cannot wait until a spare is prepared again after a patch upgrade.
    */
   public List<NodeName> ready(ClusterSpec spec) throws InterruptedException {
     ClusterFacts none = new ClusterFacts(Map.of(), Map.of(), Optional.empty());
     return all(spec).stream()
-        .filter(spare -> spare.checked(spec, none).state() == Spare.State.READY)
+        .filter(spare ->
+            spare.checked(spec, none).isUsable() && spare.isPreparedForMinorOf(spec.kubernetes()))
         .map(spare -> spare.node().name())
         .toList();
   }

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -145,6 +146,14 @@ public record Spare(
             .identity()
             .filter(its -> clusterId.map(its.clusterId()::equals).orElse(true))
             .isPresent();
+  }
+
+  boolean isPreparedForMinorOf(KubernetesVersion wanted) {
+    return recorded
+        .version()
+        .filter(own -> own.minor() == wanted.minor() && own.compareTo(wanted) <= 0)
+        .filter(own -> recorded.isCurrent(own, host.orElseThrow()))
+        .isPresent();
   }
 
   boolean isUsable() {

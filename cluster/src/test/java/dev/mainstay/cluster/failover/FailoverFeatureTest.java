@@ -14,7 +14,9 @@ import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
+import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
@@ -182,7 +184,18 @@ final class FailoverFeatureTest {
     assertThat(FailoverFiles.settings(spec, Fixture.node(spec, "m2")))
         .isEqualTo(
             new dev.mainstay.controller.host.Settings(
-                "demo", "m2", ".demo.internal", "demo.internal", 35_000, 60_000, 2));
+                "demo", "m2", ".demo.internal", "demo.internal", 35_000, 60_000, 2, 300));
     assertThat(FailoverFiles.settings(ON, Fixture.node(ON, "m2")).deadAfterMillis()).isEqualTo(800);
+  }
+
+  @Test
+  void aRepairWithoutTheRuntimeKeepsTheInstalledService() {
+    NodeSpec master = Fixture.node(ON, "m1");
+    NodeFiles files =
+        FailoverFeature.runnableWith(Fixture.bundle(directory), ON, FailoverFiles.of(ON, Map.of()));
+    assertThat(files.of(master, facts(ON, true).host(master.name()).orElseThrow()))
+        .map(HostFile::path)
+        .contains("/etc/mainstay/api-failover.sh")
+        .noneMatch(path -> path.contains("node-failover"));
   }
 }

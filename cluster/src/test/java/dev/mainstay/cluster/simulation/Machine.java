@@ -26,6 +26,7 @@ final class Machine {
   /** Another machine responds at its address. */
   boolean hasLostAddress;
 
+  boolean isBehindNat;
   boolean isRestarting;
   boolean isHiddenFromAutopilot;
   boolean isCloned;

@@ -3,6 +3,8 @@ package dev.mainstay.cluster.simulation;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import dev.mainstay.cluster.simulation.SimulatedPods.Kind;
 import dev.mainstay.controller.api.Event;
 import dev.mainstay.controller.fencing.Budget;
@@ -12,9 +14,13 @@ import dev.mainstay.controller.report.Report;
 import dev.mainstay.controller.report.Work;
 import dev.mainstay.controller.verdict.State;
 import dev.mainstay.controller.verdict.Taints;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.ReplacementSpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -250,5 +256,86 @@ final class ScenarioTest {
     assertThat(world.log)
         .filteredOn(line -> line.contains("m2 logs: The controller failed to check the Leases"))
         .hasSize(1);
+  }
+
+  @Test
+  void aMasterBehindNatReportsNoMoveAndIsFenced() {
+    Machine m1 = stateful("m1");
+    m1.isBehindNat = true;
+    pass(60);
+    master("m1").restartController();
+    world.tally.clear();
+    pass(120);
+    assertThat(world.tally).doesNotContainKey("reports of a new address");
+    cut(true, "m1");
+    pass(40);
+    assertThat(world.fenced).containsExactly("m1");
+  }
+
+  @Test
+  void aMasterThatMovesAndThenDiesIsReplaced() {
+    Machine m1 = stateful("m1");
+    m1.isHiddenFromAutopilot = true;
+    world.change(() -> m1.address = "10.77.0.99");
+    pass(600);
+    assertThat(world.fenced).isEmpty();
+    assertThat(world.members).contains("m1");
+    world.lose(m1);
+    pass(180);
+    assertThat(world.members).containsExactly("m2", "m3", "s1");
+  }
+
+  @Test
+  void aNodeThatOptsOutOrRespondsToSshNeedsAPerson() throws InterruptedException {
+    world.autopilot.restart(Duration.ofDays(1).toMillis());
+    world.lose(world.machine("w1"));
+    world.machine("m1").isRestarting = true;
+    pass(300);
+    ClusterSpec spec =
+        world.wired.withNodes(
+            world.wired.nodes().stream()
+                .map(node ->
+                    new NodeSpec(
+                        node.name(),
+                        node.role(),
+                        node.address(),
+                        node.ssh(),
+                        node.marks(),
+                        node.pool(),
+                        node.settings(),
+                        ReplacementSpec.ofNode(Optional.of(false))))
+                .toList());
+    assertThat(
+            Replacements.due(
+                spec, Logbook.NONE, new SimulatedObservations(world, spec), world.time.instant()))
+        .map(outlook -> outlook.problem().what())
+        .containsExactly(
+            "is not replaced, because its machine responds to SSH, although its kubelet does not"
+                + " renew its Lease",
+            "is not replaced, because it has `replace: false`");
+  }
+
+  @Test
+  void aNodeThatIsRebootedAfterALongFailureOfItsKubeletGetsTimeToBoot() {
+    Machine w1 = stateful("w1");
+    w1.isRestarting = true;
+    pass(600);
+    world.powerOff(w1);
+    pass(100);
+    assertThat(world.autopilot.logbook.retired()).isEmpty();
+    pass(60);
+    assertThat(world.autopilot.logbook.retired()).containsExactly("w1");
+  }
+
+  @Test
+  void aSpareThatIsLostBeforeItHasJoinedIsReplacedToo() {
+    use(3, 1, 2, false, false);
+    world.lose(world.machine("m1"));
+    while (world.autopilot.logbook.retired().isEmpty() && world.time.now() < 600_000) {
+      pass(1);
+    }
+    world.lose(world.machine("s1"));
+    pass(300);
+    assertThat(world.members).containsExactly("m2", "m3", "s2");
   }
 }

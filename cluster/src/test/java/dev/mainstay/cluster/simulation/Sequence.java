@@ -94,7 +94,7 @@ final class Sequence {
             && lost.stream()
                 .noneMatch(master -> master.isCordonedByPerson && world.api.hasNode(master))
             && (lost.isEmpty() || world.autopilot.replaced(true) < world.setup.perDay());
-    if (isPossible && (!lost.isEmpty() || world.members.size() < masters.size())) {
+    if (isPossible && (!lost.isEmpty() || masters.stream().anyMatch(master -> !master.hasJoined))) {
       open.add("a lost master is not replaced");
     }
     for (NodeSpec node : seen.spec().nodes()) {

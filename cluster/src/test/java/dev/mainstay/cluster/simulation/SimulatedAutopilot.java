@@ -168,6 +168,7 @@ final class SimulatedAutopilot {
       }
       SimulatedObservations after = new SimulatedObservations(world, target);
       if (swaps.stream()
+          .filter(change -> !logbook.retired().contains(change.node()))
           .flatMap(change -> target.node(new NodeName(change.to())).stream())
           .anyMatch(spare -> !after.isPresent(spare))) {
         return List.of();
@@ -178,9 +179,15 @@ final class SimulatedAutopilot {
       }
       swaps.forEach(change -> steps.add(() -> remove(world.machine(change.node()))));
       steps.add(this::rewire);
-      swaps.stream()
-          .flatMap(change -> target.node(new NodeName(change.to())).stream())
-          .forEach(spare -> steps.add(() -> join(spare)));
+      List<NodeSpec> spares =
+          swaps.stream()
+              .flatMap(change -> target.node(new NodeName(change.to())).stream())
+              .toList();
+      spares.stream().filter(after::isPresent).forEach(spare -> steps.add(() -> join(spare)));
+      if (!spares.stream().allMatch(after::isPresent)
+          && (isRepair || Change.find(changes, Kind.UPGRADE).isEmpty())) {
+        steps.add(() -> fail("a spare is unreachable"));
+      }
       for (NodeSpec node : target.nodes()) {
         boolean upgrades =
             Change.find(changes, Kind.UPGRADE).isPresent()
@@ -265,9 +272,11 @@ final class SimulatedAutopilot {
 
     private Result retire() {
       boolean isMaster = dead.getFirst().isMaster();
-      assertThat(replaced(isMaster))
-          .as("earlier replacements of this role")
-          .isLessThan(world.setup.perDay());
+      if (dead.stream().anyMatch(node -> world.api.hasNode(world.machine(node.name())))) {
+        assertThat(replaced(isMaster))
+            .as("earlier replacements of this role")
+            .isLessThan(world.setup.perDay());
+      }
       for (NodeSpec node : dead) {
         Machine machine = world.machine(node.name());
         world.note("autopilot retires " + machine.name);

@@ -52,7 +52,8 @@ final class SimulatedMaster implements Host {
             "demo.internal",
             800,
             World.EVICT_AFTER,
-            world.setup.maxFenced());
+            world.setup.maxFenced(),
+            300);
   }
 
   void boot() {
@@ -279,7 +280,9 @@ final class SimulatedMaster implements Host {
 
   @Override
   public Optional<String> missingOwnAddress() {
-    return world.isAtWiredAddress(machine) ? Optional.empty() : Optional.of("old");
+    return world.isAtWiredAddress(machine) && !machine.isBehindNat
+        ? Optional.empty()
+        : Optional.of("old");
   }
 
   @Override

@@ -94,7 +94,8 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
           .ifPresent(report ->
               all.put(
                   master.name(),
-                  new ControllerReports.Controller(60, Optional.of(withRegression(report)))));
+                  new ControllerReports.Controller(
+                      60, Optional.of(withRegression(report)), false)));
     }
     return new ControllerReports(all);
   }

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Drives the real node controllers and the real policy of autopilot together, on a virtual clock.
  */
 final class SimulationTest {
-  private static final int SEQUENCES = Integer.getInteger("sequences", 10_000);
+  /** bench/autopilot runs 10,000. */
+  private static final int SEQUENCES = Integer.getInteger("sequences", 500);
 
   /** Repeats one sequence: -Dseed=N -Dsequences=1. */
   private static final int FIRST_SEED = Integer.getInteger("seed", 0);

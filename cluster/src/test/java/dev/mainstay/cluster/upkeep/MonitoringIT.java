@@ -70,7 +70,7 @@ final class MonitoringIT extends ScriptSandbox {
             result.out()
                 + Scripts.onHost("etcd/etcd-backup")
                 + Metrics.of(
-                    new Settings("demo", "m1", "", "", 0, 0, 0),
+                    new Settings("demo", "m1", "", "", 0, 0, 0, 0),
                     new dev.mainstay.controller.report.Report(0, 0, List.of(), Map.of(), Map.of()),
                     Instant.EPOCH))
         .contains(matches("mainstay_\\w+").toList());

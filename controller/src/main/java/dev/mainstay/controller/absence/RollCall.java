@@ -29,6 +29,9 @@ public final class RollCall {
   /** The stored count advances in these steps, to spare the disk of etcd. */
   private static final long STORED_STEP_MILLIS = 30_000;
 
+  /** Two reboots. */
+  private static final int MOST_CHANGES = 4;
+
   private final Host host;
   private final Map<String, Entry> entries = new HashMap<>();
   private long lastCall;
@@ -44,7 +47,7 @@ public final class RollCall {
     long millis;
     long uninterruptedMillis;
     boolean wasSilent;
-    boolean hasStirred;
+    int changes;
 
     Entry(String signOfLife, long millis, long now) {
       this.signOfLife = signOfLife;
@@ -84,10 +87,10 @@ public final class RollCall {
     for (String name : sight.peers().keySet()) {
       Entry entry = requireNonNull(entries.get(name));
       boolean isSilent = sight.silent().containsKey(name);
-      // A machine that starts to respond may be booting. One that boots in a loop gets this time
-      // once.
-      boolean stirs = entry.wasSilent && !isSilent && !entry.hasStirred;
-      entry.hasStirred |= stirs;
+      // A machine that starts or stops responding may be rebooting. One that does so in a loop gets
+      // no more time.
+      boolean stirs =
+          entry.isAbsent && entry.wasSilent != isSilent && ++entry.changes <= MOST_CHANGES;
       entry.wasSilent = isSilent;
       if (entry.isAbsent) {
         entry.millis += isWorking ? elapsed : 0;

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param domain has the host names of the masters
  * @param deadAfterMillis how long a node must send no packet, in addition to eight round trips
  * @param maxFenced how many nodes may be fenced at a time; 0 without a fence script
+ * @param defaultTolerationSeconds what the API server gives a pod for an unreachable node
  */
 public record Settings(
     String cluster,
@@ -18,7 +19,8 @@ public record Settings(
     String domain,
     long deadAfterMillis,
     long evictAfterMillis,
-    int maxFenced) {
+    int maxFenced,
+    long defaultTolerationSeconds) {
   /** The name of the Node and the Lease of the node with the short name {@code name}. */
   public String nodeName(String name) {
     return name + suffix;

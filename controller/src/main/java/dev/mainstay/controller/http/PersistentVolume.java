@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of a PersistentVolume that show where it can be used. */
 record PersistentVolume(Spec spec) {
-  record Spec(@Nullable Affinity nodeAffinity) {}
+  record Spec(@Nullable Affinity nodeAffinity, @Nullable Object hostPath, @Nullable Object local) {}
 
   record Affinity(Selector required) {}
 
@@ -40,6 +40,8 @@ record PersistentVolume(Spec spec) {
         spec.nodeAffinity() == null
             ? List.of()
             : spec.nodeAffinity().required().nodeSelectorTerms();
-    return terms.size() == 1 && terms.getFirst().namesOneNode();
+    return spec.hostPath() != null
+        || spec.local() != null
+        || (terms.size() == 1 && terms.getFirst().namesOneNode());
   }
 }

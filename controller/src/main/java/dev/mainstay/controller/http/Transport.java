@@ -146,10 +146,14 @@ public final class Transport {
     } catch (IllegalArgumentException notJson) {
       message = new String(body, UTF_8);
     }
-    if (status == 401) {
+    // After a rotation of the CA, the old certificate is not even sent, so the request is
+    // anonymous.
+    // Another master may reject a certificate only because its clock is behind.
+    if ((status == 401 || status == 403) && request.path().startsWith("/")) {
       discardCredentials();
-    } else if (status == 403) {
-      repairRole();
+      if (status == 403) {
+        repairRole();
+      }
     }
     return new ApiException(
         status, "cannot %s: %s (HTTP status %d)".formatted(request.what(), message, status));

@@ -23,9 +23,7 @@ public record EvictPods(Kubernetes api, Host host, Jobs jobs, Settings settings)
   public void run(NodeRecord dead, Set<String> unreachable) {
     long evictAfter = settings.evictAfterMillis() / 1000;
     List<Pod> candidates =
-        api.pods(dead.nodeName()).stream()
-            .filter(pod -> PodRules.mayEvict(pod, evictAfter))
-            .toList();
+        api.pods(dead.nodeName()).stream().filter(pod -> PodRules.mayEvict(pod, settings)).toList();
     if (candidates.isEmpty()) {
       return;
     }

@@ -3,6 +3,7 @@ package dev.mainstay.controller.workloads;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.api.Pod;
+import dev.mainstay.controller.host.Settings;
 import dev.mainstay.controller.verdict.Taints;
 import java.util.List;
 import java.util.Optional;
@@ -23,27 +24,34 @@ public final class PodRules {
   private static final Set<String> PRIVATE_VOLUMES =
       Set.of("emptyDir", "configMap", "secret", "downwardAPI", "projected", "image", "gitRepo");
 
+  /** Volumes that belong to one node or one pod, so that no other pod waits for them. */
+  private static final Set<String> NEVER_MOVED = Set.of("hostPath", "ephemeral", "csi");
+
   private static final Node.Taint UNREACHABLE =
       new Node.Taint("node.kubernetes.io/unreachable", null, "NoExecute", null);
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
-  private static final Long DEFAULT_TOLERATION = 300L;
+  private static final long USUAL_TOLERATION = 300;
 
   private PodRules() {}
 
-  /**
-   * Whether the pod is safe to run twice, or asks for an eviction within {@code evictAfterSeconds}.
-   */
-  public static boolean mayEvict(Pod pod, long evictAfterSeconds) {
+  /** Whether the pod is safe to run twice, or asks for an eviction within {@code evictAfter}. */
+  public static boolean mayEvict(Pod pod, Settings settings) {
     if (!pod.metadata().deletionTimestamp().isEmpty() || BOUND_TO_NODE.contains(pod.controller())) {
       return false;
     }
-    if (!hasDefaultTolerations(pod)) {
-      return toleration(pod, UNREACHABLE)
-          .map(Pod.Toleration::tolerationSeconds)
-          .filter(seconds -> seconds <= evictAfterSeconds)
-          .isPresent();
+    Optional<Long> seconds = toleration(pod, UNREACHABLE).map(Pod.Toleration::tolerationSeconds);
+    boolean isDefault =
+        followsNotReady(pod)
+            && seconds
+                .filter(
+                    time -> time == USUAL_TOLERATION || time == settings.defaultTolerationSeconds())
+                .isPresent();
+    if (!isDefault) {
+      return seconds.filter(time -> time <= settings.evictAfterMillis() / 1000).isPresent();
     }
-    return REPLICATING.contains(pod.controller())
+    // A longer default asks for more patience than Kubernetes has.
+    return seconds.orElseThrow() <= USUAL_TOLERATION
+        && REPLICATING.contains(pod.controller())
         && pod.spec().resourceClaims().isEmpty()
         && pod.spec().volumes().stream().allMatch(volume -> isHarmless(pod, volume))
         && !pod.metadata()
@@ -71,7 +79,7 @@ public final class PodRules {
         && (pod.controller().endsWith(" StatefulSet")
             || pod.spec().volumes().stream()
                 .map(Pod.Volume::type)
-                .anyMatch(type -> !PRIVATE_VOLUMES.contains(type) && !type.equals("hostPath")));
+                .anyMatch(type -> !PRIVATE_VOLUMES.contains(type) && !NEVER_MOVED.contains(type)));
   }
 
   /** Whether fencing would let this stateful pod start elsewhere. */
@@ -98,17 +106,10 @@ public final class PodRules {
   }
 
   /** The API server gives a pod without its own tolerations these two, in this order. */
-  private static boolean hasDefaultTolerations(Pod pod) {
+  private static boolean followsNotReady(Pod pod) {
     List<Pod.Toleration> all = pod.spec().tolerations();
     int position = toleration(pod, UNREACHABLE).map(all::indexOf).orElse(0);
-    return position > 0
-        && isDefault(all.get(position - 1), NOT_READY)
-        && isDefault(all.get(position), UNREACHABLE.key());
-  }
-
-  private static boolean isDefault(Pod.Toleration toleration, String key) {
-    return toleration.key().equals(key)
-        && DEFAULT_TOLERATION.equals(toleration.tolerationSeconds());
+    return position > 0 && all.get(position - 1).key().equals(NOT_READY);
   }
 
   private static boolean isHarmless(Pod pod, Pod.Volume volume) {

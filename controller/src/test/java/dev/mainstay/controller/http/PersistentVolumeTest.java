@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.controller.api.Json;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,5 +22,13 @@ final class PersistentVolumeTest {
         """;
     assertThat(Json.read(json.replace("%s", key).getBytes(UTF_8), PersistentVolume.class).isLocal())
         .isEqualTo(isLocal);
+  }
+
+  @Test
+  void aDirectoryIsLocalWithoutAnAffinity() {
+    assertThat(
+            Json.read("{\"spec\":{\"hostPath\":{}}}".getBytes(UTF_8), PersistentVolume.class)
+                .isLocal())
+        .isTrue();
   }
 }

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.api.Pod;
+import dev.mainstay.controller.host.Settings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class PodRulesTest {
+  private static final Settings SETTINGS = new Settings("", "", "", "", 800, 30_000, 0, 300);
+
   private static final String DEFAULTS =
       toleration("not-ready", "300") + "," + toleration("unreachable", "300");
 
@@ -54,38 +57,40 @@ final class PodRulesTest {
     "apps.kruise.io/v1beta1 StatefulSet, false, true"
   })
   void onlyReplicasAreEvicted(String owner, boolean isEvicted, boolean isStateful) {
-    assertThat(PodRules.mayEvict(pod(owner, DEFAULTS, ""), 30)).isEqualTo(isEvicted);
+    assertThat(PodRules.mayEvict(pod(owner, DEFAULTS, ""), SETTINGS)).isEqualTo(isEvicted);
     assertThat(PodRules.isStateful(pod(owner, DEFAULTS, ""))).isEqualTo(isStateful);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "emptyDir, true",
-    "projected, true",
-    "secret, true",
-    "persistentVolumeClaim, false",
-    "ephemeral, false",
-    "csi, false",
-    "nfs, false",
-    "rbd, false",
-    "aFutureType, false"
+    "emptyDir, true, false",
+    "projected, true, false",
+    "secret, true, false",
+    "persistentVolumeClaim, false, true",
+    "ephemeral, false, false",
+    "csi, false, false",
+    "nfs, false, true",
+    "rbd, false, true",
+    "aFutureType, false, true"
   })
-  void aVolumeThatMayBeSharedNeedsFencing(String type, boolean isEvicted) {
+  void aVolumeDecidesAboutEvictionAndFencing(String type, boolean isEvicted, boolean isStateful) {
     Pod pod = replica(",'volumes':[{'name':'data','" + type + "':{}}]");
-    assertThat(PodRules.mayEvict(pod, 30)).isEqualTo(isEvicted);
-    assertThat(PodRules.isStateful(pod)).isEqualTo(!isEvicted);
+    assertThat(PodRules.mayEvict(pod, SETTINGS)).isEqualTo(isEvicted);
+    assertThat(PodRules.isStateful(pod)).isEqualTo(isStateful);
   }
 
   @Test
   void aHostPathMustBeReadOnlyInEveryContainer() {
     String reader =
         ",'volumes':[{'name':'data','hostPath':{'path':'/srv'}}],'containers':[{'volumeMounts':[{'name':'data','readOnly':true},{'name':'tmp'}]}]";
-    assertThat(PodRules.mayEvict(replica(reader), 30)).isTrue();
+    assertThat(PodRules.mayEvict(replica(reader), SETTINGS)).isTrue();
     assertThat(
             PodRules.mayEvict(
-                replica(reader + ",'initContainers':[{'volumeMounts':[{'name':'data'}]}]"), 30))
+                replica(reader + ",'initContainers':[{'volumeMounts':[{'name':'data'}]}]"),
+                SETTINGS))
         .isFalse();
-    assertThat(PodRules.mayEvict(replica(",'resourceClaims':[{'name':'gpu'}]"), 30)).isFalse();
+    assertThat(PodRules.mayEvict(replica(",'resourceClaims':[{'name':'gpu'}]"), SETTINGS))
+        .isFalse();
   }
 
   @Test
@@ -93,7 +98,8 @@ final class PodRulesTest {
     String notReady = toleration("not-ready", "300");
     assertThat(
             PodRules.mayEvict(
-                pod("batch/v1 Job", toleration("unreachable", "30") + "," + notReady, ""), 30))
+                pod("batch/v1 Job", toleration("unreachable", "30") + "," + notReady, ""),
+                SETTINGS))
         .isTrue();
     assertThat(
             List.of(
@@ -102,7 +108,7 @@ final class PodRulesTest {
                 toleration("unreachable", "null") + "," + notReady,
                 "{'operator':'Exists'}",
                 ""))
-        .noneMatch(own -> PodRules.mayEvict(pod("apps/v1 ReplicaSet", own, ""), 30));
+        .noneMatch(own -> PodRules.mayEvict(pod("apps/v1 ReplicaSet", own, ""), SETTINGS));
   }
 
   @Test
@@ -119,5 +125,14 @@ final class PodRulesTest {
                 node.formatted("").replace("ssd", "hdd"),
                 node.formatted("").replace("True", "Unknown")))
         .noneMatch(other -> PodRules.fits(pod, read(other, Node.class)));
+  }
+
+  @Test
+  void aShortDefaultOfTheApiServerIsNoRequestForAnEviction() {
+    Settings impatient = new Settings("", "", "", "", 800, 30_000, 0, 20);
+    String defaults = toleration("not-ready", "20") + "," + toleration("unreachable", "20");
+    assertThat(PodRules.mayEvict(pod("batch/v1 Job", defaults, ""), impatient)).isFalse();
+    assertThat(PodRules.mayEvict(pod("apps/v1 ReplicaSet", defaults, ""), impatient)).isTrue();
+    assertThat(PodRules.mayEvict(pod("batch/v1 Job", defaults, ""), SETTINGS)).isTrue();
   }
 }

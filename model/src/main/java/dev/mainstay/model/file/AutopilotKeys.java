@@ -50,7 +50,8 @@ public final class AutopilotKeys {
           key(
                   "mastersPerDay",
                   Type.integer(1, 100),
-                  "How many replacements of masters may start in any 24 hours.")
+                  "How many replacements of masters may start in any 24 hours. Two dead masters of"
+                      + " five can only be replaced together, which needs one free place.")
               .defaultRule("The value of `perDay`.")
               .example("autopilot:\n  replace: {perDay: 5, mastersPerDay: 1}")
               .storedAs(replace ->

@@ -44,6 +44,7 @@ public final class FailoverKeys {
                   "How many nodes the script may power off. A node counts until it returns, or"
                       + " until you run `mainstay fence --acknowledge NODE`.")
               .byDefault(FailoverSpec.Fence.DEFAULT_MAX_NODES)
+              .example("failover:\n  fence: {script: fence.sh, maxNodes: 3}")
               .storedAs(FailoverSpec.Fence::maxNodes));
 
   private static final List<Key<FailoverSpec>> KEYS =

@@ -56,7 +56,7 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
       throw LocatedCluster.outdated();
     }
     AppliedSpec applied = new AppliedSpec(logbook, cluster.spec());
-    Hosts present =
+    KnownAbsent present =
         new KnownAbsent(
             hosts, task.absent().stream().map(NodeName::new).collect(Collectors.toSet()));
     ClusterSpec target =

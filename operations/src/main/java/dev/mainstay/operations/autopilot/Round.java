@@ -52,7 +52,7 @@ public record Round(
         state,
         Optional.empty(),
         alerts.flatMap(Optional::stream).toList(),
-        OutdatedFile.missing(file, logbook.takenOver()),
+        OutdatedFile.finished(file, logbook),
         logbook.entries());
   }
 

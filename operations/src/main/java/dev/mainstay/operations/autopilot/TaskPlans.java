@@ -6,6 +6,7 @@ import dev.mainstay.bundle.BundleException;
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.policy.StepPolicy;
+import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
 import dev.mainstay.cluster.autopilot.run.MaintenanceGates;
 import dev.mainstay.cluster.autopilot.run.RetireDeadNode;
 import dev.mainstay.cluster.changes.ApplyChanges;
@@ -26,7 +27,6 @@ import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.Proposal;
-import dev.mainstay.ssh.Hosts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  *
  * @param target the cluster with the applied configuration after the task
  */
-record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task task) {
+record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, Task task) {
   ApplyChanges apply() {
     return new ApplyChanges(
         hosts, target.home(), Owner.thisProcess(target.clock()), target.clock());
@@ -99,13 +99,6 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
     if (replacements.isEmpty()) {
       return plan;
     }
-    // A plan leaves out an unreachable host, and would only remove the dead node.
-    for (Change change : replacements) {
-      Failure unreachable = changes.unreachable().get(new NodeName(change.to()));
-      if (unreachable != null) {
-        throw unreachable;
-      }
-    }
     Set<String> retired =
         new LogbookStore(hosts)
             .read(target.spec().masters())
@@ -114,12 +107,20 @@ record TaskPlans(ManagedCluster target, Hosts hosts, AppliedSpec applied, Task t
             .retired();
     List<Change> open =
         replacements.stream().filter(change -> !retired.contains(change.node())).toList();
+    // A plan leaves out an unreachable host, and would only remove the dead node.
+    for (Change change : open) {
+      Failure unreachable = changes.unreachable().get(new NodeName(change.to()));
+      if (unreachable != null) {
+        throw unreachable;
+      }
+    }
     ClusterSpec before = applied.toObserve(applied.logbook().pending());
     return open.isEmpty()
         ? plan
         : new RetireDeadNode(
                 before,
                 open.stream().map(change -> before.node(change.nodeName()).orElseThrow()).toList(),
+                hosts.hosts(),
                 suspend)
             .addTo(plan, open.stream().map(Change::to).collect(Collectors.toSet()));
   }

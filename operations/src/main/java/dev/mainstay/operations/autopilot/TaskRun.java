@@ -14,6 +14,7 @@ import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Change.Kind;
@@ -46,6 +47,11 @@ final class TaskRun {
   private volatile Optional<String> suspension = Optional.empty();
   private boolean hasStarted;
   private boolean isPartial;
+
+  /**
+   * A spare that the last plan has left out. The masters now watch it, so it can be replaced too.
+   */
+  private Optional<String> lostSpare = Optional.empty();
 
   TaskRun(TaskPlans plans, ClusterLock lock, RunObserver observer, StopSignal outer) {
     this.plans = plans;
@@ -117,6 +123,13 @@ final class TaskRun {
           stop.request();
         });
     isPartial = changes.isPartial();
+    lostSpare =
+        plans.task().current().stream()
+            .filter(change ->
+                change.kind() == Kind.REPLACE
+                    && changes.unreachable().containsKey(new NodeName(change.to())))
+            .map(Change::to)
+            .findFirst();
     ApplyChanges.Run run = plans.apply().under(lock, changes, plans.request());
     return new LockedPlan(
         new PreparedPlan(
@@ -156,7 +169,11 @@ final class TaskRun {
                 .anyMatch(step ->
                     MaintenanceGates.guards(step.getKey())
                         && step.getValue().outcome() != StepResult.Outcome.SKIPPED);
-    if (result.isDone()) {
+    if (result.isDone() && lostSpare.isPresent()) {
+      start();
+      update(logbook ->
+          logbook.fail("the spare " + lostSpare.orElseThrow() + " is unreachable", isRepair()));
+    } else if (result.isDone()) {
       start();
       update(logbook ->
           plans.task().onlyMoves()

@@ -253,9 +253,11 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     /** The cluster file may already have the entry under the name of the node's successor. */
     private <T> T setting(NodeSpec node, Function<NodeSettings, T> setting) {
       Optional<NodeName> successor =
-          Change.find(unfinished, Change.Kind.REPLACE)
-              .filter(change -> change.nodeName().equals(node.name()))
-              .map(change -> new NodeName(change.to()));
+          unfinished.stream()
+              .filter(change ->
+                  change.kind() == Change.Kind.REPLACE && change.nodeName().equals(node.name()))
+              .map(change -> new NodeName(change.to()))
+              .findFirst();
       return part(
               node.name().value(),
               spec ->

@@ -88,6 +88,13 @@ public record Logbook(
     return entries.stream().filter(entry -> entry.has(kinds) && entry.at().isAfter(time)).count();
   }
 
+  /** The replacements that an unfinished upgrade keeps from being stored, possibly for days. */
+  public List<Change> repairedDuringUpgrade() {
+    return unfinished().filter(entry -> entry.has(Kind.UPGRADE)).isEmpty()
+        ? List.of()
+        : pending().stream().filter(change -> change.kind() == Kind.REPLACE).toList();
+  }
+
   /**
    * The replacements that have retired their nodes, and have started after {@code time}; oldest
    * first.

@@ -34,6 +34,11 @@ public final class OutdatedFile {
     return missing(file, logbook, logbook.resume().pending());
   }
 
+  /** The same without an action that is still running. */
+  public static List<Change> finished(ClusterSpec file, Logbook logbook) {
+    return missing(file, logbook, logbook.repairedDuringUpgrade());
+  }
+
   private static List<Change> missing(ClusterSpec file, Logbook logbook, List<Change> begun) {
     if (logbook.entries().isEmpty()) {
       return List.of();
@@ -94,7 +99,7 @@ public final class OutdatedFile {
   public static Optional<Problem> problem(
       ClusterSpec file, Logbook logbook, Predicate<NodeName> hasMovedBack) {
     List<String> lines =
-        missing(file, logbook, List.of()).stream()
+        finished(file, logbook).stream()
             .filter(change -> change.kind() != Kind.MOVE || !hasMovedBack.test(change.nodeName()))
             .map(change -> change.describe())
             .toList();
@@ -115,7 +120,7 @@ public final class OutdatedFile {
   public static void refuse(Hosts hosts, ClusterSpec file, Logbook logbook)
       throws InterruptedException {
     List<NodeSpec> moved =
-        missing(file, logbook, List.of()).stream()
+        finished(file, logbook).stream()
             .filter(change -> change.kind() == Kind.MOVE)
             .flatMap(change -> file.machine(change.nodeName()).stream())
             .toList();

@@ -194,13 +194,6 @@ public final class Decide {
   private List<Change> resume(List<Change> moves, List<Change> replacements)
       throws InterruptedException {
     Entry entry = logbook.unfinished().orElseThrow();
-    List<Change> pending =
-        moves.isEmpty()
-            ? Replacements.withReachableSpares(spec, logbook, seen.evidence(), now)
-            : logbook.pending();
-    if (!pending.equals(logbook.pending())) {
-      return pending;
-    }
     // An update that a replacement cannot wait for is given up when it is resumed.
     boolean isUpdate = entry.has(Kind.UPDATE_OS, Kind.PREPARE);
     List<Change> changes =
@@ -216,7 +209,7 @@ public final class Decide {
               || window().isEmpty()
               || isHeldBy(seen.whyIncomplete());
     } else if (entry.has(Kind.UPDATE_OS)) {
-      waits = !isOverdue(entry, now) && seen.whyIncomplete().isPresent();
+      waits = !isOverdue(entry, now) && isHeldBy(seen.whyIncomplete());
     } else {
       waits = now.isBefore(logbook.nextAttempt());
     }
@@ -264,7 +257,7 @@ public final class Decide {
             Problem.warning(
                 AutopilotError.AUTOPILOT_MAINTENANCE_WAITING,
                 "autopilot.maintenance",
-                "waits, because the cluster is degraded: " + why,
+                "waits, because " + why,
                 Message.of("Run %s, and fix the errors that it reports.", mainstay("status")))));
     return problem.isPresent();
   }

@@ -80,13 +80,19 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
             StepReason.DESCRIPTION_DIFFERS,
             AutopilotReason.LOGBOOK_DIFFERS);
     Plan<Action> repairs =
-        plan.without(step ->
-            later.contains(step.reason())
-                && !(isOnSpare(step) && step.reason() == StepReason.ARTIFACTS_MISSING));
+        plan.without(step -> later.contains(step.reason()) && !isNeededDelivery(step));
     return repairs.phases().stream()
             .anyMatch(phase -> phase.path().equals(PlanJoins.MASTERS) && !phase.steps().isEmpty())
         ? withNewVersionStored(repairs)
         : repairs;
+  }
+
+  /** A master may be about to get a script that needs a new node controller. */
+  private boolean isNeededDelivery(Step<Action> step) {
+    return step.reason() == StepReason.ARTIFACTS_MISSING
+        && (isOnSpare(step)
+            || spec.masters().stream()
+                .anyMatch(master -> master.name().value().equals(step.node())));
   }
 
   /**

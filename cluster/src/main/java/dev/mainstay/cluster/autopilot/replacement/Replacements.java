@@ -112,41 +112,6 @@ public final class Replacements {
     return changes;
   }
 
-  /**
-   * The pending changes. A spare that was lost before it has joined is exchanged for another one.
-   */
-  public static List<Change> withReachableSpares(
-      ClusterSpec spec, Logbook logbook, Evidence seen, Instant now) throws InterruptedException {
-    Replacements replacements = new Replacements(spec, logbook, seen, now);
-    List<Change> changes = new ArrayList<>();
-    for (Change change : logbook.pending()) {
-      changes.add(
-          change.kind() == Change.Kind.REPLACE ? replacements.withReachableSpare(change) : change);
-    }
-    return changes;
-  }
-
-  private Change withReachableSpare(Change change) throws InterruptedException {
-    NodeSpec spare = spec.node(new NodeName(change.to())).filter(missing::contains).orElse(null);
-    if (spare == null
-        || now.isBefore(logbook.unfinished().orElseThrow().at().plus(limits.after()))) {
-      return change;
-    }
-    // A learner that has not started yet has no name.
-    boolean hasNotJoined =
-        seen.api()
-            .filter(api -> api.node(spec.kubernetesName(spare)).isEmpty())
-            .filter(api ->
-                api.members().stream()
-                    .noneMatch(member ->
-                        member.learner()
-                            || member.name().equals(spec.kubernetesName(spare).value())))
-            .isPresent();
-    return hasNotJoined && withSpare(spare, Duration.ZERO) instanceof Outlook.Planned other
-        ? new Change(change.kind(), change.node(), change.from(), other.spare().value())
-        : change;
-  }
-
   /** How long it takes at least until all {@code nodes} have been absent for long enough. */
   public static Duration untilAllAreDue(
       ClusterSpec spec, List<NodeSpec> nodes, ControllerReports reports) {
@@ -280,8 +245,16 @@ public final class Replacements {
       return Optional.of(
           blocked(node, "its kubelet accepts connections, so its pods may be running"));
     }
-    if (replacedToday(node.role())
-        >= (node.isMaster() ? limits.mastersPerDay() : limits.perDay())) {
+    // A spare that was lost before it has joined continues a replacement that is already counted.
+    boolean isLostSpare =
+        api.node(spec.kubernetesName(node)).isEmpty()
+            && logbook.pending().stream()
+                .anyMatch(change ->
+                    change.kind() == Change.Kind.REPLACE
+                        && change.to().equals(node.name().value()));
+    if (!isLostSpare
+        && replacedToday(node.role())
+            >= (node.isMaster() ? limits.mastersPerDay() : limits.perDay())) {
       return Optional.of(
           blocked(
               node,

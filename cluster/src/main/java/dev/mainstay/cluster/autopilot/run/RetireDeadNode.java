@@ -3,6 +3,7 @@ package dev.mainstay.cluster.autopilot.run;
 import dev.mainstay.cluster.autopilot.AutopilotReason;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.cluster.failover.ControllerReports;
 import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
@@ -23,8 +24,10 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.AutopilotSpec;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -40,9 +43,11 @@ import java.util.stream.Stream;
  *
  * @param applied the configuration that still has the nodes
  * @param nodes one worker, or all masters that are replaced together
+ * @param hosts connections that try to reach the nodes again
  * @param cancel stops the run for a reason
  */
-public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer<String> cancel)
+public record RetireDeadNode(
+    ClusterSpec applied, List<NodeSpec> nodes, Hosts hosts, Consumer<String> cancel)
     implements RunnableAction {
   private static final String PHASE = "nodes/dead";
 
@@ -102,14 +107,17 @@ public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     Optional<ControllerReports> reports = awaitAbsence(context, progress);
+    if (reports.isPresent() && !stayUnreachable(responding(reports.get()), context, progress)) {
+      cancel.accept(names() + " may be running");
+      return false;
+    }
     if (reports.isPresent() && fences()) {
       for (NodeSpec node : nodes) {
         fence(context, node, reports.get(), progress);
       }
-      // A node may have returned while the script was failing.
-      reports = awaitAbsence(context, progress);
     }
-    if (reports.isEmpty()) {
+    // A node may have returned meanwhile.
+    if (reports.isEmpty() || awaitAbsence(context, progress).isEmpty()) {
       cancel.accept("the masters no longer report " + names() + " as dead");
       return false;
     }
@@ -118,6 +126,31 @@ public record RetireDeadNode(ClusterSpec applied, List<NodeSpec> nodes, Consumer
             context.spec(),
             logbook -> logbook.retire(logbook.unfinished().orElseThrow().changes()),
             context.observe().clock().instant());
+    return true;
+  }
+
+  private List<NodeSpec> responding(ControllerReports reports) {
+    return nodes.stream()
+        .filter(node ->
+            reports.about(node.name()).stream().anyMatch(report -> !report.contact().isSilent()))
+        .toList();
+  }
+
+  /**
+   * Packets arrive from their addresses, so one failed login does not show that they are broken.
+   */
+  private boolean stayUnreachable(List<NodeSpec> responding, StepContext context, Progress progress)
+      throws InterruptedException {
+    long end =
+        System.nanoTime() + Collections.min(List.of(limits().after(), LONGEST_WAIT)).toNanos();
+    while (!responding.isEmpty() && System.nanoTime() < end) {
+      progress.at("checking that the SSH server stays unreachable");
+      if (context.remote().endsWaits()
+          || new FindNodes(hosts).check(applied, responding).missing().size() < responding.size()) {
+        return false;
+      }
+      Thread.sleep(Duration.ofSeconds(5));
+    }
     return true;
   }
 

@@ -60,7 +60,7 @@ final class ReleaseClusterTest {
   void thePlanNamesEachServiceThatIsRemoved() {
     assertThat(plan(spec).steps().getFirst().what())
         .contains("self-repair")
-        .doesNotContain("dead nodes");
+        .doesNotContain("the node controller");
     ClusterSpec fast = spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT.fastByDefault());
     master.at(Stage.PROVISIONED, fast, bundle);
     assertThat(plan(fast).steps().getFirst().what()).contains("dead nodes");

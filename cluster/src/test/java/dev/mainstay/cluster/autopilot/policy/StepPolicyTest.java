@@ -10,6 +10,8 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -17,6 +19,7 @@ import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Window;
@@ -26,11 +29,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class StepPolicyTest {
   private static final ClusterSpec APPLIED =
@@ -115,5 +123,91 @@ final class StepPolicyTest {
       assertThat(Plans.waits(plan, node, node + "/window")).isTrue();
       previous = node;
     }
+  }
+
+  /**
+   * The real plan for replacing {@code dead}, in a cluster in which only {@code upgraded} have the
+   * new version.
+   */
+  private Plan<Action> replacement(
+      ClusterSpec applied, List<Change> changes, List<String> dead, Predicate<String> upgraded) {
+    Bundle bundle = Fixture.bundle(folder);
+    ClusterSpec wanted = Change.apply(changes, applied);
+    Map<NodeName, HostFacts> hosts = new HashMap<>();
+    for (NodeSpec node : wanted.nodes()) {
+      FakeHost host = new FakeHost(node);
+      if (applied.node(node.name()).isPresent()) {
+        host.at(Stage.PROVISIONED, applied, bundle);
+        host.kubelet = upgraded.test(node.name().value()) ? host.kubelet : "v1.36.1";
+      }
+      hosts.put(node.name(), host.facts());
+    }
+    ClusterApi api = Fixture.api(applied, bundle);
+    List<ClusterApi.Member> members =
+        api.members().stream()
+            .map(member ->
+                new ClusterApi.Member(
+                    member.id(),
+                    member.name(),
+                    List.of("https://" + member.name() + ":2380"),
+                    false,
+                    !dead.contains(member.name().substring(0, 2)),
+                    false))
+            .toList();
+    List<NodeRemoval> removals =
+        dead.stream()
+            .map(name ->
+                new NodeRemoval(
+                    Fixture.node(applied, name),
+                    NodeRemoval.Cause.REMOVED,
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    Set.of(name.substring(1))))
+            .toList();
+    return Plans.of(
+        wanted,
+        Fixture.facts(List.copyOf(hosts.values()), Optional.of(Fixture.withMembers(api, members)))
+            .leaving(hosts, removals),
+        bundle);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"m3", "m1 m3", "m1 m2 m3"})
+  void aMasterIsReplacedDuringAnUpgradeWithoutRestartingAnother(String upgraded) {
+    List<Change> changes =
+        List.of(
+            Change.upgrade(new KubernetesVersion(1, 36, 1), APPLIED.kubernetes()),
+            Change.replace(Fixture.node(APPLIED, "m3"), new NodeName("s1")));
+    StepPolicy policy = new StepPolicy(Change.apply(changes, APPLIED), changes);
+    Plan<Action> plan =
+        policy.check(
+            policy.withoutUpgrade(
+                replacement(APPLIED, changes, List.of("m3"), upgraded::contains)));
+    assertThat(Plans.ids(plan))
+        .contains("hosts/deliver/s1", "hosts/images/s1")
+        .noneMatch(id -> id.contains("upgrade"));
+    assertThat(Plans.waits(plan, "masters/join/s1", "cluster/settings/join-version")).isTrue();
+    assertThat(Plans.waits(plan, "masters/join/s1", "masters/remove/m3")).isTrue();
+  }
+
+  @Test
+  void twoDeadMastersLeaveEtcdBeforeASpareJoins() {
+    ClusterSpec applied =
+        Fixture.spec(5, 1)
+            .withSpares(
+                List.of(
+                    Fixture.node("s1", Role.WORKER, "10.77.0.31"),
+                    Fixture.node("s2", Role.WORKER, "10.77.0.32")));
+    List<Change> changes =
+        List.of(
+            Change.replace(Fixture.node(applied, "m2"), new NodeName("s1")),
+            Change.replace(Fixture.node(applied, "m4"), new NodeName("s2")));
+    Plan<Action> plan =
+        new StepPolicy(Change.apply(changes, applied), changes)
+            .check(replacement(applied, changes, List.of("m2", "m4"), _ -> true));
+    assertThat(Plans.ids(plan)).contains("masters/join/s2");
+    assertThat(List.of("m2", "m4"))
+        .allMatch(dead -> Plans.waits(plan, "masters/join/s1", "masters/remove/" + dead));
   }
 }
