@@ -247,6 +247,7 @@ final class AutopilotE2E {
         .contains("is not replaced, because it has local data");
     CLUSTER.kubectl("delete persistentvolume disk");
     awaitOutput("has finished this action");
+    awaitOutput("was replaced without fencing");
     PLAYGROUND.heal(new NodeName("w1"));
     updateFile("replace w1 with the spare s2");
     assertThat(CLUSTER.isHealthy().path("problems").toString()).contains("replaced-node-kept");

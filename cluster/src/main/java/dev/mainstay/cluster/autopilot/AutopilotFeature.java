@@ -87,10 +87,13 @@ public final class AutopilotFeature implements Feature {
 
   @Override
   public List<Problem> warnings(PlanInput input) {
+    List<Problem> kept =
+        input.find(RetiredNodes.class).map(RetiredNodes::problems).orElse(List.of());
     if (input.spec().get(OWN_CHANGES).isPresent()) {
-      return List.of();
+      return kept;
     }
     return Stream.of(
+            kept.stream(),
             assess(input.cluster()).stream(),
             logbook(input).failure().stream(),
             logbook(input).progress().stream())

@@ -1,5 +1,6 @@
 package dev.mainstay.operations.autopilot;
 
+import dev.mainstay.cluster.autopilot.AutopilotError;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.policy.Decide;
 import dev.mainstay.cluster.autopilot.policy.Decision;
@@ -131,16 +132,21 @@ public final class Autopilot {
   }
 
   /**
-   * Plans without a change, to report what would block a repair before one is needed. This also
-   * caches the bundle.
+   * Plans without a change, to report what would block a repair before one is needed, or a node
+   * that was replaced without fencing. This also caches the bundle.
    */
   private Optional<Problem> checkReadiness(ManagedCluster cluster, Logbook logbook, Task nothing)
       throws InterruptedException {
     Object subject = List.of(logbook.applied(), ClusterFileText.of(cluster.spec()));
     if (readiness.filter(memo -> memo.holds(subject, nothing.at())).isEmpty()) {
       try {
-        new AutopilotOperation(cluster, nothing).plan();
-        readiness = Optional.of(new Memo<>(subject, Optional.empty(), nothing.at().plus(RARELY)));
+        Optional<Problem> unfenced =
+            new AutopilotOperation(cluster, nothing)
+                .plan().warnings().stream()
+                    .filter(warning -> warning.code() == AutopilotError.REPLACED_NODE_KEPT)
+                    .findFirst();
+        Duration pause = unfenced.isPresent() ? RETRY.multipliedBy(10) : RARELY;
+        readiness = Optional.of(new Memo<>(subject, unfenced, nothing.at().plus(pause)));
       } catch (Failure.Locked busy) {
         return Optional.empty();
       } catch (Failure blocked) {
