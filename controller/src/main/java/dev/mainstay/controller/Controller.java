@@ -55,6 +55,7 @@ public final class Controller {
   private final Map<Work, Long> schedule = new ConcurrentHashMap<>();
 
   private volatile Sight sight = Sight.NOTHING;
+  private volatile boolean isSeeing;
   private volatile boolean isApiWorking;
   private volatile long lastSuccess;
   private volatile Memory stored = Memory.EMPTY;
@@ -88,9 +89,11 @@ public final class Controller {
    * @param probesChanged whether the local proxy has reported a change since the last call
    */
   public long tick(boolean probesChanged) {
-    if ((probesChanged || host.uptime() >= detector.due())
-        && !failures.attempt(Work.PROBES, "", () -> sight = detector.observe())) {
-      sight = Sight.NOTHING;
+    if (probesChanged || host.uptime() >= detector.due()) {
+      isSeeing = failures.attempt(Work.PROBES, "", () -> sight = detector.observe());
+      if (!isSeeing) {
+        sight = Sight.NOTHING;
+      }
     }
     wakeUp = detector.due();
     if (!host.hasJoined()) {
@@ -190,7 +193,7 @@ public final class Controller {
       marked.add(settings.node());
       context.api().node(settings.nodeName(settings.node()));
     }
-    if (seen != Sight.NOTHING) {
+    if (isSeeing) {
       lastSuccess = start;
     }
     if (settings.maxFenced() > 0) {

@@ -54,6 +54,7 @@ final class NodeControllerE2E {
     Files.writeString(
         PLAYGROUND.clusterFile().resolveSibling("fence.sh"),
         """
+        echo "$1" >> /run/e2e-fence-runs
         printf '%%s\\n' action=off username=admin "password=$PASSWORD" ip=%s "ipport=$((%d + ${1#w}))" lanplus=1 cipher=3 | fence_ipmilan
         """
             .formatted(CLUSTER.ownAddress(), IPMI_PORT));
@@ -292,6 +293,8 @@ final class NodeControllerE2E {
       CLUSTER.succeeds("fence", "--acknowledge", "w1");
       eventually(() -> assertThat(pods("second")).contains("Running").doesNotContain(full("w2")));
       assertThat(power.requests()).containsExactly("w1", "w2");
+      assertThat(MASTERS.stream().flatMap(master -> CLUSTER.tryOn(master, "cat /run/e2e-fence-runs").stdout().lines()))
+          .containsExactlyInAnyOrder("w1", "w2");
     } finally {
       CLUSTER.kubectl("delete jobs,deployments,statefulsets --all --wait=false");
       bringBack("w1", "w2");

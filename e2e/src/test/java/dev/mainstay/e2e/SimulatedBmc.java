@@ -27,7 +27,8 @@ final class SimulatedBmc implements AutoCloseable {
             off=${0%%/*}/off
             case $* in
               'get power') if [ -e "$off" ]; then echo power:0; else echo power:1; fi ;;
-              'set power 0') curl -fsS --noproxy '*' %s && touch "$off" ;;
+              # ipmitool repeats a request while this is slow.
+              'set power 0') [ -e "$off" ] || curl -fsS --noproxy '*' %s && touch "$off" ;;
               *) exit 1 ;;
             esac
             """

@@ -39,7 +39,7 @@ final class SimulatedMaster implements Host {
   private final Map<String, Long> heard = new HashMap<>();
   private Set<String> recorded = Set.of();
   private List<Peer> probes = List.of();
-  private Optional<Process> process = Optional.empty();
+  private Optional<Instance> process = Optional.empty();
 
   SimulatedMaster(World world, Machine machine) {
     this.world = world;
@@ -77,7 +77,7 @@ final class SimulatedMaster implements Host {
         5000,
         () -> {
           if (process.isEmpty() && machine.isOn && !machine.hasDeadDisk) {
-            process = Optional.of(new Process());
+            process = Optional.of(new Instance());
             process.get().wake(0);
           }
         });
@@ -89,7 +89,7 @@ final class SimulatedMaster implements Host {
 
   /** Runs the controller's one-time fencing for autopilot. */
   Fencing fenceOnce(String node, String renewal) {
-    Process owner = process.orElseThrow();
+    Instance owner = process.orElseThrow();
     return new FenceNode(world.api.through(machine, owner::resume), this, settings)
         .beforeReplacement(node, renewal, uptime() + 180_000);
   }
@@ -141,7 +141,7 @@ final class SimulatedMaster implements Host {
   }
 
   /** Mutable: one run of the controller. */
-  private final class Process implements Jobs {
+  private final class Instance implements Jobs {
     private final Controller controller =
         new Controller(
             world.api.through(machine, this::resume), SimulatedMaster.this, this, settings);
@@ -292,7 +292,7 @@ final class SimulatedMaster implements Host {
 
   @Override
   public int runFenceScript(Peer node) {
-    Process owner = process.orElseThrow();
+    Instance owner = process.orElseThrow();
     int status = world.fence(world.machine(node.name()), this);
     owner.resume();
     return status;

@@ -22,6 +22,6 @@ public record Memory(
   public Memory {
     absences = Map.copyOf(absences);
     massFailure = Set.copyOf(massFailure);
-    translatedAddress = requireNonNull(translatedAddress);
+    requireNonNull(translatedAddress);
   }
 }

@@ -63,6 +63,6 @@ final class ReleaseClusterTest {
         .doesNotContain("the node controller");
     ClusterSpec fast = spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT.fastByDefault());
     master.at(Stage.PROVISIONED, fast, bundle);
-    assertThat(plan(fast).steps().getFirst().what()).contains("dead nodes");
+    assertThat(plan(fast).steps().getFirst().what()).contains("the node controller");
   }
 }
