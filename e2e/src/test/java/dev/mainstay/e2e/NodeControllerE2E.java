@@ -293,7 +293,10 @@ final class NodeControllerE2E {
       CLUSTER.succeeds("fence", "--acknowledge", "w1");
       eventually(() -> assertThat(pods("second")).contains("Running").doesNotContain(full("w2")));
       assertThat(power.requests()).containsExactly("w1", "w2");
-      assertThat(MASTERS.stream().flatMap(master -> CLUSTER.tryOn(master, "cat /run/e2e-fence-runs").stdout().lines()))
+      assertThat(
+              MASTERS.stream()
+                  .flatMap(
+                      master -> CLUSTER.tryOn(master, "cat /run/e2e-fence-runs").stdout().lines()))
           .containsExactlyInAnyOrder("w1", "w2");
     } finally {
       CLUSTER.kubectl("delete jobs,deployments,statefulsets --all --wait=false");
