@@ -38,6 +38,11 @@ final class Consequences {
   /** A later attempt could hit a machine that is being repaired, or that is slow to reboot. */
   private static final long FENCING_WINDOW_MILLIS = 300_000;
 
+  /** A person may end a pause or acknowledge a node at any time. */
+  private static final long RECHECK_MILLIS = 15_000;
+
+  private static final long RETRY_MILLIS = 60_000;
+
   private static final Set<Work> OF_A_VERDICT =
       EnumSet.of(Work.SERVICES, Work.EVICTION, Work.FENCING, Work.EVENTS);
 
@@ -79,32 +84,14 @@ final class Consequences {
       // The Event comes second, so that it is true.
       isDone =
           once(Work.SERVICES, current, () -> leaveServices(record, sight))
-              && once(
-                  Work.EVENTS,
-                  current,
-                  () ->
-                      new Events(api, host)
-                          .warning(
-                              record,
-                              "NodeDeclaredDead",
-                              "A majority of the masters cannot reach the node. Its pods leave"
-                                  + " their Services."));
+              && once(Work.EVENTS, current, () -> announce(record));
     }
     haveTainted |= state != State.NONE;
     if (haveTainted) {
       isDone &= once(Work.TAINTS, record.verdict() + state, () -> updateNode(record));
     }
     if (state == State.RETURNED) {
-      isDone &=
-          once(
-              Work.EVENTS,
-              record.verdict() + state,
-              () ->
-                  new Events(api, host)
-                      .normal(
-                          record,
-                          "NodeReturned",
-                          "The node has renewed its lease, so the verdict is reverted."));
+      isDone &= once(Work.EVENTS, record.verdict() + state, () -> announce(record));
     }
     if (action == Ballot.Action.EVACUATE) {
       evict(record, sight);
@@ -172,6 +159,19 @@ final class Consequences {
     context.jobs().each(parts, Runnable::run);
   }
 
+  private void announce(NodeRecord record) {
+    Events events = new Events(api, host);
+    if (record.state() == State.RETURNED) {
+      events.normal(
+          record, "NodeReturned", "The node has renewed its lease, so the verdict is reverted.");
+    } else {
+      events.warning(
+          record,
+          "NodeDeclaredDead",
+          "A majority of the masters cannot reach the node. Its pods leave their Services.");
+    }
+  }
+
   private void updateNode(NodeRecord record) {
     if (record.state() == State.DEAD
         && api.node(record.nodeName()).filter(Shutdowns::isAnnounced).isPresent()) {
@@ -202,46 +202,40 @@ final class Consequences {
         || host.uptime() < nextFencing) {
       return;
     }
-    long deadline =
-        sight.suspicion(name).orElseThrow().since()
-            + context.settings().evictAfterMillis()
-            + FENCING_WINDOW_MILLIS;
+    // A node whose kubelet failed long ago may be silent only because a person is rebooting it.
+    long failedAt =
+        Math.min(
+            sight.suspicion(name).orElseThrow().since(),
+            host.uptime() - context.rollCall().absentMillis(name));
+    FenceNode.Target target =
+        new FenceNode.Target(
+            peer(sight),
+            record.renewal(),
+            failedAt + context.settings().evictAfterMillis() + FENCING_WINDOW_MILLIS);
     // The reason that held in the window is more useful than the end of the window.
-    if (host.uptime() > deadline && (fencing == Fencing.FAILED || fencing.isWithheld())) {
-      return;
+    if (host.uptime() <= target.deadline()
+        || (fencing != Fencing.FAILED && !fencing.isWithheld())) {
+      // All nodes share one job, so that they are fenced one at a time.
+      context
+          .jobs()
+          .start(
+              new Job(Work.FENCING, ""),
+              () ->
+                  context.failures().attempt(Work.FENCING, name, () -> tryFencing(target, sight)));
     }
-    // One node at a time.
-    context
-        .jobs()
-        .start(
-            new Job(Work.FENCING, ""),
-            () -> {
-              nextFencing = host.uptime() + 15_000;
-              context
-                  .failures()
-                  .attempt(
-                      Work.FENCING,
-                      name,
-                      () -> {
-                        Fencing result =
-                            context
-                                .fence()
-                                .run(
-                                    new FenceNode.Target(peer(sight), record.renewal(), deadline),
-                                    sight,
-                                    fencing);
-                        if (record.verdict().equals(verdict)) {
-                          fencing = result;
-                          nextFencing =
-                              host.uptime()
-                                  + (result == Fencing.WAITING
-                                      ? 0
-                                      : result == Fencing.FAILED || host.uptime() > deadline
-                                          ? 60_000
-                                          : 15_000);
-                        }
-                      });
-            });
+  }
+
+  private void tryFencing(FenceNode.Target target, Sight sight) {
+    nextFencing = host.uptime() + RECHECK_MILLIS;
+    Fencing result = context.fence().run(target, sight, fencing);
+    if (target.renewal().equals(verdict)) {
+      fencing = result;
+      if (result == Fencing.WAITING) {
+        nextFencing = host.uptime();
+      } else if (result == Fencing.FAILED || host.uptime() > target.deadline()) {
+        nextFencing = host.uptime() + RETRY_MILLIS;
+      }
+    }
   }
 
   private Peer peer(Sight sight) {

@@ -1,5 +1,6 @@
 package dev.mainstay.controller;
 
+import dev.mainstay.controller.absence.RollCall;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.fencing.FenceNode;
 import dev.mainstay.controller.host.Host;
@@ -23,5 +24,6 @@ record Context(
     Settings settings,
     Failures failures,
     FenceNode fence,
+    RollCall rollCall,
     Supplier<Sight> sight,
     AtomicLong verdicts) {}

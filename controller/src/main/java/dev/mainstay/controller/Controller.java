@@ -65,6 +65,9 @@ public final class Controller {
     this.host = host;
     this.settings = settings;
     this.failures = new Failures(host);
+    failures.attempt(Work.STORAGE, "", () -> stored = host.load());
+    this.detector = new Detector(host, settings, stored.massFailure());
+    this.rollCall = new RollCall(host, stored.absences());
     this.context =
         new Context(
             api,
@@ -73,11 +76,9 @@ public final class Controller {
             settings,
             failures,
             new FenceNode(api, host, settings),
+            rollCall,
             () -> sight,
             new AtomicLong());
-    failures.attempt(Work.STORAGE, "", () -> stored = host.load());
-    this.detector = new Detector(host, settings, stored.massFailure());
-    this.rollCall = new RollCall(host, stored.absences());
     this.newAddress = new NewAddress(api, host, settings, stored.translatedAddress());
     this.backOff = new EndBackOff(host);
     this.lastSuccess = host.uptime();

@@ -323,6 +323,7 @@ final class ScenarioTest {
     world.powerOff(w1);
     pass(100);
     assertThat(world.autopilot.logbook.retired()).isEmpty();
+    assertThat(report("w1").progress().fencing()).isEqualTo(Fencing.TOO_LATE);
     pass(60);
     assertThat(world.autopilot.logbook.retired()).containsExactly("w1");
   }
@@ -337,5 +338,16 @@ final class ScenarioTest {
     world.lose(world.machine("s1"));
     pass(300);
     assertThat(world.members).containsExactly("m2", "m3", "s2");
+  }
+
+  @Test
+  void autopilotFencesANodeThatItReplacesBeforeEvictAfter() {
+    world.evictAfter = 300_000;
+    world.masters().forEach(SimulatedMaster::restartController);
+    pass(30);
+    world.lose(stateful("m1"));
+    pass(180);
+    assertThat(world.fenced).containsExactly("m1");
+    assertThat(world.members).contains("s1");
   }
 }

@@ -34,7 +34,6 @@ final class SimulatedMaster implements Host {
   }
 
   final Machine machine;
-  final Settings settings;
   private final World world;
   private final Map<String, Long> heard = new HashMap<>();
   private Set<String> recorded = Set.of();
@@ -44,16 +43,18 @@ final class SimulatedMaster implements Host {
   SimulatedMaster(World world, Machine machine) {
     this.world = world;
     this.machine = machine;
-    this.settings =
-        new Settings(
-            "demo",
-            machine.name,
-            "",
-            "demo.internal",
-            800,
-            World.EVICT_AFTER,
-            world.setup.maxFenced(),
-            300);
+  }
+
+  private Settings settings() {
+    return new Settings(
+        "demo",
+        machine.name,
+        "",
+        "demo.internal",
+        800,
+        world.evictAfter,
+        world.setup.maxFenced(),
+        300);
   }
 
   void boot() {
@@ -90,7 +91,7 @@ final class SimulatedMaster implements Host {
   /** Runs the controller's one-time fencing for autopilot. */
   Fencing fenceOnce(String node, String renewal) {
     Instance owner = process.orElseThrow();
-    return new FenceNode(world.api.through(machine, owner::resume), this, settings)
+    return new FenceNode(world.api.through(machine, owner::resume), this, settings())
         .beforeReplacement(node, renewal, uptime() + 180_000);
   }
 
@@ -144,7 +145,7 @@ final class SimulatedMaster implements Host {
   private final class Instance implements Jobs {
     private final Controller controller =
         new Controller(
-            world.api.through(machine, this::resume), SimulatedMaster.this, this, settings);
+            world.api.through(machine, this::resume), SimulatedMaster.this, this, settings());
     private final Set<Object> running = new HashSet<>();
     private long wakeUp = Long.MAX_VALUE;
     private boolean probesChanged;

@@ -29,7 +29,6 @@ import java.util.stream.IntStream;
  * autopilot. The parts assert the guarantees at the moment when something acts.
  */
 final class World {
-  static final long EVICT_AFTER = 30_000;
   static final Window WINDOW = Window.parse("00:01-00:03 UTC").orElseThrow();
 
   /** What a cluster starts with. */
@@ -65,6 +64,9 @@ final class World {
   ClusterSpec wired;
 
   boolean scriptFails;
+
+  /** A controller reads it when it starts. */
+  long evictAfter = 30_000;
 
   World(long seed, Setup setup, Regression regression) {
     this.random = new SplittableRandom(seed);

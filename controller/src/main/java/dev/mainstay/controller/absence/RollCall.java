@@ -119,6 +119,12 @@ public final class RollCall {
     return entries.values().stream().anyMatch(entry -> entry.isAbsent);
   }
 
+  /** The count of one node; 0 if it is not absent. */
+  public synchronized long absentMillis(String name) {
+    Entry entry = entries.get(name);
+    return entry == null ? 0 : entry.millis;
+  }
+
   /** The absent nodes, by their short names. */
   public synchronized Map<String, NodeReport.Absence> absences() {
     boolean isFresh = host.uptime() - lastCall <= FRESH_MILLIS;

@@ -38,6 +38,11 @@ public final class FenceNode {
   /** The last check must be this recent when the script starts. */
   private static final long FRESH_MILLIS = 5000;
 
+  /**
+   * Autopilot may replace a node before {@code evictAfter}, so this does not depend on that key.
+   */
+  private static final long SILENT_MILLIS = 15_000;
+
   private final Kubernetes api;
   private final Host host;
   private final Settings settings;
@@ -127,7 +132,7 @@ public final class FenceNode {
         .or(() ->
             when(
                 host.packetAges().getOrDefault(target.node().address(), Long.MAX_VALUE)
-                    < settings.evictAfterMillis(),
+                    < SILENT_MILLIS,
                 Fencing.RESPONDS));
   }
 

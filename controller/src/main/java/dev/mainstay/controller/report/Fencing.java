@@ -41,7 +41,7 @@ public enum Fencing {
       case ZONE_DOWN -> "its whole zone is unreachable";
       case PAUSED -> "fencing is paused";
       case OVER_BUDGET -> "the limit failover.fence.maxNodes is reached";
-      case TOO_LATE -> "it has been unreachable for too long, and may be under repair";
+      case TOO_LATE -> "it has been down for too long, and may be under repair";
     };
   }
 }
