@@ -83,6 +83,7 @@ public final class DrainNode {
             progress);
         work.run();
       } catch (Failure failed) {
+        workloads.recordFailure();
         try {
           undrain(node);
         } catch (Failure alsoFailed) {
@@ -103,7 +104,8 @@ public final class DrainNode {
           "these workloads have fewer ready pods than before the drain of %s: %s"
               .formatted(drain.node(), missing.get()),
           "The node is schedulable again, and no other node was started. Repair the workloads, then"
-              + " run the same command again. To wait longer, pass `--drain-timeout`.");
+              + " run the same command again. To wait longer, pass `--drain-timeout`. Autopilot"
+              + " uses `autopilot.maintenance.drainTimeout` instead.");
     }
   }
 

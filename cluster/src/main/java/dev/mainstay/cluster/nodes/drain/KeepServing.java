@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.drain;
 
+import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
@@ -25,7 +26,8 @@ import java.util.stream.Collectors;
  *
  * <pre>
  * 1. Admit a drain once each replicated workload on its node has a ready pod on a node that is not
- *    being drained. If all ready pods are on this node, evict one of them ahead.
+ *    being drained. If all ready pods are on this node, evict one of them ahead. Refuse the drain
+ *    if this run is the reason why the other pods are not ready.
  * 2. The caller drains the node, and releases it if it returns to service.
  * 3. Wait until each workload has as many ready pods as before.
  * </pre>
@@ -54,6 +56,12 @@ final class KeepServing {
   /** The admitted drains, each with the workloads that had a ready pod on its node. */
   private final Map<Drain, Set<String>> admitted = new ConcurrentHashMap<>();
 
+  /** How many pods of each workload were ready before this run evicted any of them. */
+  private final Map<String, Integer> readyAtFirst = new ConcurrentHashMap<>();
+
+  /** Whether the work on a drained node has failed, so that its pods may not return. */
+  private volatile boolean hasFailed;
+
   private final ReentrantLock observing = new ReentrantLock();
   private List<Replicas> observed = List.of();
   private long observedAt = System.nanoTime();
@@ -67,9 +75,11 @@ final class KeepServing {
 
   /**
    * Waits until the node can be drained without interrupting a workload, and may cordon it for
-   * that. A wait in vain is only a warning, because some pods can run nowhere else.
+   * that. A wait in vain is only a warning if the pods can run nowhere else, or if the other
+   * replicas were not ready before this run either.
    *
    * @return how many pods were ready, for each workload that had one on the node
+   * @throws Failure.Failed if pods that this run has evicted do not become ready again
    */
   Map<String, Integer> admit(Drain drain, Progress progress) throws InterruptedException {
     Map<String, Integer> readyBefore = new HashMap<>();
@@ -79,9 +89,13 @@ final class KeepServing {
       List<Replicas> affected =
           observe().stream().filter(one -> !one.readyOn(drain.node()).isEmpty()).toList();
       affected.forEach(one -> readyBefore.putIfAbsent(one.workload(), one.ready().size()));
+      readyBefore.forEach(readyAtFirst::putIfAbsent);
       List<Replicas> atRisk = tryAdmit(drain, affected, readyBefore.keySet());
       if (atRisk.isEmpty()) {
         return readyBefore;
+      }
+      if (hasFailed) {
+        throw refusal(drain, atRisk);
       }
       List<Replicas> fresh =
           atRisk.stream().filter(one -> !handled.contains(one.workload())).toList();
@@ -89,11 +103,27 @@ final class KeepServing {
         evictAhead(drain.node(), fresh);
         fresh.forEach(one -> handled.add(one.workload()));
       } else if (!wait.pauseFor(atRisk, true)) {
+        List<Replicas> stuck =
+            atRisk.stream()
+                .filter(one -> !one.isSettled() && one.hasFewerReadyThan(readyAtFirst))
+                .toList();
+        if (!stuck.isEmpty()) {
+          throw refusal(drain, stuck);
+        }
         progress.warn("these workloads have no ready pod on another node: " + names(atRisk));
         admitted.put(drain, Set.copyOf(readyBefore.keySet()));
         return readyBefore;
       }
     }
+  }
+
+  private static Failure refusal(Drain drain, List<Replicas> workloads) {
+    return new Failure.Failed(
+        PlanError.EVICTED_PODS_NOT_READY,
+        "%s was not drained, because it runs the last ready pods of these workloads: %s"
+            .formatted(drain.node(), names(workloads)),
+        "Make their other pods ready before you run the same command again, because the next run"
+            + " only warns. To wait longer, pass `--drain-timeout`.");
   }
 
   /** Returns the workloads that keep the drain waiting. Two drains cannot rely on each other. */
@@ -123,6 +153,11 @@ final class KeepServing {
         StepContext.HOST_DEADLINE);
   }
 
+  /** From now on, no drain is admitted that would interrupt a workload. */
+  void recordFailure() {
+    hasFailed = true;
+  }
+
   /** The pods on the node of {@code drain} count again. */
   void release(Drain drain) {
     admitted.remove(drain);
@@ -141,11 +176,7 @@ final class KeepServing {
     Wait wait = new Wait(drain.timeout(), progress);
     while (!readyBefore.isEmpty()) {
       List<Replicas> pending =
-          observe().stream()
-              .filter(one ->
-                  one.ready().size()
-                      < Math.min(one.desired(), readyBefore.getOrDefault(one.workload(), 0)))
-              .toList();
+          observe().stream().filter(one -> one.hasFewerReadyThan(readyBefore)).toList();
       if (pending.isEmpty()) {
         break;
       }

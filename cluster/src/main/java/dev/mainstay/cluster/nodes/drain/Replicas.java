@@ -62,6 +62,11 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
         .toList();
   }
 
+  /** {@code earlier} has the number of ready pods by workload. Scaling down is no loss. */
+  boolean hasFewerReadyThan(Map<String, Integer> earlier) {
+    return ready.size() < Math.min(desired, earlier.getOrDefault(workload, 0));
+  }
+
   /** The names of the ready pods on {@code node}. */
   List<String> readyOn(String node) {
     return ready.stream().filter(pod -> pod.node().equals(node)).map(Pod::name).toList();

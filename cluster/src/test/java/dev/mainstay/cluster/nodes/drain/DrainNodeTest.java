@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
@@ -12,6 +13,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
@@ -147,5 +149,38 @@ final class DrainNodeTest {
     observes("ready w9, ready w9");
     drains.beforeRemoval(Fixture.node("w9", W1.role(), "10.77.0.99"), LONG, reports::add);
     assertThat(calls()).isEqualTo("replicas drain");
+  }
+
+  @Test
+  void theLastReplicaStaysIfTheReplacementOfTheFirstDoesNotStart() {
+    observes("ready w1, ready w1", "ready w1, changing w2");
+    assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
+        .hasMessageContaining("runs the last ready pods of these workloads: a/ReplicaSet/web");
+    assertThat(calls()).isEqualTo("replicas evict[w1, a/web-1] replicas undrain");
+  }
+
+  @Test
+  void aStandbyThatIsNeverReadyDoesNotBlockADrain() throws InterruptedException {
+    observes("ready w1, changing w2");
+    drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {});
+    assertThat(calls()).contains(" drain ");
+  }
+
+  @Test
+  void theLastReplicaStaysAfterAnotherNodeHasFailed() {
+    observes("ready w1, ready w2", "unschedulable -, ready w2");
+    Failure failure = new Failure.Failed(FakeError.HOST_DOWN, "w1 did not return", "");
+    assertThatThrownBy(() ->
+            drains.whileDrained(
+                W1,
+                LONG,
+                reports::add,
+                () -> {
+                  throw failure;
+                }))
+        .isSameAs(failure);
+    assertThatThrownBy(() -> drains.whileDrained(W2, LONG, reports::add, () -> {}))
+        .hasMessageContaining("w2.demo.internal was not drained");
+    assertThat(calls()).isEqualTo("replicas drain undrain replicas undrain");
   }
 }
