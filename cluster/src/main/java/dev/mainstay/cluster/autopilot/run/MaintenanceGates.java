@@ -2,6 +2,7 @@ package dev.mainstay.cluster.autopilot.run;
 
 import dev.mainstay.cluster.autopilot.AutopilotReason;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.nodes.upgrade.OsPackages;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -17,6 +18,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.Window;
 import java.time.Duration;
@@ -84,7 +86,7 @@ public record MaintenanceGates(Window window, Consumer<String> suspend) {
                   "check that the maintenance window is open and that all nodes are healthy",
                   Disruption.NONE,
                   step.after(),
-                  (RunnableAction) this::check);
+                  (RunnableAction) (context, progress) -> check(step, context, progress));
           steps.add(gate.alsoAfter(previous));
           steps.add(step.alsoAfter(Set.of(gate.id())));
           previous = Set.of(step.id());
@@ -97,7 +99,13 @@ public record MaintenanceGates(Window window, Consumer<String> suspend) {
     return new Plan<>(phases);
   }
 
-  private boolean check(StepContext context, Progress progress) throws InterruptedException {
+  private boolean check(Step<Action> guarded, StepContext context, Progress progress)
+      throws InterruptedException {
+    if (guarded.reason() == StepReason.OS_UPDATE_ASKED) {
+      // The step itself would wait for up to 30 minutes, after which this check would be outdated.
+      NodeSpec node = context.spec().node(new NodeName(guarded.node())).orElseThrow();
+      new OsPackages(context.remote(), node).awaitIdle(progress);
+    }
     long giveUp = System.nanoTime() + SETTLE.toNanos();
     Optional<String> problem = whyIncomplete(context.observe(), context.spec());
     while (problem.isPresent() && System.nanoTime() < giveUp && !context.remote().endsWaits()) {

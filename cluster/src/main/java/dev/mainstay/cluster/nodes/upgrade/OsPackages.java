@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The package manager of one host. */
-record OsPackages(RemoteScripts remote, NodeSpec node) {
+public record OsPackages(RemoteScripts remote, NodeSpec node) {
   private static final Duration REFRESHING = Duration.ofMinutes(30);
   static final Duration INSTALLING = Duration.ofHours(2);
   private static final Duration RECONNECT = Duration.ofSeconds(10);
@@ -20,9 +20,10 @@ record OsPackages(RemoteScripts remote, NodeSpec node) {
   /**
    * Waits until no package manager is working, such as unattended-upgrades.
    *
+   * @return false if dpkg has left packages half-installed
    * @throws Failure.Failed with the process, after half an hour
    */
-  void awaitIdle(Progress progress) throws InterruptedException {
+  public boolean awaitIdle(Progress progress) throws InterruptedException {
     Output output =
         remote.until(
             node,
@@ -33,6 +34,7 @@ record OsPackages(RemoteScripts remote, NodeSpec node) {
     if (!output.isSuccess()) {
       throw RemoteScripts.failure(node, "waiting for the package manager", output);
     }
+    return output.stdout().lines().noneMatch("interrupted"::equals);
   }
 
   /** Refreshes the package lists, and returns whether updates or a reboot are pending. */

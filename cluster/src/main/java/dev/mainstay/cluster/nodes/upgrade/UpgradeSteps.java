@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes.upgrade;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.cluster.failover.FencingGuard;
 import dev.mainstay.cluster.hosts.KubeletSettings;
@@ -20,6 +22,7 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.Output;
@@ -222,7 +225,15 @@ final class UpgradeSteps {
   private void reboot(UpgradeAction.Reboot reboot, Progress progress) throws InterruptedException {
     NodeSpec node = reboot.node();
     // The script waits too, but only briefly, because the node is drained by then.
-    new OsPackages(remote, node).awaitIdle(progress);
+    if (!new OsPackages(remote, node).awaitIdle(progress)) {
+      throw new Failure.Failed(
+          UpgradeError.DPKG_INTERRUPTED,
+          node.label(),
+          "the host was not rebooted, because dpkg has left packages half-installed",
+          Message.of(
+              "Run `dpkg --configure -a` on the host, or run %s.",
+              mainstay("apply --update-os " + node.name())));
+    }
     whileEmpty(
         node,
         reboot.patience(),
@@ -307,6 +318,9 @@ final class UpgradeSteps {
                 node, "nodes/upgrade/rebooted", List.of(spec.kubernetesName(node).value()), SHORT);
         if (output.isSuccess()) {
           return;
+        }
+        if (RemoteScripts.reports(output, ScriptError.PACKAGE_MANAGER_BUSY)) {
+          throw RemoteScripts.failure(node, "rebooting", output);
         }
         lacks = output.tail(1);
       } catch (Failure.Unreachable down) {

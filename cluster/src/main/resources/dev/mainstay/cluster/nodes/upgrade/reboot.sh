@@ -2,6 +2,7 @@
 # Needs: control-plane package-state step-lock nodes/upgrade/kubelet-pause
 one_at_a_time
 await_package_manager 120
+rm -f /run/mainstay/reboot-cancelled
 touch /run/mainstay/reboots
 rest_kubelet
 [ "$1" != master ] || end_control_plane
@@ -14,7 +15,12 @@ for _ in 1 2 3; do
 done
 # A timer may have started the package manager meanwhile, so the last check comes immediately before the reboot. It gives up before the
 # kubelet starts again.
-{ echo 'set -eu'; declare -f die fail busy_package_manager print_process await_package_manager; echo 'await_package_manager 180; "$@"'; } \
+run_after_packages() {
+  if (await_package_manager 180) 2> /run/mainstay/reboots; then exec "$@"; fi
+  systemctl start kubelet.service
+  mv /run/mainstay/reboots /run/mainstay/reboot-cancelled
+}
+{ declare -f die fail busy_package_manager print_process await_package_manager run_after_packages; echo 'run_after_packages "$@"'; } \
   > /run/mainstay/after-packages.sh
 # whoever waits for this hears that it is done. Unless told, systemd lets a timer wait for up to a minute more
 systemd-run --quiet --on-active 3 --timer-property AccuracySec=100ms bash /run/mainstay/after-packages.sh systemctl reboot 8>&-

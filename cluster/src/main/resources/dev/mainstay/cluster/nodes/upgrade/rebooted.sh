@@ -2,6 +2,7 @@
 # volume for ever: after a minute that is no reason to wait.
 # Needs: pods
 [ ! -e /run/mainstay/reboots ] || die "the host has not shut down yet" 75
+[ ! -e /run/mainstay/reboot-cancelled ] || die "$(< /run/mainstay/reboot-cancelled)"
 systemctl is-active -q kubelet.service || die "the kubelet is not running yet" 75
 began=$(date -d "$(systemctl show -p ActiveEnterTimestamp --value kubelet.service)" +%s)
 read -r ready said <<< "$(as_node get node "$1" -o 'jsonpath={range .status.conditions[?(@.type=="Ready")]}{.status} {.lastHeartbeatTime}{end}' 2> /dev/null)" || true

@@ -167,6 +167,25 @@ final class OsUpdateScriptsIT extends ScriptSandbox {
   }
 
   @Test
+  void aRebootThatGivesUpStartsTheKubeletAndSaysWhy() throws Exception {
+    prints(
+        """
+        mkdir /var/lib/dnf
+        fake crictl < /dev/null
+        fake systemd-run <<< '[[ $* != *reboot ]] || echo "${@:6}" > /run/timer'
+        fake systemctl <<< '[[ $* != @(reboot|"start kubelet.service") ]] || echo "$*"'
+        %s worker
+        sed -i 's/await_package_manager 180/await_package_manager 0/' /run/mainstay/after-packages.sh
+        bash -c 'echo $$ > /var/lib/dnf/rpmdb_lock.pid; $(< /run/timer); true'
+        %s w1 2>&1 | sed 's/[0-9]//g'
+        """
+            .formatted(script("nodes/upgrade/reboot"), script("nodes/upgrade/rebooted")),
+        "start kubelet.service",
+        "mainstay-error: package-manager-busy",
+        "bash (process ) is changing packages");
+  }
+
+  @Test
   void dnfIsBusyWhileItsProcessRuns() throws Exception {
     prints(
         """
