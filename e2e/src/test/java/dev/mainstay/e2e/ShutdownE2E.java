@@ -76,6 +76,32 @@ final class ShutdownE2E {
     rebootUnderLoad("m3");
   }
 
+  /** Before systemd 251, "reboot" bypasses logind in the same way. */
+  @Test
+  void aRebootThatBypassesLogindWaitsForTheApi() {
+    String node = "w1." + SharedCluster.DOMAIN;
+    String bootId = CLUSTER.on("w1", "cat /proc/sys/kernel/random/boot_id").strip();
+    CLUSTER.on(
+        "w1",
+        """
+        nft -f - <<'EOF'
+        table inet outage {
+          set ports { type inet_service; flags timeout; elements = { 7443 timeout 8s } }
+          chain output { type filter hook output priority 0; tcp dport @ports reject with tcp reset; }
+        }
+        EOF
+        systemctl start --no-block reboot.target
+        """);
+    CLUSTER.kubectl(
+        "wait --timeout 1m --for 'jsonpath={.metadata.annotations.failover\\.mainstay\\.dev/shutdown}=%s' node/%s"
+            .formatted(bootId, node));
+    await()
+        .atMost(Duration.ofMinutes(4))
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(() -> assertThat(shutdownMark(node)).isEmpty());
+    CLUSTER.isHealthy(Duration.ofMinutes(3));
+  }
+
   private static void rebootUnderLoad(String host) throws Exception {
     CLUSTER.kubectl(application(host));
     try {

@@ -53,7 +53,8 @@ public final class ShutdownFeature implements Feature {
               HostService.SHUTDOWN.files(
                   "announce a shutdown, and remove pods from their Services",
                   script.replace("@GROUPS@", deletesPods ? periods.forScript() : ""),
-                  "ExecStop=-/bin/bash /etc/mainstay/shutdown.sh stop\n" + HostService.QUICK_STOP));
+                  "ExecStop=-/bin/bash /etc/mainstay/shutdown.sh stop\nNotifyAccess=all\n"
+                      + HostService.QUICK_STOP));
 
       files.add(
           new HostFile(

@@ -112,8 +112,9 @@ final class ShutdownScriptsIT extends ScriptSandbox {
   void marksAShutdownThatBypassesLogindButNoRestartOfTheService() throws Exception {
     assertThat(
             logged(
-                "mkdir /run/{1,2,3}; echo 'echo $system' >> /usr/local/bin/systemctl;"
-                    + " system=running service stop; system=stopping service stop"))
+                "ln -s /bin/true /usr/local/bin/systemd-notify; echo 'echo $system' >>"
+                    + " /usr/local/bin/systemctl; system=running service stop; system=stopping"
+                    + " service stop"))
         .containsExactly(MARK + "=BOOT");
   }
 

@@ -39,6 +39,8 @@ follow_kubelet() {
 }
 
 mark=failover.mainstay.dev/shutdown
+# Exists if logind has already given this shutdown time for the mark.
+delayed=/run/mainstay-shutdown-delayed
 # Sets the mark if $1 is "b true", and otherwise removes it. The Ready condition shows a shutdown for less than a minute.
 write_mark() {
   # kubectl's own timeout is for each request, and it repeats them.
@@ -89,12 +91,14 @@ follow_logind() {
     [[ $line = *Member=PrepareForShutdown* ]] || continue
     case $(is_shutting_down '') in
       'b true')
+        touch $delayed
         update_mark 'b true' < /dev/null &
         release_lock
         # When Mainstay reboots a host, it has already stopped the kubelet.
         is_inhibitor_missing || follow_kubelet < /dev/null
         ;;
       'b false')
+        rm -f $delayed
         [ -n "$lock" ] || take_lock
         update_mark 'b false' < /dev/null &
         ;;
@@ -103,8 +107,15 @@ follow_logind() {
 }
 
 if [ "${1:-}" = stop ]; then
-  # Some ways to shut down bypass logind, such as "reboot" before systemd 251. They leave time for only one attempt.
-  [ "$(systemctl is-system-running)" != stopping ] || write_mark 'b true'
+  # Some ways to shut down bypass logind, such as "reboot" before systemd 251.
+  [ "$(systemctl is-system-running)" = stopping ] || exit 0
+  if [ -e $delayed ] || [ -e /run/mainstay/reboots ]; then
+    write_mark 'b true'
+    exit 0
+  fi
+  # The unit's own timeout is short, so that a restart of the service is quick.
+  systemd-notify EXTEND_TIMEOUT_USEC=30000000
+  until write_mark 'b true' || [ $SECONDS -ge 25 ]; do sleep 1; done
   exit 0
 fi
 until [ -S /run/dbus/system_bus_socket ]; do
