@@ -1,5 +1,6 @@
 package dev.mainstay.bundle.tools;
 
+import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.image.Layer;
 import java.io.BufferedOutputStream;
@@ -132,5 +133,11 @@ public final class ControllerProgram {
     CRC32 crc = new CRC32();
     crc.update(content);
     return crc.getValue();
+  }
+
+  /** Whether {@code artifact} is the controller or its runtime. */
+  public static boolean needs(Artifact artifact) {
+    return artifact.destination().equals(DIRECTORY)
+        || artifact.destination().equals(JavaRuntime.DIRECTORY);
   }
 }

@@ -104,6 +104,12 @@ public enum ScriptError implements ErrorCode {
       Message.of(
           "Finish that restore or recovery first. To do so, repeat the command that started"
               + " it.")),
+  NODE_CONTROLLER_DOES_NOT_START(node ->
+      Message.of(
+          "Check that %s has free memory, and that it may run programs from"
+              + " /usr/local/lib/mainstay. To continue without fast failover, set `failover: {fast:"
+              + " false}`.",
+          node)),
   PACKAGE_MANAGER_BUSY(node ->
       Message.of(
           "The host was not rebooted, because that could leave packages half-installed. Let the"

@@ -96,7 +96,7 @@ final class PlanAddonArtifactsTest extends PlannerCase {
   }
 
   @Test
-  void thePlanSaysThatARunningControllerRestarts() {
+  void runningControllersRestartOneAtATime() {
     Artifact controller =
         new Artifact(
             ControllerProgram.NAME,
@@ -115,12 +115,13 @@ final class PlanAddonArtifactsTest extends PlannerCase {
             SPEC,
             List.of(controller),
             host -> {
-              if (host.node.name().value().equals("m1")) {
+              if (host.node.name().value().matches("m1|m3")) {
                 host.units.put("mainstay-node-failover", "active enabled");
               }
             });
 
     assertThat(step(plan, "hosts/deliver/m1").what()).endsWith("restart the node controller");
+    assertThat(waits(plan, "hosts/deliver/m3", "hosts/deliver/m1")).isTrue();
     assertThat(step(plan, "hosts/deliver/m1").disrupts()).isEqualTo(Disruption.NONE);
     assertThat(step(plan, "hosts/deliver/m2").what()).endsWith("install them");
     assertThat(ids(plan)).doesNotContain("hosts/deliver/w1");

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.ArtifactMirror;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.tools.ControllerProgram;
 import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
@@ -53,7 +54,8 @@ record DownloadArtifacts(DeliverySpec delivery, Bundle bundle, RemoteScripts rem
             List.of(artifact.sha256(), artifact.name(), String.valueOf(artifact.size())),
             DOWNLOADING);
       } catch (Failure.Failed failed) {
-        if (delivery.mode() == DeliverySpec.Mode.PULL) {
+        // The controller changes with Mainstay, and an older export must not block a repair.
+        if (delivery.mode() == DeliverySpec.Mode.PULL && !ControllerProgram.needs(artifact)) {
           throw new Failure.Failed(
               ProvisionError.MIRROR_DOWNLOAD_FAILED,
               String.valueOf(failed.getMessage()),

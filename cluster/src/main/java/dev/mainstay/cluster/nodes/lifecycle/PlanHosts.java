@@ -6,7 +6,6 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.tools.ControllerProgram;
-import dev.mainstay.bundle.tools.JavaRuntime;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.etcd.bucket.PlanBackups;
@@ -149,7 +148,12 @@ public final class PlanHosts {
         !lacking.isEmpty()
             && areAddons(host, lacking)
             && lacking.stream().mapToLong(Artifact::size).sum() <= PARALLEL_BYTES;
-    boolean inTurn = node.isMaster() && host.isNode() && writes && !isSmall;
+    // A controller that does not start must stop the run before it has reached a majority.
+    boolean inTurn =
+        node.isMaster()
+            && host.isNode()
+            && writes
+            && (!isSmall || replacesController(host, lacking));
     if (!lacking.isEmpty()) {
       Set<String> waits = new HashSet<>(inTurn ? busy : turn(node, host, lacking));
       waits.addAll(start);
@@ -260,9 +264,7 @@ public final class PlanHosts {
 
   private static boolean replacesController(HostFacts host, List<Artifact> lacking) {
     return host.installed().isActive(HostService.NODE_FAILOVER.unit())
-        && lacking.stream()
-            .map(Artifact::destination)
-            .anyMatch(Set.of(JavaRuntime.DIRECTORY, ControllerProgram.DIRECTORY)::contains);
+        && lacking.stream().anyMatch(ControllerProgram::needs);
   }
 
   private static List<Artifact> notArrived(HostFacts host, List<Artifact> lacking) {

@@ -18,6 +18,14 @@ mv -f "$store/index.new" "$store/index"
 for file in "$store"/*; do
   case ${file##*/} in index) ;; *) grep -q " ${file##*/} " "$store/index" || rm -f "$file" ;; esac
 done
+# Fails if the node controller cannot start on this host. The later one of its two archives is checked together with the earlier one.
+check_controller() {
+  local home=${destination%/*} other output
+  other=$(grep -E " $home/(java|controller)\$" "$store/index" | grep -v " $destination\$" | cut -d' ' -f2)
+  [ -e "$home/java" ] && [ -e "$home/controller" ] && [ ! -f "$store/$other" ] || return 0
+  output=$(env -i "$home/java/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp "$home/controller/lib/*" \
+    dev.mainstay.controller.Main --version 2>&1 < /dev/null) || fail node-controller-does-not-start "the node controller does not start: $output"
+}
 # Makes the service that runs from $destination use the new directory, because the old one is about to be deleted.
 use_archive() {
   local controller=mainstay-node-failover.service
@@ -28,6 +36,7 @@ use_archive() {
       systemctl reload mainstay-proxy.service || echo "the local proxy could not be reloaded, so it keeps running its old binary"
       ;;
     java | controller)
+      check_controller
       # The service of an earlier release is a shell script, which needs neither archive.
       grep -qs dev.mainstay.controller /etc/mainstay/node-failover.sh /etc/systemd/system/$controller || return 0
       # This does not wait, because the new controller may need files that a later step writes.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.Kind;
+import dev.mainstay.bundle.tools.ControllerProgram;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -160,6 +163,27 @@ final class DeliverArtifactsTest {
     hosts.answer("hosts/delivery/download", new Output(1, "", "error: 404"));
     assertThatThrownBy(() -> deliver(withMirror(Mode.PULL), 1)).hasMessageContaining("error: 404");
     assertThat(sentTo("m1")).isZero();
+  }
+
+  @Test
+  void pullToleratesAMirrorWithAnOlderController() throws InterruptedException {
+    hosts.answer("hosts/delivery/download", new Output(1, "", "error: 404"));
+    Artifact controller =
+        new Artifact(
+            ControllerProgram.NAME,
+            "1",
+            "amd64",
+            "4".repeat(64),
+            1,
+            "",
+            Kind.ARCHIVE,
+            "file",
+            0,
+            ControllerProgram.DIRECTORY,
+            Set.of(Role.MASTER));
+    DownloadArtifacts download =
+        new DownloadArtifacts(withMirror(Mode.PULL), bundle, new RemoteScripts(hosts));
+    assertThat(download.run(SPEC.masters().getFirst(), List.of(controller), _ -> {})).isEmpty();
   }
 
   @Test

@@ -159,12 +159,14 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
   }
 
   @Test
-  void aNewControllerRestartsItsServiceButNotTheShellService() throws Exception {
+  void aNewControllerThatStartsRestartsItsServiceButNotTheShellService() throws Exception {
     Result result =
         sandbox(
             """
             send() { # NAME VERSION
               mkdir -p /run/new/lib /etc/mainstay && echo "$2" > /run/new/lib/version
+              rm -rf /run/new/bin
+              [ $1 != java ] || install -D <(printf '#!/bin/sh\\n[ %%s != broken ]' $2) /run/new/bin/java
               tar -cf /run/a.tar -C /run/new .
               local size=$(stat -c %%s /run/a.tar) sum=$(sha256sum < /run/a.tar | cut -d' ' -f1)
               { printf 'send %%s\\n\\nplain %%s\\n' "$sum $size archive $1 /usr/local/lib/mainstay/$1" $size; cat /run/a.tar; } | %s binaries-wait -
@@ -172,7 +174,7 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
             send controller 1
             touch /run/calls; grep -c restart /run/calls
             echo 'exec java dev.mainstay.controller.Main' > /etc/mainstay/node-failover.sh
-            send controller 2; send java 3; send keepalived 4
+            send controller 2; send java broken; send java 3; send keepalived 4
             grep -c 'try-restart --no-block mainstay-node-failover.service' /run/calls
             tools=/usr/local/lib/mainstay/tools
             source %s
@@ -188,6 +190,7 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
     assertThat(result.out())
         .as(result.err())
         .isEqualTo("0\n2\nkeepalived\n/usr/local/lib/mainstay/keepalived/lib/.\n");
+    assertThat(result.err()).containsOnlyOnce("the node controller does not start");
   }
 
   @Test
