@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks which nodes and spares are at their addresses, and searches for the others. Changes
@@ -99,7 +100,10 @@ public record FindNodes(Hosts hosts) {
             .filter(node -> !found.containsKey(node.name()) && !failed.containsKey(node.name()))
             .toList();
     if (!rest.isEmpty() && !addresses.isEmpty()) {
-      KeyMatches matches = hosts.findKeys(rest, addresses);
+      // Behind NAT, only a response at the old address shows that a host still has it.
+      Stream<Address> old = rest.stream().filter(NodeSpec::hasKnownAddress).map(NodeSpec::address);
+      KeyMatches matches =
+          hosts.findKeys(rest, Stream.concat(old, addresses.stream()).distinct().toList());
       failed.putAll(matches.failed());
       Map<Address, FutureTask<Machine>> queries = new ConcurrentHashMap<>();
       Logins.onEach(

@@ -126,6 +126,15 @@ final class FindNodesTest {
   }
 
   @Test
+  void aHostBehindNatDoesNotMoveToItsPrivateAddress() throws InterruptedException {
+    for (int last : List.of(1, 200)) {
+      start(last, M1, "original");
+      clones.merge(at(last), "address 192.0.2.200\n", String::concat);
+    }
+    assertThat(search("192.0.2.128/25").addresses()).isEqualTo(Map.of(M1, at(1)));
+  }
+
+  @Test
   void aHostThatStillHasItsOldAddressHasNotMoved() throws InterruptedException {
     start(5, M1, "original");
     clones.merge(at(5), "address 192.0.2.1\naddress 192.0.2.5\n", String::concat);
