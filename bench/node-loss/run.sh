@@ -74,7 +74,7 @@ trap finish EXIT
 
 await_health() {
   local deadline=$((SECONDS + 420))
-  until mainstay status --playground "$name" -o json > "$out/status.json"; do
+  until mainstay status --playground "$name" -o json > "$out/status.json" && ! grep -q fencing-limit-reached "$out/status.json"; do
     [ $SECONDS -lt $deadline ] || { jq .problems "$out/status.json" >&2; exit 1; }
     sleep 3
   done

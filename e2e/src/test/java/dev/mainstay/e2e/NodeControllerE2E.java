@@ -280,6 +280,9 @@ final class NodeControllerE2E {
       run("StatefulSet", "first", "w1");
       run("StatefulSet", "second", "w2");
       CLUSTER.succeeds("fence", "--pause");
+      CLUSTER.isHealthy(Duration.ofMinutes(1));
+      assertThat(CLUSTER.mainstay("drill", "node-down", "w1", "--fence", "--yes").err())
+          .contains("was paused by");
       cut("w1");
       eventually(() -> assertThat(problems()).contains("is not fenced, because fencing is paused"));
       CLUSTER.succeeds("fence", "--resume");

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.drill.DrillError;
 import dev.mainstay.cluster.drill.PlanDrill;
 import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.drill.Stopwatch;
+import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.status.ShowStatus;
@@ -15,6 +16,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.ssh.Hosts;
@@ -59,6 +61,9 @@ public final class NodeDownDrill {
           "--fence needs `failover.fast` and `failover.fence` in the applied configuration",
           Message.of("Set both keys, then run %s.", mainstay("apply")));
     }
+    if (choices.fence()) {
+      refuseIfFencingIsWithheld(look.status().problems());
+    }
     Queries queries = new Queries(hosts);
     return new NodeDownPlan(
         spec,
@@ -85,6 +90,16 @@ public final class NodeDownDrill {
             hosts,
             new Observe(hosts, clock))
         .run(() -> inspect(plan.spec(), plan.target()).facts());
+  }
+
+  private static void refuseIfFencingIsWithheld(List<Problem> problems) {
+    for (Problem problem : problems) {
+      if (problem.code() == FailoverError.FENCING_PAUSED
+          || problem.code() == FailoverError.FENCING_LIMIT_REACHED) {
+        throw new Failure.Refused(
+            problem.code(), problem.where(), problem.what(), problem.remedy());
+      }
+    }
   }
 
   private ShowStatus.Look inspect(ClusterSpec spec, NodeSpec target) throws InterruptedException {
