@@ -37,7 +37,7 @@ reload_kubelet() {
   systemctl restart kubelet.service
   until [ "$(timeout 2 bash -c 'exec 3<> /dev/tcp/127.0.0.1/10248 && printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && tail -n 1 <&3' 2> /dev/null)" = ok ]; do
     tries=$((tries + 1))
-    [ $tries -lt 240 ] || die "the kubelet did not become healthy: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
+    [ $tries -lt 240 ] || die "the kubelet did not become healthy: $(kubelet_last_lines)"
     sleep 0.25
   done
 }

@@ -168,7 +168,7 @@ load_certificates() {
         kubelet_restart=
         systemctl restart kubelet.service
       fi
-      [ $SECONDS -lt $deadline ] || die "the kubelet did not restart $component: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
+      [ $SECONDS -lt $deadline ] || die "the kubelet did not restart $component: $(kubelet_last_lines)"
       sleep 0.1
     done
   done

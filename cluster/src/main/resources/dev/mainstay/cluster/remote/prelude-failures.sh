@@ -16,6 +16,8 @@ failed_kubelet() {
   [ -z "$error" ] || echo "the kubelet keeps exiting: $error"
 }
 kubelet_journal() { journalctl -u kubelet.service -n 60 --no-pager -o cat 2> /dev/null; }
+# Prints the end of the kubelet's log. An indented line continues a value, which may be a pod's command with a password.
+kubelet_last_lines() { kubelet_journal | sed '/^[[:space:]]/d' | tail -n 3; }
 # Prints the last error in the kubelet log on standard input.
 kubelet_error() { sed -n 's/.*err=//p' | tail -n 1; }
 # Prints the last log lines of the first control plane component that is not running or keeps restarting. The later components exit because

@@ -3,7 +3,7 @@
 # addresses for pods, as it has after a restore to a time at which it had another: then its pods are made anew. Ends when the
 # API has what kubelet says of the pods here, not what the backup said.
 # $1: the node's full name. $2: its role. $3: taints-of-file where the cluster file says which taints it has. $4: those taints, with commas.
-# Needs: clients files pods step-lock
+# Needs: clients failures files pods step-lock
 one_at_a_time
 [ -s /etc/kubernetes/kubelet.conf ] || { echo "no node"; exit 0; }
 # absent, or the node's ranges of addresses and the first of them, which may be empty; fails where the API does not tell
@@ -95,7 +95,7 @@ restart_flannel "$1"
 systemctl start kubelet.service
 deadline=$((SECONDS + 90))
 until look "$1" && [ "$range" != absent ] && { [ -n "$range" ] || [ -z "$had" ]; }; do
-  [ $SECONDS -lt $deadline ] || die "the kubelet did not register $1: $(journalctl -u kubelet -n 3 --no-pager -o cat)"
+  [ $SECONDS -lt $deadline ] || die "the kubelet did not register $1: $(kubelet_last_lines)"
   sleep 0.5
 done
 if [ -n "$had" ]; then
