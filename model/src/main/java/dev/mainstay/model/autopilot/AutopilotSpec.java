@@ -53,14 +53,20 @@ public record AutopilotSpec(
    * Updates of the operating system, and patch releases of Kubernetes.
    *
    * @param minimumReleaseAge how long a patch release must have existed before it is installed
+   * @param drainTimeout the limit of each stage of a drain
    */
   public record Maintenance(
-      Window window, boolean osUpdates, boolean patchesKubernetes, Duration minimumReleaseAge) {
+      Window window,
+      boolean osUpdates,
+      boolean patchesKubernetes,
+      Duration minimumReleaseAge,
+      Duration drainTimeout) {
+    public static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofMinutes(5);
     public static final Duration DEFAULT_RELEASE_AGE = Duration.ofDays(7);
 
-    /** With the default minimum age of releases. */
+    /** With the default times. */
     public Maintenance(Window window, boolean osUpdates, boolean patchesKubernetes) {
-      this(window, osUpdates, patchesKubernetes, DEFAULT_RELEASE_AGE);
+      this(window, osUpdates, patchesKubernetes, DEFAULT_RELEASE_AGE, DEFAULT_DRAIN_TIMEOUT);
     }
   }
 

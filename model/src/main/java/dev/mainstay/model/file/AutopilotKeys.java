@@ -91,7 +91,19 @@ public final class AutopilotKeys {
                   "autopilot:\n  maintenance: {window: "
                       + WINDOW
                       + ", kubernetes: patch, minimumReleaseAge: 14d}")
-              .storedAs(maintenance -> GoDuration.text(maintenance.minimumReleaseAge())));
+              .storedAs(maintenance -> GoDuration.text(maintenance.minimumReleaseAge())),
+          key(
+                  "drainTimeout",
+                  Type.DURATION,
+                  "How long autopilot waits for pods to leave a node, and for their replacements to"
+                      + " become ready. It corresponds to `apply --drain-timeout`, and must be at"
+                      + " least 30s.")
+              .byDefault(GoDuration.text(Maintenance.DEFAULT_DRAIN_TIMEOUT))
+              .example(
+                  "autopilot:\n  maintenance: {window: "
+                      + WINDOW
+                      + ", osUpdates: true, drainTimeout: 15m}")
+              .storedAs(maintenance -> GoDuration.text(maintenance.drainTimeout())));
 
   private static final List<Key<AutopilotSpec>> KEYS =
       List.of(
@@ -159,17 +171,23 @@ public final class AutopilotKeys {
     return addresses;
   }
 
-  private static Replace replace(Section keys) {
-    Optional<String> text = keys.text("after");
-    Optional<Duration> after =
+  /** Empty if the key is missing or invalid. */
+  private static Optional<Duration> waitingTime(Section keys, String key, String longerThan) {
+    Optional<String> text = keys.text(key);
+    Optional<Duration> valid =
         text.flatMap(GoDuration::parse).filter(time -> time.compareTo(SHORTEST) >= 0);
-    if (text.isPresent() && after.isEmpty()) {
+    if (text.isPresent() && valid.isEmpty()) {
       keys.error(
           ClusterFileError.INVALID_DURATION,
-          "after",
+          key,
           "must be from 30s to 100 years, not " + text.get(),
-          "Choose a time that is longer than a reboot, such as 15m.");
+          "Choose a time that is longer than " + longerThan + ", such as 15m.");
     }
+    return valid;
+  }
+
+  private static Replace replace(Section keys) {
+    Optional<Duration> after = waitingTime(keys, "after", "a reboot");
     int perDay = keys.number("perDay").orElse(Replace.DEFAULT.perDay());
     return new Replace(
         after.orElse(Replace.DEFAULT.after()), perDay, keys.number("mastersPerDay").orElse(perDay));
@@ -190,7 +208,10 @@ public final class AutopilotKeys {
     boolean osUpdates = keys.bool("osUpdates").orElse(false);
     boolean patches = keys.text("kubernetes").filter("patch"::equals).isPresent();
     Duration age = minimumReleaseAge(keys);
-    return window.map(valid -> new Maintenance(valid, osUpdates, patches, age));
+    Duration drain =
+        waitingTime(keys, "drainTimeout", "the start of your slowest pod")
+            .orElse(Maintenance.DEFAULT_DRAIN_TIMEOUT);
+    return window.map(valid -> new Maintenance(valid, osUpdates, patches, age, drain));
   }
 
   private static Duration minimumReleaseAge(Section keys) {

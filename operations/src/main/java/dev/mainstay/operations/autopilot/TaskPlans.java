@@ -27,6 +27,7 @@ import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.Proposal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,19 +59,25 @@ record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, 
             .filter(_ -> mayUpdate)
             .map(change -> Set.of(change.nodeName()))
             .orElse(Set.of());
+    Duration drainTimeout =
+        maintenance()
+            .map(AutopilotSpec.Maintenance::drainTimeout)
+            .orElse(AutopilotSpec.Maintenance.DEFAULT_DRAIN_TIMEOUT);
     return new ApplyChanges.Request(
-        PlanChanges.Wishes.NONE.inspectingAddons(false).updatingOs(updated),
+        new PlanChanges.Wishes(Set.of(), drainTimeout, Set.of())
+            .inspectingAddons(false)
+            .updatingOs(updated),
         Set.of(),
         false,
         List.of());
   }
 
+  private Optional<AutopilotSpec.Maintenance> maintenance() {
+    return target.spec().get(AutopilotKeys.AUTOPILOT).maintenance();
+  }
+
   private Optional<Window> window() {
-    return target
-        .spec()
-        .get(AutopilotKeys.AUTOPILOT)
-        .maintenance()
-        .map(AutopilotSpec.Maintenance::window);
+    return maintenance().map(AutopilotSpec.Maintenance::window);
   }
 
   /** The next plan, which the policy allows. Its checks call {@code suspend} to stop the run. */
