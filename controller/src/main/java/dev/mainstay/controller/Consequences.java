@@ -152,7 +152,13 @@ final class Consequences {
     boolean isMaster = sight.masters().contains(name);
     LeaveServices services = new LeaveServices(api, host, context.jobs());
     List<Runnable> parts = new ArrayList<>();
-    parts.add(() -> services.run(record.nodeName(), unreachable(sight), isMaster));
+    List<String> acting =
+        sight.masters().stream()
+            .filter(master -> !sight.silent().containsKey(master))
+            .sorted()
+            .toList();
+    double start = acting.indexOf(context.settings().node()) / (double) Math.max(1, acting.size());
+    parts.add(() -> services.run(record.nodeName(), unreachable(sight), isMaster, start));
     if (isMaster) {
       parts.add(() -> services.removeApiServer(peer(sight).address()));
     }

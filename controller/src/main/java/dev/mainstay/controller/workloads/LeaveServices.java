@@ -8,6 +8,8 @@ import dev.mainstay.controller.host.Host;
 import dev.mainstay.controller.host.Jobs;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,8 +34,9 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
    *
    * @param unreachable the names of all Nodes that this master cannot reach
    * @param isMaster whether the node may have run the EndpointSlice controller
+   * @param start where this master begins in the list of pods, from 0 to 1
    */
-  public void run(String nodeName, Set<String> unreachable, boolean isMaster) {
+  public void run(String nodeName, Set<String> unreachable, boolean isMaster, double start) {
     Departure departure = departure(api.endpointSlices(), nodeName, unreachable);
     List<Runnable> changes = new ArrayList<>();
     if (isMaster) {
@@ -42,8 +45,20 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
           .forEach((slice, positions) -> changes.add(() -> api.stopServing(slice, positions)));
     }
     Condition unready = Condition.of("Ready", "False", "NodeDeclaredDead", host.now());
-    departure.pods().forEach(pod -> changes.add(() -> api.setCondition(pod, unready)));
+    inOrder(departure.pods(), start)
+        .forEach(pod -> changes.add(() -> api.setCondition(pod, unready)));
     jobs.each(changes, Runnable::run);
+  }
+
+  /**
+   * Every master marks every pod. In the same order, their writes would conflict, and three masters
+   * would be slower than one.
+   */
+  static List<Pod.Ref> inOrder(Set<Pod.Ref> pods, double start) {
+    List<Pod.Ref> ordered = new ArrayList<>(pods);
+    ordered.sort(Comparator.comparing(Pod.Ref::namespace).thenComparing(Pod.Ref::name));
+    Collections.rotate(ordered, -(int) Math.round(start * ordered.size()));
+    return ordered;
   }
 
   /**

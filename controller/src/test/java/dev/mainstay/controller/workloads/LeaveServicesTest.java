@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.controller.api.EndpointSlice;
 import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Pod;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,5 +71,15 @@ final class LeaveServicesTest {
   void theSlicesOfHeadlessServicesAreNotEdited() {
     leave(true, slice("web", "a w3", "b w1"), slice("headless", "c w1", "d w3"));
     assertThat(changes).containsExactly("b", "c", "web[1]");
+  }
+
+  @Test
+  void eachMasterBeginsWithOtherPodsAndMarksAll() {
+    Set<Pod.Ref> pods =
+        Set.of(new Pod.Ref("x", "a", "1"), new Pod.Ref("x", "b", "2"), new Pod.Ref("x", "c", "3"));
+    assertThat(LeaveServices.inOrder(pods, 0)).map(Pod.Ref::name).containsExactly("a", "b", "c");
+    assertThat(LeaveServices.inOrder(pods, 2.0 / 3))
+        .map(Pod.Ref::name)
+        .containsExactly("c", "a", "b");
   }
 }
