@@ -9,7 +9,7 @@ kubectl proxy --unix-socket "$work/api" > /dev/null &
 trap 'kill $!; rm -r "$work"' EXIT
 until [ -S "$work/api" ]; do sleep 0.1; done
 
-# Sends the lines "METHOD PATH BODY" over one connection. The arguments are those of curl.
+# Sends the lines "METHOD PATH BODY". The arguments are those of curl.
 send() {
   local method path body type
   while read -r method path body; do
@@ -51,7 +51,8 @@ slices() {
 case $1 in
   create)
     slices | send
-    nodes | send
+    # The first Leases must be renewed within 50 seconds.
+    nodes | send --parallel --parallel-immediate --parallel-max 16 --no-progress-meter
     ;;
   renew)
     for _ in {1..60}; do

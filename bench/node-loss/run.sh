@@ -183,13 +183,14 @@ start_crowd() {
       (range(11) | {apiVersion: "v1", kind: "Pod", metadata: {name: "\($name)-\(.)", $labels}, spec: {
         nodeName: "w\(if . == 0 then 1 else 2 end).\($domain)", automountServiceAccountToken: false, terminationGracePeriodSeconds: 1,
         containers: [{name: "pause", $image}]}})'
-  done | kubectl create -f - > /dev/null
+  done | kubectl apply --server-side -f - > /dev/null
 }
 # Prints, with the time, how many endpoints on w2 are ready whenever a slice of those Services changes.
 follow_crowd() {
-  kubectl get endpointslices -l app -w -o 'jsonpath={.metadata.name} {.endpoints[?(@.conditions.ready==true)].nodeName}{"\n"}' |
-    jq -Rrn --unbuffered 'foreach (inputs | split(" ")) as $slice ({};
-      .[$slice[0]] = ($slice[1:] | map(select(startswith("w2."))) | length); "\(now) \(add)")'
+  kubectl get --raw '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=app&watch=true' |
+    jq -rn --unbuffered 'foreach inputs.object as $slice ({};
+      .[$slice.metadata.name] = ([$slice.endpoints[]? | select(.conditions.ready and (.nodeName | startswith("w2.")))] | length);
+      "\(now) \(add)")'
 }
 await_crowd() {
   local deadline=$((SECONDS + 600))
@@ -198,19 +199,28 @@ await_crowd() {
     sleep 1
   done
 }
+# Kubernetes removes a taint from each new Node, at 20 requests per second.
+await_new_nodes() {
+  local deadline=$((SECONDS + 300))
+  while [ -n "$(kubectl get nodes -l bench -o 'jsonpath={.items[*].spec.taints}')" ]; do
+    [ $SECONDS -lt $deadline ] || { echo "Some simulated Nodes are not Ready." >&2; exit 1; }
+    sleep 10
+  done
+}
 measure_scale() {
   local start
   start_crowd
   over_ssh m1 'cat > /run/objects.sh' < "$root/bench/node-loss/objects.sh"
   : > "$out/crowd"
-  follow_crowd >> "$out/crowd" 2> /dev/null < /dev/null &
+  follow_crowd >> "$out/crowd" < /dev/null &
   await_crowd 100
   over_ssh m1 "bash /run/objects.sh create $name.internal && systemd-run -q --unit bench-renew bash /run/objects.sh renew $name.internal"
+  await_new_nodes
   for _ in $(seq "${ROUNDS:-5}"); do
     await_crowd 100
     kubectl -n kube-node-lease annotate lease "w2.$name.internal" failover.mainstay.dev/returns- > /dev/null
     # The controllers of Kubernetes are still busy with the previous step.
-    sleep 20
+    sleep 5
     start=$(on w2 'ip link set host0 down && date +%s.%N')
     await_crowd 0
     awk -v start="$start" '$1 > start && $2 == 0 {print $1 - start; exit}' "$out/crowd" >> "$out/scale"
@@ -221,7 +231,7 @@ measure_scale() {
   row scale '100 pods have left their Services'
   kubectl delete pods,services -l bench=node-loss --wait=false > /dev/null
   measure_cost
-  over_ssh m1 "systemctl stop bench-renew; pkill -f 'kubectl .*get endpointslices -l ap[p]'; bash /run/objects.sh delete $name.internal"
+  over_ssh m1 "systemctl stop bench-renew; pkill -f 'kubectl .*labelSelector=ap[p]'; bash /run/objects.sh delete $name.internal"
 }
 measure_cost() { over_ssh m1 bash -s 30 < "$root/bench/node-loss/cost.sh"; }
 
@@ -288,6 +298,9 @@ if [ -z "${PLAYGROUND:-}" ]; then
 fi
 # All hosts share the cores, and flannel's check of its rules every 5 seconds is a seventh of their idle load.
 kubectl -n kube-flannel set env daemonset --all FLANNELD_IPTABLES_RESYNC=600 > /dev/null
+# The Nodes of objects.sh have no kubelet to run its pods.
+kubectl -n kube-flannel patch "$(kubectl -n kube-flannel get daemonset -o name)" \
+  -p '{"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/os": "linux"}}}}}' > /dev/null
 kubectl -n kube-flannel rollout status daemonset --timeout 5m > /dev/null
 await_health
 publish_ingress
