@@ -30,7 +30,7 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
   record Departure(Set<Pod.Ref> pods, Map<EndpointSlice, List<Integer>> positions) {}
 
   /**
-   * Marks the pods as not ready.
+   * Marks the pods as not ready, and then the endpoints that have not followed yet.
    *
    * @param unreachable the names of all Nodes that this master cannot reach
    * @param isMaster whether the node may have run the EndpointSlice controller
@@ -40,14 +40,20 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
     Departure departure = departure(api.endpointSlices(), nodeName, unreachable);
     List<Runnable> changes = new ArrayList<>();
     if (isMaster) {
-      departure
-          .positions()
-          .forEach((slice, positions) -> changes.add(() -> api.stopServing(slice, positions)));
+      changes.addAll(sliceEdits(departure));
     }
     Condition unready = Condition.of("Ready", "False", "NodeDeclaredDead", host.now());
     inOrder(departure.pods(), start)
         .forEach(pod -> changes.add(() -> api.setCondition(pod, unready)));
     jobs.each(changes, Runnable::run);
+    // After several changes in a row, the EndpointSlice controller backs off for a second or more.
+    jobs.each(sliceEdits(departure(api.endpointSlices(), nodeName, unreachable)), Runnable::run);
+  }
+
+  private List<Runnable> sliceEdits(Departure departure) {
+    return departure.positions().entrySet().stream()
+        .<Runnable>map(slice -> () -> api.stopServing(slice.getKey(), slice.getValue()))
+        .toList();
   }
 
   /**
