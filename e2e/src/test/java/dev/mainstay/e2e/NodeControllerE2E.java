@@ -336,6 +336,9 @@ final class NodeControllerE2E {
         .contains("s1.")
         .doesNotContain("m3.");
     PLAYGROUND.start(new NodeName("w2"));
+    assertThat(problems())
+        .containsOnlyOnce("\"cluster-file-outdated\"")
+        .doesNotContain("spare-in-use", "node-missing-from-file");
     CLUSTER.succeeds("autopilot", "update-file");
     CLUSTER.succeeds("apply", "--yes");
     CLUSTER.isHealthy(Duration.ofMinutes(2));

@@ -1,6 +1,9 @@
 package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.autopilot.logbook.LogbookError;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.causes.FindOutages;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
@@ -94,18 +97,36 @@ public final class ShowStatus {
 
   /**
    * The condition of {@code spec}'s cluster, its nodes in the file's order. Steps of a run that
-   * goes on are not waited for.
+   * goes on are not waited for. It includes the replacements by autopilot that the file is missing.
    *
    * @param patience how long each host is waited for; one that takes longer counts as unreachable.
    *     A host that was slow in the previous inspection gets twice the time that it needed then, up
    *     to 10 seconds.
    */
   public ClusterStatus show(ClusterSpec spec, Duration patience) throws InterruptedException {
-    return look(spec, patience).status();
+    Look look = look(spec, patience);
+    List<Problem> outdated =
+        look.status().problems().stream()
+            .filter(problem -> problem.code() == LogbookError.CLUSTER_FILE_OUTDATED)
+            .toList();
+    if (outdated.isEmpty()) {
+      return look.status();
+    }
+    // Judged by the old file, a spare that has joined would be an intruder to remove.
+    ClusterSpec current =
+        OutdatedFile.withReplacements(
+            spec, new LogbookStore(hosts).read(look.facts().reachable(spec.masters())).logbook());
+    return current.equals(spec) ? look.status() : look(current, patience, outdated).status();
   }
 
-  /** The same with what it follows from. */
+  /** The condition of exactly the nodes in {@code file}, with what it follows from. */
   public Look look(ClusterSpec file, Duration patience) throws InterruptedException {
+    return look(file, patience, List.of());
+  }
+
+  /** {@code known} takes the place of the features' problems that have the same code. */
+  private Look look(ClusterSpec file, Duration patience, List<Problem> known)
+      throws InterruptedException {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
     for (NodeSpec spare : InspectSpares.machines(file)) {
@@ -119,6 +140,8 @@ public final class ShowStatus {
     for (Feature feature : Features.ALL) {
       probes.addAll(feature.probe(hosts, cluster));
     }
+    known.forEach(problem -> probes.removeIf(other -> other.code() == problem.code()));
+    probes.addAll(known);
     facts.pendingAdoption(file).ifPresent(probes::add);
     List<ClusterStatus.ApiAddress> addresses = new ProbeAddresses(hosts).check(spec, facts, probes);
     List<ClusterStatus.SpareStatus> spares = new ArrayList<>();

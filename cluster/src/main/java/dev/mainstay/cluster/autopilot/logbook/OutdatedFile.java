@@ -39,6 +39,15 @@ public final class OutdatedFile {
     return missing(file, logbook, logbook.repairedDuringUpgrade());
   }
 
+  /**
+   * {@code file} after the finished replacements. It has no address that the file does not list.
+   */
+  public static ClusterSpec withReplacements(ClusterSpec file, Logbook logbook) {
+    return Change.apply(
+        finished(file, logbook).stream().filter(change -> change.kind() == Kind.REPLACE).toList(),
+        file);
+  }
+
   private static List<Change> missing(ClusterSpec file, Logbook logbook, List<Change> begun) {
     if (logbook.entries().isEmpty()) {
       return List.of();
