@@ -252,6 +252,6 @@ public final class AutopilotFeature implements Feature {
             () -> applied.toPlan(logbook.pending()),
             new FindNodes.Presence(present, missing, unknown),
             clock);
-    return Replacements.explain(spec, logbook, reading.pause().paused(), evidence, clock.instant());
+    return Replacements.explain(spec, reading, evidence, clock.instant());
   }
 }

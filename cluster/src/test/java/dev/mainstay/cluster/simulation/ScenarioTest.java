@@ -91,6 +91,15 @@ final class ScenarioTest {
   }
 
   @Test
+  void theSparesAreNotJudgedDuringARun() {
+    cut(true, "m3");
+    pass(30);
+    assertThat(explanation()).contains("will be replaced with the spare");
+    assertThat(world.autopilot.explanations(true).getFirst().what())
+        .contains("while a run is changing the cluster");
+  }
+
+  @Test
   void aBrokenLinkIsNoVerdict() {
     world.change(() -> world.machine("w1").brokenLinks.add("m1"));
     pass(600);

@@ -3,6 +3,8 @@ package dev.mainstay.cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.autopilot.logbook.Pause;
 import dev.mainstay.cluster.autopilot.policy.Decide;
 import dev.mainstay.cluster.autopilot.policy.Decision;
 import dev.mainstay.cluster.autopilot.replacement.Replacements;
@@ -69,8 +71,14 @@ final class SimulatedAutopilot {
 
   /** What the status says about the missing nodes. */
   List<Problem> explanations() {
+    return explanations(false);
+  }
+
+  List<Problem> explanations(boolean isLocked) {
+    LogbookStore.Reading reading =
+        new LogbookStore.Reading(logbook, Pause.NONE, List.of(), isLocked, List.of());
     try {
-      return Replacements.explain(seen().spec(), logbook, false, seen(), world.time.instant());
+      return Replacements.explain(seen().spec(), reading, seen(), world.time.instant());
     } catch (InterruptedException never) {
       throw new AssertionError(never);
     }

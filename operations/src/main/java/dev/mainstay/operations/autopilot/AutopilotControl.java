@@ -46,8 +46,7 @@ public record AutopilotControl(ManagedCluster cluster) {
       problems.addAll(
           Replacements.explain(
               located.spec(),
-              reading.logbook(),
-              reading.pause().paused(),
+              reading,
               located.evidence(hosts, cluster.spec(), cluster.clock()),
               cluster.clock().instant()));
       return round.with(Optional.empty(), problems);

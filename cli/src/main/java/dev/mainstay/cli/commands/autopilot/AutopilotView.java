@@ -128,7 +128,7 @@ final class AutopilotView implements RunObserver {
   private static String summary(Round round) {
     return switch (round.state()) {
       case Round.WATCHING -> "Autopilot is enabled.";
-      case "busy" -> "Another run is changing the cluster.";
+      case "busy" -> "Autopilot or a command is changing the cluster.";
       default -> "Autopilot is " + round.state() + ".";
     };
   }

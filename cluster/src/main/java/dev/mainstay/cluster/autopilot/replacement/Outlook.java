@@ -19,6 +19,9 @@ public sealed interface Outlook {
   /** It has not been absent for long enough, and the other conditions were not checked. */
   record Waiting(NodeSpec node, Duration after) implements Outlook {}
 
+  /** A run holds the cluster lock, so the spares were not checked. */
+  record Busy(NodeSpec node) implements Outlook {}
+
   /** A condition is not met. {@code why} is a clause. */
   record Blocked(NodeSpec node, String why, Message advice) implements Outlook {}
 
@@ -35,6 +38,11 @@ public sealed interface Outlook {
               node,
               "is missing, and may be replaced when it has been absent for "
                   + GoDuration.text(after));
+      case Busy(NodeSpec node) ->
+          missing(
+              node,
+              "is missing while a run is changing the cluster; unless that run is its replacement,"
+                  + " autopilot decides afterwards");
       case Blocked(NodeSpec node, String why, Message advice) ->
           Problem.warning(
               ReplacementError.AUTOPILOT_CANNOT_REPLACE,

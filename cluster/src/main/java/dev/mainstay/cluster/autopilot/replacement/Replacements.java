@@ -3,6 +3,7 @@ package dev.mainstay.cluster.autopilot.replacement;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.failover.ControllerReports;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -58,6 +59,9 @@ public final class Replacements {
   private final List<NodeSpec> missing;
   private final Set<NodeName> takenSpares = new HashSet<>();
 
+  /** Whether a run holds the cluster lock. A spare that it is working on does not look ready. */
+  private boolean isBusy;
+
   private Replacements(ClusterSpec spec, Logbook logbook, Evidence seen, Instant now) {
     this.spec = spec;
     this.logbook = logbook;
@@ -84,20 +88,23 @@ public final class Replacements {
 
   /** The same for a person. It checks all conditions, however early it is. */
   public static List<Problem> explain(
-      ClusterSpec spec, Logbook logbook, boolean isPaused, Evidence seen, Instant now)
+      ClusterSpec spec, LogbookStore.Reading reading, Evidence seen, Instant now)
       throws InterruptedException {
+    Logbook logbook = reading.logbook();
+    boolean isPaused = reading.pause().paused();
     boolean isHeld = isPaused || logbook.halt() == Logbook.Halt.ALL;
-    return new Replacements(spec, logbook, seen, now)
-        .assess(ChronoUnit.FOREVER.getDuration()).stream()
-            .map(outlook ->
-                isHeld && outlook instanceof Outlook.Planned
-                    ? new Outlook.Blocked(
-                        outlook.node(),
-                        isPaused ? "autopilot is paused" : "autopilot has stopped",
-                        Message.of("Run %s.", mainstay("autopilot resume")))
-                    : outlook)
-            .map(Outlook::problem)
-            .toList();
+    Replacements replacements = new Replacements(spec, logbook, seen, now);
+    replacements.isBusy = reading.isLocked() && !isHeld;
+    return replacements.assess(ChronoUnit.FOREVER.getDuration()).stream()
+        .map(outlook ->
+            isHeld && outlook instanceof Outlook.Planned
+                ? new Outlook.Blocked(
+                    outlook.node(),
+                    isPaused ? "autopilot is paused" : "autopilot has stopped",
+                    Message.of("Run %s.", mainstay("autopilot resume")))
+                : outlook)
+        .map(Outlook::problem)
+        .toList();
   }
 
   /** The next action among {@code outlooks}: all planned masters, or else one worker. */
@@ -268,6 +275,9 @@ public final class Replacements {
   }
 
   private Outlook withSpare(NodeSpec node, Duration remaining) throws InterruptedException {
+    if (isBusy && !spec.spares().isEmpty()) {
+      return new Outlook.Busy(node);
+    }
     List<NodeName> ready =
         seen.readySpares().stream().filter(spare -> !takenSpares.contains(spare)).toList();
     Optional<NodeName> spare = SpareChoice.of(spec, node, ready);
