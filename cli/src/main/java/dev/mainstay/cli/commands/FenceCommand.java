@@ -47,11 +47,12 @@ public final class FenceCommand extends ClusterCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (Stream.of(!node.isEmpty(), pause, resume).filter(given -> given).count() != 1
-        || (acknowledge && node.isEmpty())) {
+    if (acknowledge && node.isEmpty()) {
+      throw Usage.error("--acknowledge needs a node", "For example: fence --acknowledge w1.");
+    }
+    if (Stream.of(!node.isEmpty(), pause, resume).filter(given -> given).count() != 1) {
       throw Usage.error(
-          "specify either a node, --pause or --resume",
-          "For example: fence w1, or fence --acknowledge w1.");
+          "specify either a node, --pause or --resume", "For example: fence w1, or fence --pause.");
     }
     ManagedCluster cluster = options.cluster(session);
     FencingControl control = new FencingControl(cluster);

@@ -53,9 +53,12 @@ public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
             .map(budget -> budget.nodes().keySet())
             .orElse(Set.of());
     if (!fenced.contains(node)) {
+      boolean isNode = spec.nodes().stream().anyMatch(one -> one.name().value().equals(node));
       throw new Failure.Usage(
           FailoverError.FENCE_TARGET_UNKNOWN,
-          node + " does not count toward the limit `failover.fence.maxNodes`",
+          node
+              + (isNode ? "" : " is not in the cluster file, and")
+              + " does not count toward the limit `failover.fence.maxNodes`",
           fenced.isEmpty()
               ? "No node needs an acknowledgment."
               : "Name one of these nodes: " + String.join(", ", fenced) + ".");

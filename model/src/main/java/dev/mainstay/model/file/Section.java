@@ -110,11 +110,12 @@ final class Section {
     Type type = key(name).type();
     Optional<String> text = get(name).flatMap(yaml::text);
     if (text.isPresent() && !type.accepts(text.get())) {
+      boolean isDuration = type.equals(Type.DURATION);
       error(
           ClusterFileError.INVALID_VALUE,
           name,
-          "must be " + type.words() + ", not \"" + text.get() + "\"",
-          "");
+          "must be " + (isDuration ? "a duration" : type.words()) + ", not \"" + text.get() + "\"",
+          isDuration ? "Write a number and a unit, such as 30s, 15m, 1h30m or 7d." : "");
       return Optional.empty();
     }
     return text;

@@ -46,7 +46,7 @@ final class AutopilotKeysTest {
           autopilot: {addresses: {search: [10.0.0.7/24]}}              | 10.0.0.0/24
           autopilot: {replace: {after: 5s}}                            | from 30s
           autopilot: {replace: {mastersPerDay: 0}}                     | mastersPerDay
-          autopilot: {maintenance: {window: 02:00-05:00 UTC, minimumReleaseAge: soon}} | not "soon"
+          autopilot: {maintenance: {window: 02:00-05:00 UTC, minimumReleaseAge: soon}} | a duration, not "soon"
           autopilot: {maintenance: {window: 02:00-05:00 UTC, drainTimeout: 0s}} | from 30s
           spares: {m1: 192.0.2.2}                                      | already has this name
           spares: {s1: 192.0.2.1}                                      | already the address of m1
