@@ -140,7 +140,7 @@ public final class ShowStatus {
     for (Feature feature : Features.ALL) {
       probes.addAll(feature.probe(hosts, cluster));
     }
-    known.forEach(problem -> probes.removeIf(other -> other.code() == problem.code()));
+    known.forEach(problem -> probes.removeIf(other -> other.code().equals(problem.code())));
     probes.addAll(known);
     facts.pendingAdoption(file).ifPresent(probes::add);
     List<ClusterStatus.ApiAddress> addresses = new ProbeAddresses(hosts).check(spec, facts, probes);
