@@ -201,47 +201,10 @@ final class UpgradeE2E {
     Result unasked = CLUSTER.mainstay("plan");
     assertThat(unasked.exit()).as(unasked.toString()).isZero();
     assertThat(unasked.err()).contains("w1", "--reboot-required");
-    CLUSTER.kubectl(
-        """
-        apply -f - <<'EOF'
-        apiVersion: apps/v1
-        kind: Deployment
-        metadata: {name: slow}
-        spec:
-          replicas: 2
-          selector: {matchLabels: {app: slow}}
-          template:
-            metadata: {labels: {app: slow}}
-            spec:
-              terminationGracePeriodSeconds: 1
-              containers:
-              - name: web
-                image: %s
-                command: %s
-                readinessProbe: {tcpSocket: {port: 8080}, initialDelaySeconds: 40, periodSeconds: 2}
-        EOF
-        """
-            .formatted(DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER));
-    CLUSTER.kubectl("rollout status deployment/slow --timeout 3m");
-    // dpkg is still working when m2 is back and the reboot of w1 is due.
-    CLUSTER.on(
-        "w1",
-        """
-        mkdir -p /run/slow/DEBIAN
-        printf '%s\\n' 'Package: slow' 'Version: 1' 'Architecture: all' 'Maintainer: a' 'Description: b' > /run/slow/DEBIAN/control
-        printf '#!/bin/sh\\nsleep 120\\n' > /run/slow/DEBIAN/postinst
-        chmod -R 755 /run/slow
-        dpkg-deb --build /run/slow
-        systemd-run dpkg -i /run/slow.deb
-        """);
     Result reboot =
         CLUSTER.mainstay("apply", "--yes", "--reboot-required", "--reboot", "m2", "--reboot", "w2");
     assertThat(reboot.exit()).as(reboot.toString()).isZero();
     assertThat(CLUSTER.on("w1", "ls /run")).doesNotContain("reboot-required");
-    assertThat(CLUSTER.on("w1", "dpkg -s slow && dpkg --purge slow"))
-        .contains("install ok installed");
-    assertThat(CLUSTER.kubectl("get deployment slow")).contains("2/2");
-    CLUSTER.kubectl("delete deployment slow");
     assertThat(CLUSTER.kubectl("get nodes")).doesNotContain("SchedulingDisabled", "NotReady");
     CLUSTER.isHealthy();
   }

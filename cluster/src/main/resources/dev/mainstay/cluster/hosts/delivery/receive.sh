@@ -24,7 +24,8 @@ check_controller() {
   other=$(grep -E " $home/(java|controller)\$" "$store/index" | grep -v " $destination\$" | cut -d' ' -f2)
   [ -e "$home/java" ] && [ -e "$home/controller" ] && [ ! -f "$store/$other" ] || return 0
   output=$(env -i "$home/java/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp "$home/controller/lib/*" \
-    dev.mainstay.controller.Main --version 2>&1 < /dev/null) || fail node-controller-does-not-start "the node controller does not start: $output"
+    dev.mainstay.controller.Main --version 2>&1 < /dev/null) ||
+    fail node-controller-does-not-start "the node controller does not start: $output"
 }
 # Makes the service that runs from $destination use the new directory, because the old one is about to be deleted.
 use_archive() {
