@@ -90,7 +90,22 @@ public final class KnownHosts {
     return all(node).stream().reduce((earlier, later) -> later);
   }
 
+  /** The names for which {@code key}, a {@code TYPE BASE64}, is currently pinned, sorted. */
+  public synchronized List<String> namesOf(String key) {
+    refresh();
+    return keys.entrySet().stream()
+        .filter(pins -> pins.getValue().getLast().equals(key))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
   private synchronized List<String> all(NodeName node) {
+    refresh();
+    return List.copyOf(keys.getOrDefault(node.value(), List.of()));
+  }
+
+  private synchronized void refresh() {
     // other runs change the file too, and reading it for each of thousands of hosts is too slow
     String now = version();
     if (!now.equals(version)) {
@@ -103,7 +118,6 @@ public final class KnownHosts {
       }
       version = now;
     }
-    return List.copyOf(keys.getOrDefault(node.value(), List.of()));
   }
 
   private String version() {

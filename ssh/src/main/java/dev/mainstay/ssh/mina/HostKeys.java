@@ -76,18 +76,7 @@ final class HostKeys {
       if (login.pinned.stream().anyMatch(expected -> KeyUtils.compareKeys(expected, key))) {
         return true;
       }
-      login.refusal =
-          Failure.Unreachable.provenOther(
-              SshError.HOST_KEY_CHANGED,
-              label,
-              "a different machine responds at this address: its SSH host key is %s, but the key pinned for %s is %s"
-                  .formatted(
-                      shown,
-                      node.name(),
-                      login.pinned.stream()
-                          .map(KeyUtils::getFingerPrint)
-                          .collect(Collectors.joining(" or "))),
-              adviceForChangedKey(login));
+      login.refusal = wrongKey(login, key);
       return false;
     }
     if (login.trusted.vouchFor(presented)) {
@@ -184,6 +173,37 @@ final class HostKeys {
         .anyMatch(type ->
             algorithm.equals(type)
                 || (type.equals("ssh-rsa") && algorithm.startsWith("rsa-sha2-")));
+  }
+
+  private Failure.Unreachable wrongKey(Login login, PublicKey key) {
+    NodeSpec node = login.node;
+    String shown = KeyUtils.getFingerPrint(key);
+    List<String> owners = knownHosts.namesOf(PublicKeyEntry.toString(key));
+    // Cloned machines share a key, which then identifies none of them.
+    if (owners.size() == 1 && !owners.contains(node.name().value()) && !login.isJumpHost()) {
+      String owner = owners.getFirst();
+      return Failure.Unreachable.provenOther(
+          SshError.HOST_KEY_CHANGED,
+          node.label(),
+          "%s holds the address of %s: the SSH host key at this address is %s, which is pinned for %s"
+              .formatted(owner, node.name(), shown, owner),
+          Message.of(
+              "Nothing was changed. If the hosts have new addresses, correct them in the cluster"
+                  + " file. Otherwise, remove the address %s from %s: check `ip address` there, and"
+                  + " the address pools of your DHCP server and load balancers.",
+              node.address(), owner));
+    }
+    return Failure.Unreachable.provenOther(
+        SshError.HOST_KEY_CHANGED,
+        node.label(),
+        "a different machine responds at this address: its SSH host key is %s, but the key pinned for %s is %s"
+            .formatted(
+                shown,
+                node.name(),
+                login.pinned.stream()
+                    .map(KeyUtils::getFingerPrint)
+                    .collect(Collectors.joining(" or "))),
+        adviceForChangedKey(login));
   }
 
   private Message adviceForChangedKey(Login login) {

@@ -310,6 +310,26 @@ final class MinaHostsIT extends SshFixture {
   }
 
   @Test
+  void namesTheNodeThatHoldsTheAddressUnlessClonesShareItsKey() throws Exception {
+    KeyPair other = TestServer.key(ED25519);
+    known.pin(M1, PublicKeyEntry.toString(hostKey.getPublic()));
+    known.pin(new NodeName("w2"), PublicKeyEntry.toString(other.getPublic()));
+    TestServer server = server(other);
+    Failure failure = refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(server));
+    assertThat(failure).hasMessageContaining("w2 holds the address of m1");
+    assertThat(failure.code().id()).isEqualTo("host-key-changed");
+    assertThat(failure.isOtherMachine()).isTrue();
+    assertThat(failure.advice())
+        .contains("remove the address", "from w2")
+        .doesNotContain("--replace");
+    assertThat(server.logins).hasValue(0);
+
+    known.pin(new NodeName("w3"), PublicKeyEntry.toString(other.getPublic()));
+    assertThat(refusal(hosts(HostKeyPolicy.ACCEPT_NEW), node(server)))
+        .hasMessageContaining("a different machine responds");
+  }
+
+  @Test
   void asksForTheTypeOfKeyThatIsPinned() throws Exception {
     for (String type : List.of(ECDSA, ED25519)) {
       KeyPair ecdsa = TestServer.key(ECDSA);
