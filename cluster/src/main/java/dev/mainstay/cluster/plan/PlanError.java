@@ -7,6 +7,11 @@ public enum PlanError implements ErrorCode {
   BUNDLE_IMAGE_ABSENT,
   CLUSTER_VERIFICATION_FAILED,
   DRAIN_BLOCKED_BY_BUDGET,
+  /**
+   * If the message names a finalizer, repair its controller, or remove the finalizer with the
+   * printed command. Otherwise, make room for the pods on other nodes, add replicas, or relax their
+   * PodDisruptionBudget. Then run the same command again.
+   */
   DRAIN_INCOMPLETE,
   EVICTED_PODS_NOT_READY,
   JOIN_BLOCKED_BY_ETCD,

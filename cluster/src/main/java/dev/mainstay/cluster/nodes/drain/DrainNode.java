@@ -16,14 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Drains and uncordons the nodes of one run. Every drain follows {@link KeepServing}. */
 public final class DrainNode {
-  /** What to do about pods that stay. */
-  private static final String ADVICE =
-      "Make room for the remaining pods on other nodes, add replicas, relax their"
-          + " PodDisruptionBudget, or delete the pods yourself. Then run the same command again. To"
-          + " wait longer, pass `--drain-timeout`.";
 
   /** How long kubectl is let to drain before it is asked anew. */
   private static final Duration ONE_DRAIN = Duration.ofSeconds(15);
@@ -79,7 +75,7 @@ public final class DrainNode {
         evictAll(
             node,
             timeout,
-            "The node was not changed and is schedulable again. " + ADVICE,
+            remedy -> "The node was not changed and is schedulable again. " + remedy,
             progress);
         work.run();
       } catch (Failure failed) {
@@ -124,10 +120,11 @@ public final class DrainNode {
     evictAll(
         node,
         timeout,
-        Message.of(
-            "The node is cordoned and still in the cluster. %s To keep the node, add it back to"
-                + " the cluster file and run %s, which uncordons it.",
-            ADVICE, mainstay("apply")),
+        remedy ->
+            Message.of(
+                "The node is cordoned and still in the cluster. %s To keep the node, add it back to"
+                    + " the cluster file and run %s, which uncordons it.",
+                remedy, mainstay("apply")),
         progress);
     workloads
         .awaitRecovery(drain, readyBefore, true, progress)
@@ -142,11 +139,12 @@ public final class DrainNode {
    * Empties a node. kubectl is asked again and again, for a while each time: whether the node's
    * kubelet is still there may change meanwhile, and nobody ends the pods of one that is gone.
    *
-   * @param advice on pods that stay
+   * @param advice adds the state of the node to the {@link DrainAdvice}
    * @throws Failure.Failed with the pods that stay and what holds them, if they do not go in time
    *     or a stop was asked for; the node takes no new pods then, and nothing else was done to it
    */
-  private void evictAll(NodeSpec node, Duration timeout, CharSequence advice, Progress progress)
+  private void evictAll(
+      NodeSpec node, Duration timeout, Function<String, CharSequence> advice, Progress progress)
       throws InterruptedException {
     long giveUp = System.nanoTime() + timeout.toNanos();
     String stay = "evicting pods";
@@ -184,7 +182,7 @@ public final class DrainNode {
                             .formatted(timeout.toSeconds())
                         : "the drain was stopped with these pods left",
                     stay),
-            advice);
+            advice.apply(DrainAdvice.of(output.stdout())));
       }
       if (output.exit() == TRY_AGAIN) {
         Thread.sleep(PAUSE);

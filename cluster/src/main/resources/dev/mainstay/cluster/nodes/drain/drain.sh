@@ -1,5 +1,6 @@
 # Empties a node, as PodDisruptionBudgets allow. $1: its full name. $2: seconds that it may take. Exit status 76 and the
-# pods that stay, one a line, where they do not go in time.
+# pods that stay, one a line, where they do not go in time. Standard output then has "pod NAMESPACE NAME FINALIZER..." for
+# each of them, with the finalizers that block its deletion.
 # Needs: clients nodes/drain/mark
 node=$1 patience=$2
 mark_as_drained "$node"
@@ -37,11 +38,22 @@ if [ -n "$lone" ]; then
   kubectl_here -n "${first%/*}" wait --for delete "pod/${first#*/}" --timeout "${patience}s" > /dev/null 2>&1 || true
   die "    these pods have no controller to recreate them, so you must delete them yourself: $lone" 76
 fi
+# The kubelet sets the grace period to 0 when the containers have stopped. From then on, only finalizers keep the pod.
+# shellcheck disable=SC2016  # the variables belong to the template
+template='{{range .items}}{{$own := true}}{{$phase := .status.phase}}{{with .metadata}}
+  {{- range .ownerReferences}}{{if eq .kind "DaemonSet" "Node"}}{{$own = false}}{{end}}{{end}}
+  {{- if $own}}    {{.namespace}}/{{.name}} is {{$phase}}{{if .deletionTimestamp}} and terminating{{end}}
+    {{- "\n"}}pod {{.namespace}} {{.name}}
+    {{- if .deletionTimestamp}}{{if not .deletionGracePeriodSeconds}}{{range .finalizers}} {{.}}{{end}}{{end}}{{end}}
+    {{- "\n"}}
+  {{- end}}
+{{- end}}{{end}}'
 left=$(kubectl_here --request-timeout 20s get pods -A --field-selector "spec.nodeName=$node" \
-  -o go-template='{{range .items}}{{$own := true}}{{range .metadata.ownerReferences}}{{if or (eq .kind "DaemonSet") (eq .kind "Node")}}{{$own = false}}{{end}}{{end}}{{if $own}}    {{.metadata.namespace}}/{{.metadata.name}} is {{.status.phase}}{{if .metadata.deletionTimestamp}} and terminating{{end}}{{"\n"}}{{end}}{{end}}' 2> /dev/null) || left=
+  -o "go-template=$template" 2> /dev/null) || left=
 [ -n "$left" ] || die "$(tail -n 5 "$log")" 75
 # kubectl says again and again what holds a pod: once is enough
 sed -n 's|^error when evicting pods/"\([^"]*\)" -n "\([^"]*\)".*: \(.*\)$|    \2/\1: \3|p' "$log" | sort -u >&2
 grep -o 'cannot delete.*' "$log" | tail -n 1 | sed 's/^\(cannot delete \)*/    cannot delete /' >&2
-printf '%s\n' "$left" >&2
+grep -v '^pod ' <<< "$left" >&2
+grep '^pod ' <<< "$left"
 exit 76

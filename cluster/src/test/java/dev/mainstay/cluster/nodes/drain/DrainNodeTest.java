@@ -2,6 +2,7 @@ package dev.mainstay.cluster.nodes.drain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.fixture.FakeError;
@@ -182,5 +183,27 @@ final class DrainNodeTest {
     assertThatThrownBy(() -> drains.whileDrained(W2, LONG, reports::add, () -> {}))
         .hasMessageContaining("w2.demo.internal was not drained");
     assertThat(calls()).isEqualTo("replicas drain undrain replicas undrain");
+  }
+
+  private String adviceFor(String pods) {
+    observes("ready w1, ready w2");
+    hosts.answer("nodes/drain/drain", new Output(76, pods, "a/web-0 is Failed and terminating"));
+    return catchThrowableOfType(
+            Failure.class, () -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
+        .advice();
+  }
+
+  @Test
+  void namesTheFinalizerThatBlocksADrain() {
+    assertThat(adviceFor("pod a web-0 example.com/hold\n"))
+        .containsOnlyOnce("the finalizer example.com/hold")
+        .contains("`kubectl -n a patch pod web-0 ")
+        .doesNotContain("PodDisruptionBudget");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "pod a db\n", "pod a web-0 example.com/hold\npod a db\n"})
+  void podsWithoutAFinalizerGetTheGeneralAdvice(String pods) {
+    assertThat(adviceFor(pods)).contains("PodDisruptionBudget").doesNotContain("patch pod db");
   }
 }
