@@ -178,10 +178,16 @@ public final class RunProgress implements RunListener<Action> {
       String after =
           result.isDone()
               ? String.format(Locale.ROOT, " (%.1f s)", seconds(result.elapsed().toNanos()))
-              : result.detail().isEmpty() ? "" : ": " + terminal.render(result.report());
+              : result.detail().isEmpty() ? "" : ": " + reason(result);
       println(step, result.outcome().word() + after);
     }
     draw();
+  }
+
+  /** Only the first line of a failure, because the summary of the run has the whole error. */
+  private String reason(StepResult result) {
+    String report = terminal.render(result.report());
+    return result.outcome() == StepResult.Outcome.FAILED ? report.split(":?\n", 2)[0] : report;
   }
 
   /** Says {@code line} where it stays: the picture goes on below. */
