@@ -1,6 +1,7 @@
 package dev.mainstay.operations;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.certificates.CertificateList;
 import dev.mainstay.cluster.certificates.ListCertificates;
 import dev.mainstay.cluster.etcd.EtcdMembers;
@@ -46,21 +47,20 @@ public final class StatusOperation {
 
   public ClusterStatus show() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      logIn(hosts);
-      return new ShowStatus(hosts, cluster.clock()).show(cluster.spec(), TIMEOUT);
+      return new ShowStatus(hosts, cluster.clock()).show(logIn(hosts), TIMEOUT);
     }
   }
 
   /** Passes samples to {@code wantsMore} until it returns false, and returns the last status. */
   public ClusterStatus watch(Predicate<Sample> wantsMore) throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      logIn(hosts);
+      ClusterSpec spec = logIn(hosts);
       ShowStatus show = new ShowStatus(hosts, cluster.clock());
-      try (MeasureEndpoints measure = new MeasureEndpoints(cluster.spec(), hosts)) {
+      try (MeasureEndpoints measure = new MeasureEndpoints(spec, hosts)) {
         // a longer first timeout keeps a slow host from being reported as down and then up again
         for (Duration timeout = TIMEOUT; true; timeout = WATCH_TIMEOUT) {
           measure.begin();
-          ClusterStatus status = show.show(cluster.spec(), timeout);
+          ClusterStatus status = show.show(spec, timeout);
           Map<String, Duration> latencies = new LinkedHashMap<>();
           measure.take(WATCH_TIMEOUT).forEach((node, time) -> latencies.put(node.value(), time));
           if (!wantsMore.test(new Sample(status, latencies, cluster.clock().instant()))) {
@@ -111,12 +111,15 @@ public final class StatusOperation {
         .toList();
   }
 
-  /** The user may have to confirm a host key, which must not count toward a host's timeout. */
-  private void logIn(Hosts hosts) throws InterruptedException {
-    Logins.refused(
-        hosts,
-        Stream.concat(
-                cluster.spec().nodes().stream(), InspectSpares.machines(cluster.spec()).stream())
-            .toList());
+  /**
+   * Returns the cluster to inspect. The user may have to confirm a host key, which must not count
+   * toward a host's timeout.
+   */
+  private ClusterSpec logIn(Hosts hosts) throws InterruptedException {
+    ClusterSpec file = cluster.spec();
+    List<NodeSpec> machines =
+        Stream.concat(file.nodes().stream(), InspectSpares.machines(file).stream()).toList();
+    return OutdatedFile.updatedIfLost(
+        file, cluster.home(), Logins.refused(hosts, machines).keySet());
   }
 }

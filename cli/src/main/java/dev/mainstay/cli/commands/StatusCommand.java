@@ -6,9 +6,12 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.text.StatusText;
 import dev.mainstay.cli.text.StatusWatch;
 import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.model.Problem;
 import dev.mainstay.operations.StatusOperation;
+import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.json.Json;
 import dev.mainstay.operations.json.StatusJson;
+import dev.mainstay.operations.run.ManagedCluster;
 import java.io.PrintStream;
 import java.time.ZoneId;
 import java.util.List;
@@ -37,8 +40,10 @@ public final class StatusCommand extends ClusterCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    StatusOperation operation = new StatusOperation(options.cluster(session));
-    ClusterStatus status = watch ? operation.watch(new Watch()) : show(operation.show());
+    ManagedCluster cluster = options.cluster(session, options.spec(session));
+    StatusOperation operation = new StatusOperation(cluster);
+    ClusterStatus status =
+        watch ? operation.watch(new Watch(cluster)) : show(cluster, operation.show());
     return switch (status.state()) {
       case HEALTHY -> ExitCode.DONE;
       case DEGRADED, UNKNOWN -> ExitCode.DEGRADED;
@@ -46,7 +51,17 @@ public final class StatusCommand extends ClusterCommand {
     };
   }
 
-  private ClusterStatus show(ClusterStatus status) {
+  /** The status itself has this warning if a master responds at its address in the file. */
+  private void warnOfOutdatedFile(ManagedCluster cluster, ClusterStatus status) {
+    new AutopilotControl(cluster)
+        .outdatedFile()
+        .filter(warning ->
+            status.problems().stream().map(Problem::code).noneMatch(warning.code()::equals))
+        .ifPresent(warning -> session.terminal().tell(warning.report()));
+  }
+
+  private ClusterStatus show(ManagedCluster cluster, ClusterStatus status) {
+    warnOfOutdatedFile(cluster, status);
     if (options.json()) {
       session.terminal().showJson(StatusJson.of(status, session.clock().instant()));
     } else {
@@ -60,10 +75,18 @@ public final class StatusCommand extends ClusterCommand {
     private static final String CLEAR = "\u001b[H\u001b[J";
 
     private final StatusWatch view = new StatusWatch(ZoneId.systemDefault());
+    private final ManagedCluster cluster;
     private boolean isFirst = true;
+
+    Watch(ManagedCluster cluster) {
+      this.cluster = cluster;
+    }
 
     @Override
     public boolean test(StatusOperation.Sample sample) {
+      if (isFirst) {
+        warnOfOutdatedFile(cluster, sample.status());
+      }
       PrintStream out = session.terminal().out();
       List<String> changes = view.look(sample.status(), sample.latencies(), sample.at());
       if (options.json()) {

@@ -39,13 +39,33 @@ public final class OutdatedFile {
     return missing(file, logbook, logbook.repairedDuringUpgrade());
   }
 
-  /**
-   * {@code file} after the finished replacements. It has no address that the file does not list.
-   */
+  /** {@code file} after the finished replacements and changes of address. */
   public static ClusterSpec withReplacements(ClusterSpec file, Logbook logbook) {
+    return withReplacements(file, logbook, _ -> false);
+  }
+
+  /** The same, except that a machine keeps its address in the file if it responds there. */
+  public static ClusterSpec withReplacements(
+      ClusterSpec file, Logbook logbook, Predicate<NodeName> hasMovedBack) {
     return Change.apply(
-        finished(file, logbook).stream().filter(change -> change.kind() == Kind.REPLACE).toList(),
+        finished(file, logbook).stream()
+            .filter(change ->
+                change.kind() == Kind.REPLACE
+                    || (change.kind() == Kind.MOVE && !hasMovedBack.test(change.nodeName())))
+            .toList(),
         file);
+  }
+
+  /**
+   * The same by the cached logbook if all masters are {@code unreachable}, so that none can provide
+   * its own copy. Otherwise {@code file}.
+   */
+  public static ClusterSpec updatedIfLost(
+      ClusterSpec file, ClusterHome home, Set<NodeName> unreachable) {
+    return file.masters().stream().map(NodeSpec::name).allMatch(unreachable::contains)
+        ? withReplacements(
+            file, new LogbookCache(home).read().logbook(), name -> !unreachable.contains(name))
+        : file;
   }
 
   private static List<Change> missing(ClusterSpec file, Logbook logbook, List<Change> begun) {

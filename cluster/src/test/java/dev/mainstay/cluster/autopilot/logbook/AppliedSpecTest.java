@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.Change;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,5 +197,32 @@ final class AppliedSpecTest {
     Files.writeString(
         home.autopilot(), Files.readString(home.autopilot()).replace("masters:", "future:"));
     assertThat(cache.read()).isEqualTo(LogbookStore.Reading.NONE);
+  }
+
+  @Test
+  void theStatusFollowsMovedNodesUnlessTheyHaveMovedBack() throws IOException {
+    ClusterSpec file = read(FILE);
+    List<Change> changes = List.of(replace("w1", "s1"), move("s1", 3, 30), move("m1", 1, 10));
+    Logbook logbook = after(changes.toArray(Change[]::new));
+    assertThat(OutdatedFile.withReplacements(file, logbook)).isEqualTo(Change.apply(changes, file));
+    assertThat(OutdatedFile.withReplacements(file, logbook, new NodeName("m1")::equals))
+        .isEqualTo(Change.apply(changes.subList(0, 2), file));
+  }
+
+  @Test
+  void theStatusUsesTheCachedAddressesOnlyIfNoMasterResponds() throws IOException {
+    ClusterSpec file = read(FILE);
+    ClusterHome home = ClusterHome.beside(folder.resolve("cluster.yaml"), file.name());
+    new LogbookCache(home)
+        .write(
+            new LogbookStore.Reading(
+                after(move("m1", 1, 10), move("w1", 2, 20)).numbered(1),
+                Pause.NONE,
+                List.of(),
+                false,
+                List.of()));
+    assertThat(OutdatedFile.updatedIfLost(file, home, Set.of(new NodeName("w1")))).isEqualTo(file);
+    assertThat(OutdatedFile.updatedIfLost(file, home, Set.of(new NodeName("m1"))))
+        .isEqualTo(Change.apply(List.of(move("m1", 1, 10)), file));
   }
 }
