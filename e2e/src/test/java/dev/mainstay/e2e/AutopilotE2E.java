@@ -111,6 +111,8 @@ final class AutopilotE2E {
   }
 
   private static void updateFile(String change) {
+    Result status = CLUSTER.mainstay("status");
+    assertThat(status.out() + status.err()).containsOnlyOnce("[cluster-file-outdated]");
     Result refused = CLUSTER.mainstay("apply", "--yes");
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
     assertThat(refused.err()).contains("cluster-file-outdated", change);
@@ -132,6 +134,7 @@ final class AutopilotE2E {
         .containsExactly("ready", "ready");
     assertThat(CLUSTER.succeeds("autopilot", "--once").out()).contains("No action is due");
     assertThat(history()).isEmpty();
+    assertThat(CLUSTER.succeeds("autopilot", "status").out()).contains("No instance has sent");
   }
 
   @Test
@@ -152,11 +155,17 @@ final class AutopilotE2E {
     startInstance();
     awaitOutput("has finished this action");
     eventually(() -> assertThat(history()).containsExactly("move done"));
+    eventually(() ->
+        assertThat(CLUSTER.succeeds("autopilot", "status").out())
+            .contains("An instance is running"));
     killInstances();
     assertThat(certificates()).isEqualTo(before);
     assertThat(CLUSTER.kubectl("-n kube-system get configmap mainstay -o yaml"))
         .contains(address("m3").value())
         .doesNotContain("maxPods");
+    Result status = CLUSTER.mainstay("status", "-o", "json");
+    assertThat(status.json().path("nodes").findValuesAsString("address"))
+        .contains(address("m3").value());
     updateFile("change the address of m1");
     assertThat(FILE).content().contains("maxPods: 77");
     CLUSTER.set("kubelet", "");

@@ -69,6 +69,8 @@ final class ServerAutopilotE2E {
           assertThat(api.get(PATH + "/autopilot").toString())
               .contains("autopilot-range-not-allowed"));
       assertThat(api.get(PATH + "/runs").path("runs")).isEmpty();
+      assertThat(CLUSTER.succeeds("autopilot", "status").out())
+          .contains("An instance is running: the server");
 
       api.call("PUT", PATH + "/autopilot/ranges", "ranges", List.of(range.toString()));
 

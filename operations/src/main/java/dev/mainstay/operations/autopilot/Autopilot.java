@@ -1,6 +1,7 @@
 package dev.mainstay.operations.autopilot;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
+import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.policy.Decide;
 import dev.mainstay.cluster.autopilot.policy.Decision;
@@ -34,6 +35,8 @@ public final class Autopilot {
   private static final Duration RARELY = Duration.ofHours(1);
 
   private final Searches searches;
+  private final Optional<String> instance;
+  private Instant lastHeartbeat = Instant.EPOCH;
   private Optional<Memo<Problem>> refusal = Optional.empty();
   private Optional<Memo<Optional<Problem>>> readiness = Optional.empty();
   private Optional<Memo<KubernetesVersion>> patch = Optional.empty();
@@ -45,13 +48,17 @@ public final class Autopilot {
     }
   }
 
-  /** {@code mayBeSearched} further limits the ranges in the applied configuration. */
-  public Autopilot(Predicate<Cidr> mayBeSearched) {
+  /**
+   * {@code mayBeSearched} further limits the ranges in the applied configuration. {@code instance}
+   * is the name in the heartbeats, and is empty for a process that does not keep watching.
+   */
+  public Autopilot(Predicate<Cidr> mayBeSearched, Optional<String> instance) {
+    this.instance = instance;
     this.searches = new Searches(mayBeSearched);
   }
 
   /**
-   * Observes the cluster and decides. It changes no host.
+   * Observes the cluster and decides. It changes no host, except for the heartbeat.
    *
    * @throws Failure if a majority of the masters cannot be found
    */
@@ -60,6 +67,7 @@ public final class Autopilot {
     LocatedCluster located =
         LocatedCluster.locate(
             hosts, cluster.spec(), cluster.home(), searches, cluster.clock().instant());
+    sendHeartbeat(hosts, located, cluster.clock().instant());
     Round round = Round.of(located, cluster.spec());
     if (!round.state().equals(Round.WATCHING)) {
       return round;
@@ -117,6 +125,15 @@ public final class Autopilot {
                 subject(task),
                 alert(why),
                 task.at().plus(RETRY.multipliedBy(isRepeated ? 10 : 1))));
+  }
+
+  private void sendHeartbeat(Hosts hosts, LocatedCluster located, Instant now)
+      throws InterruptedException {
+    boolean isDue = Duration.between(lastHeartbeat, now).abs().compareTo(Heartbeat.INTERVAL) >= 0;
+    if (isDue && instance.isPresent() && !located.isOff()) {
+      lastHeartbeat = now;
+      new Heartbeat(hosts).send(located.reading().masters(), instance.get());
+    }
   }
 
   private static Object subject(Task task) {

@@ -1,5 +1,6 @@
 package dev.mainstay.operations.autopilot;
 
+import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
@@ -49,7 +50,9 @@ public record AutopilotControl(ManagedCluster cluster) {
               reading,
               located.evidence(hosts, cluster.spec(), cluster.clock()),
               cluster.clock().instant()));
-      return round.with(Optional.empty(), problems);
+      return round
+          .with(Optional.empty(), problems)
+          .with(new Heartbeat(hosts).read(located.spec(), reading));
     }
   }
 

@@ -15,8 +15,13 @@ import java.util.Optional;
  * well.
  */
 public final class AutopilotLoop implements AutoCloseable {
-  private final Autopilot autopilot = new Autopilot(_ -> true);
+  private final Autopilot autopilot;
   private Optional<Hosts> hosts = Optional.empty();
+
+  /** {@code instance} is empty for a process that does not keep watching. */
+  public AutopilotLoop(Optional<String> instance) {
+    this.autopilot = new Autopilot(_ -> true, instance);
+  }
 
   /** Throws as {@link Autopilot#inspect} does. */
   public Round inspect(ManagedCluster cluster) throws InterruptedException {

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
 import dev.mainstay.cluster.autopilot.logbook.Entry;
+import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
@@ -23,13 +24,15 @@ import java.util.stream.Stream;
  *     the lock, or {@code watching}
  * @param missingFromFile the changes of autopilot that the cluster file does not have
  * @param history oldest first
+ * @param instance present only in the status of an autopilot that is not off
  */
 public record Round(
     String state,
     Optional<Task> task,
     List<Problem> alerts,
     List<Change> missingFromFile,
-    List<Entry> history) {
+    List<Entry> history,
+    Optional<Heartbeat.Instance> instance) {
   public static final String WATCHING = "watching";
 
   /** The state of {@code cluster}, without a decision. */
@@ -53,7 +56,8 @@ public record Round(
         Optional.empty(),
         alerts.flatMap(Optional::stream).toList(),
         OutdatedFile.finished(file, logbook),
-        logbook.entries());
+        logbook.entries(),
+        Optional.empty());
   }
 
   /** Whether there is an alert that a person has not caused by turning autopilot off. */
@@ -70,6 +74,11 @@ public record Round(
   }
 
   Round with(Optional<Task> next, List<Problem> problems) {
-    return new Round(state, next, problems.stream().distinct().toList(), missingFromFile, history);
+    return new Round(
+        state, next, problems.stream().distinct().toList(), missingFromFile, history, instance);
+  }
+
+  Round with(Heartbeat.Instance found) {
+    return new Round(state, task, alerts, missingFromFile, history, Optional.of(found));
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.operations.json;
 
+import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.ClusterFileEdits;
 import dev.mainstay.operations.autopilot.Round;
@@ -8,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of autopilot.
@@ -21,7 +23,21 @@ public record AutopilotJson(
     List<PlanJson> plans,
     List<ProblemJson> problems,
     List<ChangeJson> missingFromFile,
-    List<EntryJson> history) {
+    List<EntryJson> history,
+    @Nullable InstanceJson instance) {
+  /** {@code state} is {@code running}, {@code none} or {@code unknown}. */
+  public record InstanceJson(
+      String state, @Nullable String name, @Nullable Long heartbeatAgeSeconds) {
+    static InstanceJson of(Heartbeat.Instance instance) {
+      return switch (instance) {
+        case Heartbeat.Running running ->
+            new InstanceJson("running", running.name(), running.age().toSeconds());
+        case Heartbeat.None _ -> new InstanceJson("none", null, null);
+        case Heartbeat.Unknown _ -> new InstanceJson("unknown", null, null);
+      };
+    }
+  }
+
   /** {@code from} and {@code to} depend on the kind. */
   public record ChangeJson(String kind, String node, String from, String to, String what) {
     static List<ChangeJson> of(Collection<Change> changes) {
@@ -61,6 +77,7 @@ public record AutopilotJson(
                     entry.outcome().word(),
                     ChangeJson.of(entry.changes()),
                     entry.detail()))
-            .toList());
+            .toList(),
+        round.instance().map(InstanceJson::of).orElse(null));
   }
 }

@@ -7,6 +7,7 @@ import dev.mainstay.operations.autopilot.Round;
 import dev.mainstay.operations.json.AutopilotJson;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Owner;
 import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.notifications.Event;
@@ -40,7 +41,10 @@ final class Watcher {
     this.store = store;
     this.name = name;
     this.id = store.newWatcher(name);
-    this.autopilot = new Autopilot(range -> store.allows(name, range));
+    this.autopilot =
+        new Autopilot(
+            range -> store.allows(name, range),
+            Optional.of("the server as " + Owner.thisProcess(context.workspaces().clock())));
   }
 
   /** Another instance takes the job over if this one loses the database for a while. */

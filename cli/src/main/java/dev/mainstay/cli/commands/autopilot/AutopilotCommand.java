@@ -9,10 +9,12 @@ import dev.mainstay.operations.autopilot.AutopilotLoop;
 import dev.mainstay.operations.autopilot.AutopilotOperation;
 import dev.mainstay.operations.autopilot.Round;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.PlanResult;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,7 +54,9 @@ public final class AutopilotCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     ManagedCluster cluster = options.cluster(session, options.spec(session));
     AutopilotView view = new AutopilotView(session, options.mode(session));
-    try (AutopilotLoop loop = new AutopilotLoop()) {
+    Optional<String> instance =
+        dryRun || once ? Optional.empty() : Optional.of(Owner.thisProcess(session.clock()));
+    try (AutopilotLoop loop = new AutopilotLoop(instance)) {
       return dryRun
           ? show(cluster, loop, view)
           : once ? runOnce(cluster, loop, view) : watch(cluster, loop, view);

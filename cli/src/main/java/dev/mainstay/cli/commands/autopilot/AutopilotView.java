@@ -8,6 +8,7 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.PlanText;
 import dev.mainstay.cli.text.ResultText;
+import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.model.Failure;
@@ -103,6 +104,7 @@ final class AutopilotView implements RunObserver {
       return;
     }
     terminal.show(summary(round));
+    round.instance().map(AutopilotView::describe).ifPresent(terminal::show);
     round.history().stream()
         .skip(mode.verbose() ? 0 : Math.max(0, round.history().size() - 20))
         .forEach(entry ->
@@ -123,6 +125,21 @@ final class AutopilotView implements RunObserver {
               "The cluster file is missing changes of autopilot. Run %s to add them.",
               mainstay("autopilot update-file")));
     }
+  }
+
+  private static Message describe(Heartbeat.Instance instance) {
+    return switch (instance) {
+      case Heartbeat.Running running ->
+          Message.of(
+              "An instance is running: %s. Its last heartbeat was %d s ago.",
+              running.name(), running.age().toSeconds());
+      case Heartbeat.None _ ->
+          Message.of(
+              "No instance has sent a heartbeat in the last %d minutes. To start one, run %s.",
+              Heartbeat.TIMEOUT.toMinutes(), mainstay("autopilot"));
+      case Heartbeat.Unknown unknown ->
+          Message.of("It is unknown whether an instance is running, because %s.", unknown.reason());
+    };
   }
 
   private static String summary(Round round) {

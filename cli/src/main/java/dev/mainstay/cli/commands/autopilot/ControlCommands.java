@@ -52,8 +52,8 @@ final class ControlCommands {
   @Command(
       name = "status",
       description =
-          "Show whether autopilot may act, what it has done, and what will become of each missing"
-              + " node.")
+          "Show whether autopilot is running and may act, what it has done, and what will become of"
+              + " each missing node.")
   static final class Status extends Control {
     Status(Session session) {
       super(session);

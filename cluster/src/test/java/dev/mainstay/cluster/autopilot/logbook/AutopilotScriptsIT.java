@@ -30,4 +30,17 @@ final class AutopilotScriptsIT extends ScriptSandbox {
         .as(result.err())
         .contains(new Pause(11, true, "$(reboot)"));
   }
+
+  @Test
+  void aHeartbeatIsReadBack() throws Exception {
+    String read = script("autopilot/logbook/read-heartbeat") + "\n";
+    Result result =
+        sandbox(
+            read + script("autopilot/logbook/send-heartbeat") + " 'ann@desk, process 7'\n" + read);
+    assertThat(result.out()).as(result.err()).startsWith("none\n");
+    assertThat(Heartbeat.assess(result.out().lines().toList(), 1, false))
+        .isInstanceOfSatisfying(
+            Heartbeat.Running.class,
+            running -> assertThat(running.name()).isEqualTo("ann@desk, process 7"));
+  }
 }
