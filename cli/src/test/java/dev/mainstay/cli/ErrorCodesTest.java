@@ -103,12 +103,8 @@ final class ErrorCodesTest {
             sources().entrySet().stream()
 
                 // scripts that stay on hosts, and the reference of keys, are not about one user's
-                // command line. The pages match commands in order to replace them.
-                .filter(source ->
-                    !source
-                        .getKey()
-                        .toString()
-                        .matches(".*(/host/.*|Keys.java|/pages/Advice.java)"))
+                // command line.
+                .filter(source -> !source.getKey().toString().matches(".*(/host/.*|Keys.java)"))
                 .flatMap(source ->
                     literal
                         .matcher(source.getValue())

@@ -62,7 +62,7 @@ public record SuggestedCommands(String program, String file) {
   }
 
   public String spell(SuggestedCommand command) {
-    List<String> words = List.of(command.arguments().split(" ", -1));
+    List<String> words = command.words();
     boolean needsFile =
         !file.isEmpty()
             && READ_CLUSTER_FILE.contains(words.getFirst())

@@ -2,15 +2,20 @@ package dev.mainstay.server.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.model.Message;
+import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.server.http.Calls;
 import dev.mainstay.server.http.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class AdviceTest {
   private static String shown(String message, Role role) {
@@ -37,6 +42,30 @@ final class AdviceTest {
         .isEqualTo("Run docker build with --platform.");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "verify",
+        "apply --search CIDR",
+        "apply --reboot w1 --update-os w1",
+        "drill node-down w1",
+        "etcd",
+        ""
+      })
+  void aCommandWithoutAButtonIsText(String arguments) {
+    SuggestedCommand command = new SuggestedCommand(arguments);
+    assertThat(shown(Message.of("Run %s.", command).toString(), Role.ADMIN))
+        .isEqualTo("Run " + command + " (needs the command line).");
+  }
+
+  @Test
+  void onlyAValidNameBecomesPartOfALink() {
+    assertThat(shown("`mainstay logs ../x kubelet`", Role.ADMIN))
+        .contains("</clusters/demo/nodes>");
+    assertThat(shown("`mainstay apply --reboot ../x`", Role.ADMIN))
+        .contains("</clusters/demo/nodes>");
+  }
+
   @Test
   void everyControlExistsInATemplate() throws IOException {
     StringBuilder templates = new StringBuilder();
@@ -45,8 +74,22 @@ final class AdviceTest {
         templates.append(Files.readString(file));
       }
     }
-    assertThat(Advice.CONTROLS)
-        .map(Advice.Control::label)
+    String commands =
+        """
+        apply, apply --remove w1 --remove w2, apply --replace m2, apply --replace NAME
+        apply --reboot w1, apply --reboot-required, plan, check, status, autopilot resume, reset
+        logs, logs etcd, logs w1 kubelet, certs list, certs renew, certs renew --all, runs list
+        etcd members, etcd defrag, etcd backup, etcd backups, etcd restore FILE, etcd undo
+        etcd recover --lost m1, drill master-down m1, kubeconfig --merge
+        """;
+    Stream<String> options =
+        Stream.of(
+            "--remove", "--lost", "--identity", "--ask-sudo-password", "--accept-new-host-keys");
+    assertThat(
+            Stream.concat(
+                    Stream.of(commands.split(", |\n")).map(SuggestedCommand::new).map(Control::of),
+                    options.map(option -> Control.ofOption(List.of(option))))
+                .map(control -> control.orElseThrow().label()))
         .allMatch(label -> Pattern.compile("[\">]" + label + "[\"<]").matcher(templates).find());
   }
 }

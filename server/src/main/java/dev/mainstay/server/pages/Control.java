@@ -1,0 +1,128 @@
+package dev.mainstay.server.pages;
+
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.SuggestedCommand;
+import dev.mainstay.server.http.Role;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The button, field or heading that does the same as a command or an option.
+ *
+ * @param choice what to enter there, with a leading space; may be empty
+ */
+record Control(String label, String choice, Place place) {
+  private static final Place OVERVIEW = new Place("the Overview page", "", Role.VIEWER);
+  private static final Place RUNS = new Place("the Runs page", "/runs", Role.VIEWER);
+  private static final Place PLANNED =
+      new Place("the page of a planned apply", "/runs", Role.VIEWER);
+  private static final Place BACKUPS = new Place("the Backups page", "/backups", Role.VIEWER);
+  private static final Place DRILLS = new Place("the Drills page", "/drills", Role.VIEWER);
+  private static final Place ACCESS = new Place("the Access page", "/access", Role.VIEWER);
+  private static final Place TIMELINE = new Place("the cluster's pages", "/timeline", Role.VIEWER);
+  private static final Place CHANGE = new Place("the Change page", "/change", Role.PLANNER);
+  private static final Place SETTINGS = new Place("the Settings page", "/settings", Role.ADMIN);
+  private static final Place NODES = new Place("the page of each node", "/nodes", Role.VIEWER);
+  private static final Place MASTERS =
+      new Place("the page of each master", "/nodes?filter=master", Role.VIEWER);
+
+  /** A page of a cluster, and the role that is needed to use it. */
+  record Place(String name, String path, Role role) {}
+
+  /** Empty if only the command line can do what {@code command} does. */
+  static Optional<Control> of(SuggestedCommand command) {
+    List<String> words = command.words();
+    String second = word(words, 1);
+    return switch (words.getFirst()) {
+      case "apply" -> apply(words.subList(1, words.size()));
+      case "etcd" -> etcd(second);
+      case "logs" -> logs(second, word(words, 2));
+      case "kubeconfig" -> control("Download", ACCESS);
+      case "drill" -> control("Plan the drill", DRILLS).filter(_ -> !second.equals("node-down"));
+      default -> exactly(command);
+    };
+  }
+
+  /** The same for an option and its value. */
+  static Optional<Control> ofOption(List<String> words) {
+    Optional<String> node =
+        Optional.of(word(words, 1)).filter(name -> words.size() == 2 && NodeName.isValid(name));
+    Optional<Place> actions = node.map(name -> pageOf(name, "#actions", Role.PLANNER));
+    return switch (words.getFirst()) {
+      case "--replace" ->
+          actions.isPresent()
+              ? control("Plan the replacement", actions.get())
+              : control("Replace a node", CHANGE).filter(_ -> words.size() > 1);
+      case "--reboot", "--reboot-required" -> control("Plan a reboot", actions.orElse(NODES));
+      case "--remove" -> control("Save and plan", CHANGE);
+      case "--lost" ->
+          control(
+              "Masters that are permanently lost", node.map(" with "::concat).orElse(""), BACKUPS);
+      case "--identity" -> control("Set the secret", " for age-identity", SETTINGS);
+      case "--ask-sudo-password" -> control("Set the secret", " for sudo-password", SETTINGS);
+      case "--accept-new-host-keys" -> control("Trust and plan again", PLANNED);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Control> exactly(SuggestedCommand command) {
+    return switch (command.arguments()) {
+      case "plan", "check" -> apply(List.of());
+      case "status" -> control("Check now", OVERVIEW);
+      case "autopilot resume" -> control("Resume", OVERVIEW);
+      case "certs list" -> control("Certificates", NODES);
+      case "certs renew" -> control("Plan a renewal", RUNS);
+      case "certs renew --all" -> control("Plan a renewal", " for all certificates", RUNS);
+      case "runs list" -> control("Timeline", TIMELINE);
+      case "reset" -> control("Plan the reset", SETTINGS);
+      default -> Optional.empty();
+    };
+  }
+
+  /** The server needs no option to remove a node. No control combines several other options. */
+  private static Optional<Control> apply(List<String> options) {
+    if (options.stream().filter(word -> word.startsWith("-")).allMatch("--remove"::equals)) {
+      return control("Plan an apply", RUNS);
+    }
+    return options.size() <= 2 ? ofOption(options) : Optional.empty();
+  }
+
+  private static Optional<Control> etcd(String subcommand) {
+    return switch (subcommand) {
+      case "members" -> control("etcd", OVERVIEW);
+      case "defrag" -> control("Plan to defragment etcd", RUNS);
+      case "backup" -> control("Back up now", BACKUPS);
+      case "backups" -> control("etcd backups", BACKUPS);
+      case "restore" -> control("Plan the restore", BACKUPS);
+      case "recover" -> control("Plan the recovery", BACKUPS);
+      case "undo" -> control("Plan the undo", BACKUPS);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Control> logs(String target, String component) {
+    if (target.equals("etcd") || target.equals("kube-apiserver")) {
+      return control("Logs", " for " + target, MASTERS);
+    }
+    // Both become part of a URL, where a DNS label needs no escaping.
+    return NodeName.isValid(target) && NodeName.isValid(component)
+        ? control("Logs", pageOf(target, "?component=" + component + "#logs", Role.OPERATOR))
+        : control("Logs", NODES);
+  }
+
+  private static Place pageOf(String node, String suffix, Role role) {
+    return new Place("the page of " + node, "/nodes/" + node + suffix, role);
+  }
+
+  private static String word(List<String> words, int index) {
+    return index < words.size() ? words.get(index) : "";
+  }
+
+  private static Optional<Control> control(String label, Place place) {
+    return control(label, "", place);
+  }
+
+  private static Optional<Control> control(String label, String choice, Place place) {
+    return Optional.of(new Control(label, choice, place));
+  }
+}
