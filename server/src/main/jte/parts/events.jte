@@ -2,8 +2,8 @@
 @import dev.mainstay.server.pages.Show
 @import dev.mainstay.server.pages.TimelinePage
 @import dev.mainstay.server.storage.Words
+@import dev.mainstay.server.timeline.TimelineEntry
 @import dev.mainstay.server.timeline.TimelineEvent
-@import java.util.Optional
 @param Frame frame
 @param TimelinePage.View view
 <section class="card">
@@ -17,23 +17,18 @@
     </nav>
   </div>
   <p class="muted small">Failovers and runs from the command line appear after the next check that reaches the nodes.</p>
-  @if(view.page().events().isEmpty())
+  @if(view.entries().isEmpty())
     <p class="empty">No events have been recorded.</p>
   @else
     <ol class="list events">
-      @for(TimelineEvent event : view.page().events())
-        <li>
-          <span class="muted">@template.parts.time(at = Optional.of(event.at()), style = "absolute")</span>
-          <span><span class="badge ${Show.tone(event.state())}">${Show.sentence(event.state().replace("-", " "))}</span></span>
-          <div>
-            @if(event.node().isPresent())<a href="${frame.base()}/nodes/${event.node().get()}">${event.node().get()}</a>:@endif
-            @if(event.run().isPresent())<a href="${frame.base()}/runs/${event.run().get()}">#${event.run().get()} ${event.what()}</a>@else${event.what()}@endif
-            @if(!event.by().isEmpty())<span class="muted">${event.node().isPresent() ? "Seen by" : "by"} ${String.join(", ", event.by())}@if(event.node().isPresent()) at @template.parts.time(at = Optional.of(event.at()), style = "clock")@endif</span>@endif
-            @if(!event.detail().isEmpty())<div class="muted small">@template.parts.text(frame = frame, text = event.detail())</div>@endif
-          </div>
-        </li>
+      @for(TimelineEntry entry : view.entries())
+        @if(entry.incident().isPresent())
+          @template.parts.incident(frame = frame, incident = entry.incident().get())
+        @else
+          @template.parts.event(frame = frame, event = entry.event().orElseThrow())
+        @endif
       @endfor
     </ol>
   @endif
-  @if(view.page().next().isPresent())<p><a href="${frame.base()}/timeline?kind=${view.kind()}&amp;skip=${view.page().next().get()}">Older events</a></p>@endif
+  @if(view.next().isPresent())<p><a href="${frame.base()}/timeline?kind=${view.kind()}&amp;skip=${view.next().get()}">Older events</a></p>@endif
 </section>

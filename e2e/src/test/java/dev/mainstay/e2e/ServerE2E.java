@@ -171,6 +171,11 @@ final class ServerE2E {
           .locator(".events li:has(a:text-is('m2')):has-text('as down')")
           .first()
           .waitFor(new Locator.WaitForOptions().setTimeout(120_000));
+      timeline.navigate(page.url() + "/timeline");
+      Locator incident = timeline.locator(".incident:has-text('Ongoing'):has-text('m2')").first();
+      incident.locator("summary").click();
+      assertThat(incident.innerText()).contains("What Mainstay did", "as down");
+      browser.inspect(timeline, "cluster-incident");
     } finally {
       powerOff.join();
       CLUSTER.playground.start(master);

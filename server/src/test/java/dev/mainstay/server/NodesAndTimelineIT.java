@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,6 +136,7 @@ final class NodesAndTimelineIT {
       }
       aBackupIsKnownBeforeTheNextInspection(database, storage.directory().backups());
       theTimelineListsEachEventOnce(new EventStore(database));
+      noPageSplitsAnIncident(new EventStore(database));
 
       clock.advance(Duration.ofDays(3));
       send(Role.ADMIN, "PUT", "/api/v1/retention", "historyDays", "2");
@@ -239,5 +241,24 @@ final class NodesAndTimelineIT {
             "fault", "recovery", "fault", "failed", "succeeded", "degraded", "healthy");
     assertThat(values("detail", "/timeline", "kind", "autopilot")).containsExactly("reboot n2");
     assertThat(get(CLUSTER + "/timeline")).contains("Seen by n0, n1", "by bob@desk", "/runs/1");
+  }
+
+  private void noPageSplitsAnIncident(EventStore events) throws InterruptedException {
+    assertThat(get(CLUSTER + "/timeline"))
+        .containsOnlyOnce("Ongoing")
+        .containsSubsequence("exited with code 1", "What Mainstay did", "reboot n2", "<details");
+    List<Failover> failovers = new ArrayList<>();
+    for (int hour = 1; hour <= 30; hour++) {
+      Instant at = start.minus(Duration.ofHours(hour));
+      failovers.add(new Failover(at, "n1", "<b>Down.", false));
+      failovers.add(new Failover(at.plusSeconds(42), "n1", "Up.", true));
+    }
+    events.merge("demo", new ReadHistory.NodeHistory("n0", List.of(), failovers, start));
+    assertThat(values("at", "/timeline/entries")).hasSize(25);
+    assertThat(values("at", "/timeline/entries", "skip", "25")).hasSize(8);
+    assertThat(get(CLUSTER + "/timeline", "kind", "")).contains("skip=25");
+    assertThat(get(CLUSTER + "/timeline", "skip", "25"))
+        .contains("Lasted 42 s", "&lt;b&gt;Down.")
+        .doesNotContain("<b>", "duration is unknown", "Older events");
   }
 }

@@ -15,6 +15,11 @@ import java.util.regex.Pattern;
  * @param what Mainstay's own words, never other text from a log
  */
 public record Failover(Instant at, String node, String what, boolean isRecovery) {
+  // The server recognizes stored events by these texts, so they must not change.
+  public static final String API_SERVER_UP = "Local proxies marked the API server as up.";
+  public static final String API_SERVER_DOWN = "Local proxies marked the API server as down.";
+  public static final String VIRTUAL_IP_MOVED = "The virtual IP moved to this master.";
+
   private static final Pattern LINE = Pattern.compile("(\\d{1,12})\\.(\\d{3})\\d* (.*)");
   private static final Pattern API_SERVER =
       Pattern.compile(
@@ -41,9 +46,7 @@ public record Failover(Instant at, String node, String what, boolean isRecovery)
           new Failover(
               at,
               Objects.requireNonNullElse(server.group(1), observer.value()),
-              isUp
-                  ? "Local proxies marked the API server as up."
-                  : "Local proxies marked the API server as down.",
+              isUp ? API_SERVER_UP : API_SERVER_DOWN,
               isUp));
     }
     Matcher verdict = VERDICT.matcher(parts.group(3));
@@ -51,8 +54,7 @@ public record Failover(Instant at, String node, String what, boolean isRecovery)
       return Optional.of(
           new Failover(at, verdict.group(1), verdict.group(2), verdict.group(3) != null));
     }
-    return Optional.of(
-            new Failover(at, observer.value(), "The virtual IP moved to this master.", true))
+    return Optional.of(new Failover(at, observer.value(), VIRTUAL_IP_MOVED, true))
         .filter(_ -> line.endsWith("Entering MASTER STATE"));
   }
 }

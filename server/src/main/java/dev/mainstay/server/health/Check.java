@@ -21,6 +21,8 @@ public record Check(
     Optional<EtcdJson.Members> etcd,
     List<Addon> addons,
     Optional<String> error) {
+  private static final int MAX_CAUSES = 50;
+
   /**
    * An add-on in the cluster file. {@code problems} counts those that the status reports for it.
    */
@@ -51,6 +53,15 @@ public record Check(
    */
   boolean isLike(Check other) {
     return health == other.health && faults().equals(other.faults());
+  }
+
+  /** The main root causes, each in one line that anyone may read. */
+  List<String> causes() {
+    return RootCause.of(problems()).stream()
+        .filter(RootCause::isError)
+        .limit(MAX_CAUSES)
+        .map(RootCause::headline)
+        .toList();
   }
 
   private Set<String> faults() {

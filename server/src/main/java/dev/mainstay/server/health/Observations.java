@@ -157,12 +157,12 @@ public record Observations(Database database, Optional<LocalBackups> localBackup
       new EventStore(database)
           .add(
               cluster,
-              TimelineEvent.of(
+              TimelineEvent.ofCheck(
                   check.at(),
-                  TimelineEvent.Kind.HEALTH,
                   Words.of(check.health()),
                   check.health().sentence(),
-                  check.reason().orElse("")));
+                  check.reason().orElse(""),
+                  check.causes()));
     }
     Optional<ClusterStatus> seen =
         status.filter(

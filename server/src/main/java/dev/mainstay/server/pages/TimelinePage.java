@@ -4,12 +4,15 @@ import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.timeline.TimelineApi;
+import dev.mainstay.server.timeline.TimelineEntry;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /** The timeline of a cluster. */
 public record TimelinePage(Templates templates, TimelineApi timeline) {
-  /** {@code kind} is empty if all events are shown. */
-  public record View(TimelineApi.TimelineEvents page, String kind) {}
+  /** {@code kind} is empty if events of all kinds are shown, grouped into incidents. */
+  public record View(List<TimelineEntry> entries, Optional<Long> next, String kind) {}
 
   public void addTo(Routes routes) {
     routes.page(
@@ -24,12 +27,23 @@ public record TimelinePage(Templates templates, TimelineApi timeline) {
 
   /** Older pages are not refreshed, because each new event would shift them. */
   private Live events(Call call) {
-    View view = new View(timeline.list(call), call.input().optional("kind").orElse(""));
+    View view = view(call);
     return templates.live(
         "parts/events",
         call,
         view,
         "/clusters/" + call.cluster() + "/live/timeline?kind=" + view.kind(),
         Duration.ofSeconds(call.input().number("skip").orElse(0L) == 0 ? 5 : 0));
+  }
+
+  private View view(Call call) {
+    Optional<String> kind = call.input().optional("kind");
+    if (kind.isEmpty()) {
+      TimelineApi.TimelineEntries page = timeline.entries(call);
+      return new View(page.entries(), page.next(), "");
+    }
+    TimelineApi.TimelineEvents page = timeline.list(call);
+    return new View(
+        page.events().stream().map(TimelineEntry::of).toList(), page.next(), kind.get());
   }
 }

@@ -112,6 +112,12 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
         kind.map(its -> "{\"kind\":\"" + Words.of(its) + "\"%").orElse("%"));
   }
 
+  /** The runs of a cluster that have started, by number. */
+  public List<Run> started(String cluster) {
+    return database.list(
+        SELECT + "cluster = ? AND started_at > 0 ORDER BY number", Runs::run, cluster);
+  }
+
   /** The runs of all clusters that are not finished. */
   public List<Run> unfinished() {
     return database.list(

@@ -7,16 +7,25 @@ import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Documents;
 import dev.mainstay.server.storage.RandomText;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes the events of timelines. */
+/** Stores the events of timelines. */
 public record EventStore(Database database) {
   /** A flapping network must not fill the database. */
   private static final int MAX_FAILOVERS = 10_000;
 
   public void add(String cluster, TimelineEvent event) {
     insert(cluster, RandomText.id(), event, false);
+  }
+
+  /** Oldest first. */
+  List<TimelineEvent> list(String cluster) {
+    return database.list(
+        "SELECT document FROM events WHERE cluster = ? ORDER BY happened_at, id",
+        row -> row.document("document", TimelineEvent.class),
+        cluster);
   }
 
   /** Where the next reading of each node's history starts. */

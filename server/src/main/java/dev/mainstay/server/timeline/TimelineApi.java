@@ -1,34 +1,23 @@
 package dev.mainstay.server.timeline;
 
-import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Field;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.runs.Runs;
 import dev.mainstay.server.storage.Database;
-import dev.mainstay.server.storage.Documents;
 import dev.mainstay.server.storage.Words;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Lists the stored events of a cluster together with the server's own runs. */
 public record TimelineApi(Database database, Runs runs) {
   private static final int PAGE = 100;
-  private static final Duration SAME_FAILOVER = Duration.ofSeconds(30);
-  private static final String SELECT =
-      """
-      SELECT * FROM (
-        SELECT happened_at, id, kind, document, 0 AS number FROM events WHERE cluster = ?
-        UNION ALL
-        SELECT started_at, '', CASE requested_by WHEN ? THEN 'autopilot' ELSE 'run' END, '', number
-        FROM runs WHERE cluster = ? AND started_at > 0
-      ) AS timeline WHERE kind LIKE ? ORDER BY happened_at DESC, number DESC, id LIMIT ? OFFSET ?
-      """;
+  private static final int ENTRIES_PER_PAGE = 25;
 
   /**
    * Events, newest first.
@@ -37,7 +26,8 @@ public record TimelineApi(Database database, Runs runs) {
    */
   public record TimelineEvents(List<TimelineEvent> events, Optional<Long> next) {}
 
-  private record Found(long run, String document) {}
+  /** Ongoing incidents, and then all other entries, newest first. {@code next} is as for events. */
+  public record TimelineEntries(List<TimelineEntry> entries, Optional<Long> next) {}
 
   public void addTo(Routes routes) {
     routes
@@ -52,52 +42,61 @@ public record TimelineApi(Database database, Runs runs) {
             "One of: " + String.join(", ", Words.all(TimelineEvent.Kind.class)) + ".")
         .optional("skip", Field.Type.NUMBER, "The value of next in the previous page.")
         .returns(TimelineEvents.class, this::list);
+    routes
+        .api(
+            "GET",
+            "/clusters/{cluster}/timeline/entries",
+            Access.VIEWER,
+            "List the incidents, and the events that belong to none. Ongoing incidents come first.")
+        .optional("skip", Field.Type.NUMBER, "The value of next in the previous page.")
+        .returns(TimelineEntries.class, this::entries);
   }
 
   public TimelineEvents list(Call call) {
-    long skip = call.input().number("skip").orElse(0L);
-    String kind =
+    Optional<TimelineEvent.Kind> kind =
         call.input()
             .optional("kind")
-            .map(_ -> Words.of(call.input().choice("kind", TimelineEvent.Kind.class)))
-            .orElse("%");
-    List<Found> found =
-        database.list(
-            SELECT,
-            row -> new Found(row.number("number"), row.text("document")),
-            call.cluster(),
-            AuditLog.AUTOPILOT,
-            call.cluster(),
-            kind,
-            PAGE + 1,
-            skip);
+            .map(_ -> call.input().choice("kind", TimelineEvent.Kind.class));
     List<TimelineEvent> events =
-        found.stream()
-            .limit(PAGE)
-            .map(one ->
-                one.run() == 0
-                    ? Documents.read(one.document(), TimelineEvent.class)
-                    : TimelineEvent.of(runs.get(call.cluster(), one.run())))
+        events(call.cluster()).reversed().stream()
+            .filter(event -> kind.isEmpty() || kind.get() == event.kind())
             .toList();
-    return new TimelineEvents(
-        combined(events), Optional.of(skip + PAGE).filter(_ -> found.size() > PAGE));
+    return page(call, events, PAGE, TimelineEvents::new);
   }
 
-  /** Several nodes see the same failover. It is listed once, at the time of the first report. */
-  private static List<TimelineEvent> combined(List<TimelineEvent> newestFirst) {
-    List<TimelineEvent> events = new ArrayList<>();
-    Map<String, Integer> lastOfNode = new HashMap<>();
-    for (TimelineEvent event : newestFirst.reversed()) {
-      int last = event.node().map(lastOfNode::get).orElse(-1);
-      if (last >= 0
-          && events.get(last).what().equals(event.what())
-          && events.get(last).at().plus(SAME_FAILOVER).isAfter(event.at())) {
-        events.set(last, events.get(last).alsoSeenBy(event.by()));
-      } else {
-        event.node().ifPresent(node -> lastOfNode.put(node, events.size()));
-        events.add(event);
-      }
-    }
-    return List.copyOf(events.reversed());
+  public TimelineEntries entries(Call call) {
+    Instant checkedAt =
+        database
+            .first(
+                "SELECT checked_at FROM checks WHERE cluster = ?",
+                row -> row.time("checked_at"),
+                call.cluster())
+            .orElse(Instant.EPOCH);
+    return page(
+        call,
+        FindIncidents.in(events(call.cluster()), checkedAt),
+        ENTRIES_PER_PAGE,
+        TimelineEntries::new);
+  }
+
+  /**
+   * All retained events, oldest first. They are grouped before paging, so no page splits an
+   * incident.
+   */
+  private List<TimelineEvent> events(String cluster) {
+    return FailoverReports.reconcile(
+        Stream.concat(
+                new EventStore(database).list(cluster).stream(),
+                runs.started(cluster).stream().map(TimelineEvent::of))
+            .sorted(Comparator.comparing(TimelineEvent::at))
+            .toList());
+  }
+
+  private static <T, P> P page(
+      Call call, List<T> all, int size, BiFunction<List<T>, Optional<Long>, P> constructor) {
+    long skip = Math.clamp(call.input().number("skip").orElse(0L), 0, all.size());
+    return constructor.apply(
+        all.stream().skip(skip).limit(size).toList(),
+        Optional.of(skip + size).filter(next -> next < all.size()));
   }
 }

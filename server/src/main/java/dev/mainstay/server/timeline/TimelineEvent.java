@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * @param node the node that a failover is about
  * @param by who started a run, or the nodes that saw a failover
  * @param run the number of a run of this server
+ * @param causes the root causes that a check found, each as {@code WHERE: WHAT}; earlier versions
+ *     stored only the first one, as the detail
  */
 public record TimelineEvent(
     Instant at,
@@ -29,7 +31,8 @@ public record TimelineEvent(
     String detail,
     Optional<String> node,
     List<String> by,
-    Optional<Long> run) {
+    Optional<Long> run,
+    Optional<List<String>> causes) {
   /** The topic of an event. */
   public enum Kind {
     HEALTH,
@@ -41,7 +44,30 @@ public record TimelineEvent(
   /** Something that the server has noticed. */
   public static TimelineEvent of(Instant at, Kind kind, String state, String what, String detail) {
     return new TimelineEvent(
-        at, kind, state, what, detail, Optional.empty(), List.of(), Optional.empty());
+        at,
+        kind,
+        state,
+        what,
+        detail,
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** A check whose health or causes differ from those of the previous check. */
+  public static TimelineEvent ofCheck(
+      Instant at, String health, String what, String detail, List<String> causes) {
+    return new TimelineEvent(
+        at,
+        Kind.HEALTH,
+        health,
+        what,
+        detail,
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        Optional.of(causes).filter(_ -> !causes.isEmpty()));
   }
 
   static TimelineEvent of(Run run) {
@@ -56,7 +82,8 @@ public record TimelineEvent(
             .collect(Collectors.joining(": ")),
         Optional.empty(),
         isAutopilot ? List.of() : List.of(run.requestedBy()),
-        Optional.of(run.number()));
+        Optional.of(run.number()),
+        Optional.empty());
   }
 
   static TimelineEvent of(RunRecord run) {
@@ -75,6 +102,7 @@ public record TimelineEvent(
         run.detail(),
         Optional.empty(),
         List.of(run.owner()),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -87,6 +115,7 @@ public record TimelineEvent(
         "",
         Optional.of(failover.node()),
         List.of(observer),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -99,6 +128,11 @@ public record TimelineEvent(
         detail,
         node,
         Stream.concat(by.stream(), others.stream()).distinct().sorted().toList(),
-        run);
+        run,
+        causes);
+  }
+
+  boolean isFault() {
+    return state.equals("fault");
   }
 }

@@ -142,7 +142,17 @@ document.addEventListener("htmx:beforeOnLoad", (event) => {
 
 document.addEventListener("htmx:sendError", () => showOffline(true));
 
+/** The keys of the sections that were expanded before a refresh. @type {(string | null)[]} */
+let expanded = [];
+
+document.addEventListener("htmx:beforeSwap", () => {
+  expanded = [...document.querySelectorAll("details[data-key][open]")].map((section) => section.getAttribute("data-key"));
+});
+
 document.addEventListener("htmx:afterSwap", ({target}) => {
+  for (const section of document.querySelectorAll("details[data-key]")) {
+    section.toggleAttribute("open", expanded.includes(section.getAttribute("data-key")));
+  }
   // The response to saving lists the same problems as the validation.
   if (target instanceof Element && target.matches(".outcome")) document.getElementById("validation")?.replaceChildren();
   showTimes();
