@@ -119,6 +119,7 @@ nav:
       - docs/design/runs.md
       - docs/design/health-checks.md
       - docs/design/node-failover.md
+      - docs/design/autopilot.md
       - docs/design/connect.md
       - docs/design/joins.md
       - docs/design/comparison.md
