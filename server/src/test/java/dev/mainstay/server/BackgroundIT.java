@@ -68,7 +68,9 @@ final class BackgroundIT {
       isAvailable.set(true);
       assertThat(api.get("/webhooks").toString()).doesNotContain("/hook");
       assertThat(api.send("GET", "/metrics", "").body())
-          .contains("mainstay_cluster_health{cluster=\"demo\",health=\"unreachable\"} 1.0");
+          .contains(
+              "mainstay_cluster_health{cluster=\"demo\",health=\"unreachable\"} 1.0",
+              "mainstay_cluster_problems{cluster=\"demo\",code=\"ssh-connection-refused\",severity=\"error\"}");
       assertThat(running.browser.get("/clusters/demo").body())
           .contains("Unreachable", "ssh-connection-refused");
 

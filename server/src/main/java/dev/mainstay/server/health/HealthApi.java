@@ -53,7 +53,8 @@ public record HealthApi(Observations observations, LiveMaps maps, Runs runs, Job
         "/metrics",
         Access.SIGNED_IN,
         "Show the clusters as Prometheus metrics.",
-        call -> Metrics.of(observations.fleet(call.caller()), runs.unfinished()));
+        call ->
+            Metrics.of(observations.fleet(call.caller()), runs.unfinished(), observations::check));
   }
 
   public ClusterState state(Call call) {

@@ -23,11 +23,28 @@ import java.util.stream.Collectors;
 final class Metrics {
   private Metrics() {}
 
-  static Reply of(List<Summary> fleet, List<Run> unfinished) {
+  static Reply of(
+      List<Summary> fleet, List<Run> unfinished, Function<String, Optional<Check>> checks) {
+    GaugeSnapshot.Builder problems =
+        gauge("problems", "The number of problems with a code in the last check.");
     GaugeSnapshot.Builder health =
         gauge("health", "1 for the current health of the cluster, and 0 for the other values.");
     GaugeSnapshot.Builder runs = gauge("runs", "The number of unfinished runs in a state.");
     for (Summary cluster : fleet) {
+      checks.apply(cluster.name()).stream()
+          .flatMap(check -> check.problems().stream())
+          .collect(
+              Collectors.groupingBy(
+                  problem ->
+                      Labels.of(
+                          "cluster",
+                          cluster.name(),
+                          "code",
+                          problem.code(),
+                          "severity",
+                          problem.severity()),
+                  Collectors.counting()))
+          .forEach((labels, count) -> add(problems, labels, count));
       for (Health value : Health.values()) {
         add(
             health,
@@ -43,6 +60,7 @@ final class Metrics {
     MetricSnapshots all =
         MetricSnapshots.of(
             health.build(),
+            problems.build(),
             runs.build(),
             each(
                 fleet,
