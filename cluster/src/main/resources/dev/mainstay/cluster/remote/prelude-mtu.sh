@@ -33,6 +33,11 @@ path_limit() {
     [ "$passed" != "$3" ] || return 0
     passes=${passed:-$passes}
     fails=$((passes + step < fails ? passes + step : fails))
+    # On a busy host, a response may have missed the short timeout.
+    if [ $((fails - passes)) = 1 ] && patience=1 packet_passes "$1" "$2" $fails; then
+      [ $fails != "$3" ] || return 0
+      passes=$fails fails=$3
+    fi
   done
   # A host that went down during the search fails every size.
   packet_passes "$1" "$2" "$passes" || return 0
