@@ -14,7 +14,11 @@ probe() {
     echo "unreachable-kubelet $1 ${message:-no response within $api_timeout seconds}"
   }
 }
-running=0
+# In a healthy cluster, one process and one connection are enough.
+printf 'url = https://127.0.0.1:6443/api/v1/nodes/%s/proxy/healthz\n' "$@" |
+  OPENSSL_CONF=/dev/null timeout 1 "$tools/libexec/curl" -q -fs --fail-early --config - \
+    --cacert /etc/kubernetes/pki/ca.crt --cert "$client" > /dev/null 2>&1 && exit 0
+running=0 SECONDS=0
 for node; do
   if [ $running -ge 16 ]; then
     wait -n
