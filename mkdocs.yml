@@ -57,6 +57,7 @@ nav:
           - docs/tasks/certificates.md
           - docs/tasks/rotate-ca.md
           - docs/tasks/monitoring.md
+          - docs/tasks/verify.md
           - docs/tasks/find-causes.md
           - docs/tasks/self-repair.md
           - docs/tasks/encrypt-secrets.md
@@ -118,6 +119,7 @@ nav:
       - docs/design/names.md
       - docs/design/runs.md
       - docs/design/health-checks.md
+      - docs/design/outcomes.md
       - docs/design/node-failover.md
       - docs/design/autopilot.md
       - docs/design/connect.md

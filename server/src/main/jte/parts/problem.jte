@@ -6,7 +6,8 @@
 @param Frame frame
 @param ProblemJson problem
 !{var outage = problem.outage();}
-<strong class="where">${problem.where()}</strong> @template.parts.text(frame = frame, text = problem.what())
+<%-- This text may quote a tenant, so it gets no links. --%>
+<strong class="where">${problem.where()}</strong> @template.parts.text(text = problem.what())
 @if(outage != null)
   <div>
     It ${outage.reason()}.

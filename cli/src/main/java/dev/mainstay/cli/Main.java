@@ -20,6 +20,7 @@ import dev.mainstay.cli.commands.SchemaCommand;
 import dev.mainstay.cli.commands.SecretsCommand;
 import dev.mainstay.cli.commands.StatusCommand;
 import dev.mainstay.cli.commands.SupportBundleCommand;
+import dev.mainstay.cli.commands.VerifyCommand;
 import dev.mainstay.cli.commands.autopilot.AutopilotCommand;
 import dev.mainstay.cli.commands.etcd.EtcdCommand;
 import dev.mainstay.cli.commands.playground.PlaygroundCommand;
@@ -227,6 +228,7 @@ public final class Main {
     all.put("plan", () -> new PlanCommand(session));
     all.put("apply", () -> new ApplyCommand(session));
     all.put("status", () -> new StatusCommand(session));
+    all.put("verify", () -> new VerifyCommand(session));
     all.put("logs", () -> new LogsCommand(session));
     all.put("support-bundle", () -> new SupportBundleCommand(session));
     all.put("kubeconfig", () -> new KubeconfigCommand(session));

@@ -18,12 +18,14 @@ import dev.mainstay.cluster.nodes.labels.LabelsFeature;
 import dev.mainstay.cluster.nodes.lifecycle.NodesFeature;
 import dev.mainstay.cluster.nodes.settings.KubeProxyFeature;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownFeature;
+import dev.mainstay.cluster.outcomes.OutcomesFeature;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.spares.SparesFeature;
 import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.cluster.upkeep.UpkeepFeature;
+import dev.mainstay.cluster.verify.VerifyFeature;
 import dev.mainstay.model.ClusterSpec;
 import java.util.Comparator;
 import java.util.List;
@@ -53,6 +55,8 @@ public final class Features {
           new CloudFeature(),
           new BackupsFeature(),
           new UpkeepFeature(),
+          new OutcomesFeature(),
+          new VerifyFeature(),
           new SparesFeature());
 
   private Features() {}

@@ -152,6 +152,19 @@ final class ScriptsTest {
           "encryption/usage",
           "certificates/serving/kubelets",
           "status/tunnel-mtu",
+          "autopilot/logbook/read-heartbeat",
+          "autopilot/logbook/send-heartbeat",
+          "network/dns/restart",
+          "outcomes/evidence",
+          "outcomes/inspect",
+          "outcomes/pod-log",
+          "outcomes/probe",
+          "verify/create",
+          "verify/delete",
+          "verify/image",
+          "verify/serve",
+          "verify/streams",
+          "verify/write",
           "nodes/drain/undrain");
 
   private static String own(String name) throws IOException {

@@ -48,6 +48,8 @@ final class PoliciesE2E {
       SharedCluster.NODES.forEach(
           node -> assertThat(IsolatedPods.rulesOn(CLUSTER, node)).contains("KUBE-ROUTER-FORWARD"));
       pods.check(true);
+      CLUSTER.isHealthy();
+      CLUSTER.succeeds("verify");
       policiesApplyDuringAnApiFailover();
       for (String family : List.of("iptables", "ip6tables")) {
         assertThat(CLUSTER.on("m1", family + "-save | grep -oE 'KUBE-(SRC|DST)-[A-Z0-9]+'").lines())

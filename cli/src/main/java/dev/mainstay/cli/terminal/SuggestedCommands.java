@@ -35,7 +35,8 @@ public record SuggestedCommands(String program, String file) {
           "runs",
           "secrets",
           "status",
-          "support-bundle");
+          "support-bundle",
+          "verify");
 
   /** For a command line with these {@code arguments}. */
   public static SuggestedCommands of(@Nullable String program, List<String> arguments) {

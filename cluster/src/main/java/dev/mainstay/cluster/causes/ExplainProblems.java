@@ -7,6 +7,7 @@ import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownError;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
@@ -33,6 +34,8 @@ public final class ExplainProblems {
           StatusError.COMPONENT_UNHEALTHY,
           StatusError.KUBELET_UNREACHABLE,
           StatusError.SERVICES_UNREACHABLE,
+          OutcomeError.PODS_NOT_STARTING,
+          OutcomeError.SERVICE_RULES_OUTDATED,
           StatusError.SCHEDULED_BACKUP_FAILING,
           FailoverError.NODE_DECLARED_DEAD,
           FailoverError.NODE_FENCED,
@@ -66,6 +69,7 @@ public final class ExplainProblems {
     for (NodeSpec node : spec.nodes()) {
       explain.node(node, found);
     }
+    explain.outcomes();
     explain.lostQuorum();
     explain.cluster();
     return new Causes(
@@ -204,5 +208,45 @@ public final class ExplainProblems {
                 .filter(workload -> workload.isReadyWithout(faults.size()))
                 .flatMap(workload -> at(workload.name(), Set.of(StatusError.COMPONENT_UNHEALTHY)))
                 .forEach(symptom -> link(symptom, fault)));
+  }
+
+  private void outcomes() {
+    Map<ErrorCode, Problem> anywhere =
+        problems.stream()
+            .collect(Collectors.toMap(Problem::code, problem -> problem, (first, _) -> first));
+    for (Problem problem : problems) {
+      OutcomeCauses.RULES.stream()
+          .filter(rule -> rule.consequences().contains(problem.code()))
+          .flatMap(rule ->
+              rule.causes().stream()
+                  .flatMap(code ->
+                      rule.isLocal()
+                          ? at(problem.where(), Set.of(code))
+                          : Stream.ofNullable(anywhere.get(code))))
+          .forEach(cause -> link(problem, cause));
+    }
+    // A failed node stays an endpoint of the DNS Service for a while.
+    faults.values().stream()
+        .findFirst()
+        .ifPresent(fault ->
+            problems.stream()
+                .filter(problem ->
+                    problem.code().equals(OutcomeError.DNS_FAILING)
+                        && facts.api().stream()
+                            .flatMap(api -> api.dns().nodes().stream())
+                            .flatMap(node -> spec.nodeNameOf(node).stream())
+                            .anyMatch(node -> faults.containsKey(node.value())))
+                .forEach(problem -> link(problem, fault)));
+    // A controller exits when it loses its Lease. Any other outage is the reason why it has no
+    // leader.
+    outages.forEach((problem, outage) ->
+        at(outage.component().word(), Set.of(OutcomeError.NO_LEADER))
+            .forEach(noLeader -> {
+              if (outage.logs("(?i)leader ?election|\\bleases?\\b")) {
+                link(problem, noLeader);
+              } else {
+                link(noLeader, problem);
+              }
+            }));
   }
 }

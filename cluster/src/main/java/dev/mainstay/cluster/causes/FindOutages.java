@@ -1,12 +1,17 @@
 package dev.mainstay.cluster.causes;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.SingleFlight;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.time.Duration;
@@ -15,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +50,8 @@ public final class FindOutages {
    * A node that fails or exceeds {@code timeout} keeps its previous result, so that a watch does
    * not flicker.
    */
-  public List<Outage> find(ClusterSpec spec, ClusterFacts facts, Duration timeout)
+  public List<Outage> find(
+      ClusterSpec spec, ClusterFacts facts, Duration timeout, Consumer<Problem> warn)
       throws InterruptedException {
     List<NodeSpec> suspects =
         spec.nodes().stream()
@@ -54,12 +61,18 @@ public final class FindOutages {
     suspects.forEach(node -> inspections.begin(node.name(), () -> inspect(spec, facts, node)));
     Map<NodeName, List<Outage>> found = new LinkedHashMap<>();
     for (NodeSpec node : suspects) {
-      found.put(
-          node.name(),
-          inspections
-              .take(node.name(), timeout)
-              .flatMap(outages -> outages)
-              .orElse(previous.getOrDefault(node.name(), List.of())));
+      Optional<List<Outage>> result =
+          inspections.take(node.name(), timeout).flatMap(outages -> outages);
+      List<Outage> known = result.orElse(previous.getOrDefault(node.name(), List.of()));
+      found.put(node.name(), known);
+      if (result.isEmpty() && known.isEmpty()) {
+        warn.accept(
+            Problem.warning(
+                QueryError.OBSERVATION_FAILED,
+                node.name().value(),
+                "a component appears to be down, but the search for the cause failed or timed out",
+                Message.of("Look for errors with %s.", mainstay("logs " + node.name()))));
+      }
     }
     previous = found;
     Instant settled = clock.instant().minus(RESTART);

@@ -168,6 +168,13 @@ public record Outage(
         .filter(_ -> !component.isOnlyOnMasters() && kind != Kind.NOT_READY && kind != Kind.FROZEN);
   }
 
+  /** These are the errors of bbolt. */
+  private boolean hasCorruptDatabase() {
+    return component == Component.CONTAINERD
+        && logs(
+            "(?i)freelist|freepages|invalid (database|page)|checksum error|panic: .*\\bpage\\b");
+  }
+
   Problem problem() {
     SuggestedCommand logs = mainstay("logs " + node + " " + reporter().word());
     Message advice =
@@ -185,10 +192,19 @@ public record Outage(
           case NOT_READY ->
               Message.of("It may be restarting. If the problem persists, run %s.", logs);
           case EXITED, KILLED, NOT_STARTED, UNKNOWN ->
-              Message.of(
-                  "Fix the error in the log, or undo the edit that caused it. The component then"
-                      + " recovers by itself. For more lines, run %s.",
-                  logs);
+              hasCorruptDatabase()
+                  ? Message.of(
+                      "containerd's database is corrupt. The repair restarts the node's pods and"
+                          + " discards its images, but keeps their volumes. Repair one node at a"
+                          + " time, and a master only if etcd can lose a member. On the host, run"
+                          + " `cd /var/lib/containerd && mv io.containerd.* $(mktemp -d"
+                          + " corrupt.XXX) && reboot`. Then run %s to import the cluster's images,"
+                          + " and delete the moved files.",
+                      mainstay("apply"))
+                  : Message.of(
+                      "Fix the error in the log, or undo the edit that caused it. The component"
+                          + " then recovers by itself. For more lines, run %s.",
+                      logs);
         };
     Problem problem =
         symptom()
@@ -200,7 +216,7 @@ public record Outage(
                     node.value(),
                     component.word() + " is down",
                     advice));
-    // Controllers have never affected the exit code of a status, which scripts depend on.
+    // Another master takes over. If none does, the missing leader is the error.
     return isController() ? problem.asWarning() : problem;
   }
 }

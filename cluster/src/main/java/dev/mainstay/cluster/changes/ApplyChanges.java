@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
+import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.hosts.ClusterIds;
@@ -14,6 +15,7 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply;
@@ -32,6 +34,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -121,12 +124,19 @@ public final class ApplyChanges {
             || request.only().stream()
                 .anyMatch(phase ->
                     Phase.isIn(PlanCharts.INSTALL, phase) || Phase.isIn(PlanCharts.REMOVE, phase));
-    return new PlanChanges(hosts, clock, ClusterIds::generate, new KnownLogins(home.logins()).all())
-        .plan(
-            spec,
-            bundle,
-            includesAddons ? request.wishes() : request.wishes().inspectingAddons(false))
-        .only(request.only());
+    Changes changes =
+        new PlanChanges(hosts, clock, ClusterIds::generate, new KnownLogins(home.logins()).all())
+            .plan(
+                spec,
+                bundle,
+                includesAddons ? request.wishes() : request.wishes().inspectingAddons(false))
+            .only(request.only());
+    if (changes.onlyWaits() && spec.get(AutopilotFeature.OWN_CHANGES).isEmpty()) {
+      LastingProblems.refuseToWait(
+          new ShowStatus(hosts, clock).look(spec, Duration.ofSeconds(10)).status(),
+          clock.instant());
+    }
+    return changes;
   }
 
   /**

@@ -6,11 +6,13 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -128,7 +130,9 @@ public final class ClusterHealth {
       if (seen.isEmpty()) {
         problems.add(unhealthy(node.name().value(), "is not registered as a node"));
       } else if (!seen.get().ready() && !(noNetwork && seen.get().awaitsNetwork())) {
-        problems.add(unhealthy(node.name().value(), "is not Ready"));
+        String why = seen.get().whyNotReady();
+        problems.add(
+            unhealthy(node.name().value(), "is not Ready" + (why.isEmpty() ? "" : ": " + why)));
       } else if (uninitialized.isPresent()) {
         problems.add(uninitialized.get());
       } else if (host.get().bindings().local().contains(node.address().value())) {
@@ -241,5 +245,15 @@ public final class ClusterHealth {
           unhealthy(
               "default/kubernetes", "still has stale endpoints: " + String.join(", ", others)));
     }
+  }
+
+  /** The failure of a host that the status no longer waits for. */
+  public static Failure timedOut(NodeSpec node, Duration timeout) {
+    return new Failure.Unreachable(
+        StatusError.HOST_RESPONSE_TIMEOUT,
+        "%s (%s)".formatted(node.name(), node.address()),
+        "did not respond within %d s".formatted(timeout.toSeconds()),
+        "Check that the host is running and is not overloaded.",
+        true);
   }
 }

@@ -190,7 +190,12 @@ public final class ClusterAnswers {
         status.conditions().stream()
             .anyMatch(one ->
                 one.status().equals("False") && one.message().contains("NetworkPluginNotReady")),
-        node.spec().providerID());
+        node.spec().providerID(),
+        status.conditions().stream()
+            .filter(one -> one.type().equals("Ready") && !node.isReady())
+            .map(one -> Excerpt.of(one.message().replaceAll("[`\\p{Cc}]", " "), 300))
+            .findFirst()
+            .orElse(""));
   }
 
   private static NodeMarks marks(ApiJson node) {

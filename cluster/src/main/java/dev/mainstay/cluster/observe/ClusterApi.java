@@ -109,6 +109,7 @@ public record ClusterApi(
    * @param podNetworks its pod CIDRs, one for each IP family
    * @param awaitsNetwork whether its kubelet runs and reports that no pod network is installed
    * @param providerId its {@code spec.providerID}; empty if it has none
+   * @param whyNotReady the message of its Ready condition; empty if it is Ready
    */
   public record KubeNode(
       String name,
@@ -121,7 +122,36 @@ public record ClusterApi(
       NodeMarks marks,
       List<String> podNetworks,
       boolean awaitsNetwork,
-      String providerId) {
+      String providerId,
+      String whyNotReady) {
+    /** A node that gives no reason if it is not Ready. */
+    public KubeNode(
+        String name,
+        boolean ready,
+        String kubelet,
+        String internalIp,
+        String machineId,
+        String flannelIp,
+        boolean drained,
+        NodeMarks marks,
+        List<String> podNetworks,
+        boolean awaitsNetwork,
+        String providerId) {
+      this(
+          name,
+          ready,
+          kubelet,
+          internalIp,
+          machineId,
+          flannelIp,
+          drained,
+          marks,
+          podNetworks,
+          awaitsNetwork,
+          providerId,
+          "");
+    }
+
     /** Every node that the masters have declared dead has this taint. */
     public static final String DEAD_TAINT = "failover.mainstay.dev/dead:NoSchedule";
 

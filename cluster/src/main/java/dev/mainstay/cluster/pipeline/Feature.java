@@ -5,6 +5,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
 import java.util.List;
 
 /**
@@ -62,6 +63,14 @@ public interface Feature {
   /** The problems in the status that need queries of their own. */
   default List<Problem> probe(Hosts hosts, ClusterState cluster) throws InterruptedException {
     return List.of();
+  }
+
+  /**
+   * Override this instead of {@link #probe} to keep state, to read the clock or to report more than
+   * problems.
+   */
+  default StatusProbe statusProbe(Hosts hosts, Clock clock) {
+    return (cluster, _) -> new StatusProbe.Findings(probe(hosts, cluster));
   }
 
   /** Pure: the problems in the status that follow from the shared facts. */

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.plan.BundleImages;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.HostFile;
@@ -149,5 +150,10 @@ public final class SparesFeature implements Feature {
                         spec.settingsOf(node).containerd(),
                         host,
                         BundleImages.require(bundle, "pause"))));
+  }
+
+  @Override
+  public StatusProbe statusProbe(Hosts hosts, Clock clock) {
+    return new SparesProbe(new InspectSpares(hosts, clock));
   }
 }

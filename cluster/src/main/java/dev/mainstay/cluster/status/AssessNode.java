@@ -137,19 +137,6 @@ final class AssessNode {
   }
 
   private void checkPods() {
-    if (!health.reachesServices()
-        && !inDrill
-        && kube.map(ClusterApi.KubeNode::ready).orElse(false)) {
-      report.error(
-          StatusError.SERVICES_UNREACHABLE,
-          "Service IP addresses are unreachable from this node",
-          spec.network().hasKubeProxy()
-              ? "This can happen after a firewall reload. In that case, kube-proxy restores its"
-                  + " rules within a minute. If the problem persists, check `kubectl -n"
-                  + " kube-system logs -l k8s-app=kube-proxy`."
-              : "The cluster has no kube-proxy. Check that its replacement is installed and"
-                  + " runs on this node.");
-    }
     kube.ifPresent(seen ->
         seen.pressures()
             .forEach(what ->

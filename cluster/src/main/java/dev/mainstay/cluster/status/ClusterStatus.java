@@ -2,6 +2,7 @@ package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.upkeep.RenewalRun;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
@@ -49,7 +50,19 @@ public record ClusterStatus(
     this(spec, state, etcd, nodes, problems, addresses, List.of(), Causes.NONE);
   }
 
-  ClusterStatus with(List<ApiAddress> probed, List<SpareStatus> inspected) {
+  ClusterStatus with(List<StatusProbe.Findings> findings) {
+    List<ApiAddress> probed =
+        findings.stream()
+            .flatMap(part -> part.endpoints().stream())
+            .map(one -> new ApiAddress(one.key(), one.url(), one.responds(), one.holders()))
+            .toList();
+    List<SpareStatus> inspected =
+        findings.stream()
+            .flatMap(part -> part.spares().stream())
+            .map(one ->
+                new SpareStatus(
+                    one.spec().name().value(), one.spec().address().value(), one.state()))
+            .toList();
     return new ClusterStatus(spec, state, etcd, nodes, problems, probed, inspected, causes);
   }
 

@@ -20,7 +20,6 @@ import java.util.Set;
  * @param lost the backends that have failed their health checks for some time
  * @param serving whether the host is a master whose own proxy has seen its API server ready for
  *     some time
- * @param reachesServices whether Service IP addresses are reachable from the host
  * @param backup the outcome of the scheduled etcd backups; empty before the first attempt
  * @param pods the namespace and name of one pod for each address range in use on the host, by pod
  *     address
@@ -31,7 +30,6 @@ public record HostHealth(
     List<BackendStatus> backends,
     Set<String> lost,
     boolean serving,
-    boolean reachesServices,
     Optional<OwnBackup> backup,
     Map<Address, String> pods,
     List<String> stalledPeers,
@@ -45,7 +43,6 @@ public record HostHealth(
           List.of(),
           Set.of(),
           false,
-          true,
           Optional.empty(),
           Map.of(),
           List.of(),
@@ -118,7 +115,6 @@ public record HostHealth(
         backends,
         lost,
         serving,
-        text.lines().noneMatch("services silent"::equals),
         backup,
         pods,
         stalledPeers,

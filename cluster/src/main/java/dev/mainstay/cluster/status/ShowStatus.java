@@ -5,20 +5,19 @@ import dev.mainstay.cluster.autopilot.logbook.LogbookError;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.causes.FindOutages;
+import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
-import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.remote.SingleFlight;
-import dev.mainstay.cluster.spares.InspectSpares;
-import dev.mainstay.cluster.spares.Spare;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -63,15 +62,17 @@ public final class ShowStatus {
   private final Clock clock;
   private final Observe observe;
   private final FindOutages outages;
-  private final SingleFlight<NodeName, Seen> looks = new SingleFlight<>();
-  private final SingleFlight<NodeName, Optional<ClusterApi>> questions = new SingleFlight<>();
-  private final SingleFlight<NodeName, Spare> spareInspections = new SingleFlight<>();
+  private final SingleFlight<NodeSpec, Seen> looks = new SingleFlight<>();
+  private final SingleFlight<NodeSpec, Optional<ClusterApi>> questions = new SingleFlight<>();
+  private final List<StatusProbe> features;
   private final Map<NodeName, Duration> responseTimes = new ConcurrentHashMap<>();
 
   /** Shows nothing yet. What {@code hosts} are not logged in to counts into the patience. */
   public ShowStatus(Hosts hosts, Clock clock) {
     this.hosts = hosts;
     this.clock = clock;
+    this.features =
+        Features.ALL.stream().map(feature -> feature.statusProbe(hosts, clock)).toList();
     this.outages = new FindOutages(hosts, clock);
     this.observe = new Observe(hosts, clock).including(Features.paths());
   }
@@ -96,8 +97,9 @@ public final class ShowStatus {
   public record Look(ClusterFacts facts, ClusterStatus status) {}
 
   /**
-   * The condition of {@code spec}'s cluster, its nodes in the file's order. Steps of a run that
-   * goes on are not waited for. It includes the replacements by autopilot that the file is missing.
+   * The condition of {@code spec}'s cluster, its nodes in the file's order. It does not wait for
+   * the steps of a run. It includes the moves and replacements by autopilot that the file is
+   * missing.
    *
    * @param patience how long each host is waited for; one that takes longer counts as unreachable.
    *     A host that was slow in the previous inspection gets twice the time that it needed then, up
@@ -115,7 +117,9 @@ public final class ShowStatus {
     // Judged by the old file, a spare that has joined would be an intruder to remove.
     ClusterSpec current =
         OutdatedFile.withReplacements(
-            spec, new LogbookStore(hosts).read(look.facts().reachable(spec.masters())).logbook());
+            spec,
+            new LogbookStore(hosts).read(look.facts().reachable(spec.masters())).logbook(),
+            look.facts().hosts()::containsKey);
     return current.equals(spec) ? look.status() : look(current, patience, outdated).status();
   }
 
@@ -129,33 +133,19 @@ public final class ShowStatus {
       throws InterruptedException {
     Map<NodeName, HostHealth> healths = new HashMap<>();
     Map<NodeName, HostCertificates> certificates = new HashMap<>();
-    for (NodeSpec spare : InspectSpares.machines(file)) {
-      spareInspections.begin(spare.name(), () -> new InspectSpares(hosts, clock).one(file, spare));
-    }
+    features.forEach(feature -> feature.begin(file));
     ClusterFacts facts = observe(file, patience, healths, certificates);
     facts.requireManaged(file);
     ClusterSpec spec = EffectiveSpec.of(file, facts);
     ClusterState cluster = new ClusterState(file, spec, facts);
     List<Problem> probes = new ArrayList<>(new MeasureTunnels(hosts).check(spec, facts, healths));
-    for (Feature feature : Features.ALL) {
-      probes.addAll(feature.probe(hosts, cluster));
-    }
+    List<StatusProbe.Findings> findings =
+        FanOut.map(features, feature -> feature.finish(cluster, patience));
+    findings.forEach(part -> probes.addAll(part.problems()));
     known.forEach(problem -> probes.removeIf(other -> other.code().equals(problem.code())));
     probes.addAll(known);
     facts.pendingAdoption(file).ifPresent(probes::add);
-    List<ClusterStatus.ApiAddress> addresses = new ProbeAddresses(hosts).check(spec, facts, probes);
-    List<ClusterStatus.SpareStatus> spares = new ArrayList<>();
-    for (NodeSpec machine : InspectSpares.machines(file)) {
-      Spare spare =
-          spareInspections
-              .take(machine.name(), patience)
-              .orElseGet(() -> Spare.unreachable(machine, late(machine, patience)))
-              .checked(file, facts);
-      probes.addAll(spare.warnings());
-      spares.add(
-          new ClusterStatus.SpareStatus(
-              machine.name().value(), machine.address().value(), spare.state().word()));
-    }
+    List<Outage> found = outages.find(spec, facts, patience, probes::add);
     return new Look(
         facts,
         AssessStatus.status(
@@ -165,8 +155,8 @@ public final class ShowStatus {
                 certificates,
                 clock.instant(),
                 probes,
-                outages.find(spec, facts, patience))
-            .with(addresses, spares));
+                found)
+            .with(findings));
   }
 
   private ClusterFacts observe(
@@ -203,12 +193,10 @@ public final class ShowStatus {
         spec.masters().stream()
             .filter(master -> facts.isReady(master) || ApiOutage.mayBeRunning(facts, master))
             .toList();
-    masters.forEach(master -> questions.begin(master.name(), () -> observe.ask(master)));
+    masters.forEach(master -> questions.begin(master, () -> observe.ask(master)));
     Duration limit = ANSWER.plus(patience.multipliedBy(2));
     return Observe.askAny(
-        masters,
-        Duration.ZERO,
-        master -> questions.take(master.name(), limit).flatMap(answer -> answer));
+        masters, Duration.ZERO, master -> questions.take(master, limit).flatMap(answer -> answer));
   }
 
   private Seen seeWithin(ClusterSpec spec, NodeSpec node, Duration patience)
@@ -217,24 +205,17 @@ public final class ShowStatus {
     Duration limit =
         Duration.ofMillis(
             Math.max(patience.toMillis(), Math.min(expected.toMillis(), SLOW_HOST.toMillis())));
-    looks.begin(node.name(), () -> see(spec, node));
-    return looks.take(node.name(), limit).orElseGet(() -> Seen.nothing(late(node, limit)));
+    looks.begin(node, () -> see(spec, node));
+    return looks
+        .take(node, limit)
+        .orElseGet(() -> Seen.nothing(ClusterHealth.timedOut(node, limit)));
   }
 
   private Optional<ClusterApi> askWithPatience(ClusterSpec spec, NodeSpec master)
       throws InterruptedException {
-    questions.begin(master.name(), () -> observe.ask(master));
+    questions.begin(master, () -> observe.ask(master));
     Duration limit = ANSWER.plus(ANSWER_PER_NODE.multipliedBy(spec.nodes().size()));
-    return questions.take(master.name(), limit).flatMap(answer -> answer);
-  }
-
-  private static Failure late(NodeSpec node, Duration patience) {
-    return new Failure.Unreachable(
-        StatusError.HOST_RESPONSE_TIMEOUT,
-        "%s (%s)".formatted(node.name(), node.address()),
-        "did not respond within %d s".formatted(patience.toSeconds()),
-        "Check that the host is running and is not overloaded.",
-        true);
+    return questions.take(master, limit).flatMap(answer -> answer);
   }
 
   private Seen see(ClusterSpec spec, NodeSpec node) throws InterruptedException {
@@ -244,7 +225,7 @@ public final class ShowStatus {
     try {
       HostFacts host = observe.host(spec, node, Duration.ZERO);
       facts = Optional.of(host);
-      health = health(spec, node);
+      health = health(node);
       HostCertificates certificates =
           host.isNode()
               ? new ObserveCertificates(hosts, ObserveCertificates.Extent.DISK).of(node)
@@ -257,12 +238,9 @@ public final class ShowStatus {
     }
   }
 
-  private HostHealth health(ClusterSpec spec, NodeSpec node) throws InterruptedException {
+  private HostHealth health(NodeSpec node) throws InterruptedException {
     try {
-      // kubeadm gives the API's Service the first one
-      String services = spec.network().services().first().address(1).value();
-      Output output =
-          hosts.login(node).query(RemoteCommand.of(Scripts.script("status/health"), services));
+      Output output = hosts.login(node).query(RemoteCommand.of(Scripts.script("status/health")));
       return output.isSuccess() ? HostHealth.parse(output.stdout()) : HostHealth.NONE;
     } catch (Failure lost) {
       return HostHealth.NONE;

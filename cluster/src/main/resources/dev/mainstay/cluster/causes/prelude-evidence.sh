@@ -6,7 +6,7 @@ decisive_line() {
     {time = $1; sub(/^[^ ]* /, ""); text = $0; sub(/^[^ ]+\[[0-9]+\]: /, "", text)}
     !NF {next}
     !fatal && text ~ /^(Error: |panic: |fatal error: |containerd: |flag provided but not defined|invalid value |unexpected fault|F[0-9]+ |\[ALERT\])|"command failed"|level[":=]+(fatal|panic)|Failed to (locate exec|execute)/ {fatal = text}
-    text ~ /^E[0-9]+ |level[":=]+error/ {error = text; error_time = time}
+    text ~ /^E[0-9]+ |^\[ERROR\]|level[":=]+error/ {error = text; error_time = time}
     last == "" || !/^systemd\[/ {last = text}
     END {print substr(fatal ? fatal : error ? error : last, 1, 3000)}'
 }

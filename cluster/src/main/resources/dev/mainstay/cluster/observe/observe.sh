@@ -283,7 +283,8 @@ fi
 if [ -e /etc/mainstay/stage ]; then
   other_manifests
   running_components
-  disk_usage /var/lib/etcd /var/lib/kubelet /var/lib/containerd /var/lib/mainstay /var/log /etc/kubernetes
+  disk_usage /var/lib/etcd /var/lib/kubelet /var/lib/containerd /var/lib/mainstay /var/log /etc/kubernetes \
+    /var/log/pods /var/lib/cni /run
   [ -n "$ready" ] || etcd_crash
   link_mtu
   [ ! -e /var/lib/mainstay/network-policies ] || say policy-rules 1

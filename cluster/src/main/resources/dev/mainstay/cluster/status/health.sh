@@ -1,7 +1,7 @@
 # Prints the proxy's view of its backends: "backend BACKEND SERVER STATE SECONDS", the last since the state is as it is. On a
 # master that has tried to back up its etcd: "backup OK AGE", whether its last try went well (1 or 0) and how many seconds ago
-# its last good one was taken, - without one. "services silent" where $1, the address of the API's Service, does not answer on this
-# node: neither do others then. "pod NAMESPACE/NAME ADDRESS" for one pod of each small range of addresses that pods here have.
+# its last good one was taken, - without one.
+# "pod NAMESPACE/NAME ADDRESS" for one pod of each small range of addresses that pods here have.
 # "stalled-peer ADDRESS" as stalled_peers prints it.
 # "renewal AGE RESULT MESSAGE" for the last run of automatic renewal, and "renewed AGE" for its last renewal, both in seconds.
 # "repair-conflict WHAT" for each thing that the node has stopped repairing.
@@ -10,11 +10,6 @@
 set +e
 # shellcheck disable=SC2046  # words
 exec 9< <(find_tunnel && stalled_peers $(tunnel_peers 4))
-if [ -n "${1:-}" ] && [ -f /etc/kubernetes/kubelet.conf ]; then
-  # several at once: one may be led to a master that died a moment ago. On a host too busy to begin nothing is known
-  answers=$(timeout 3 bash -c 'echo begun; for try in 1 2 3 4 5; do { : > "/dev/tcp/$1/443"; } 2> /dev/null && echo yes & done; wait' - "$1" 2> /dev/null)
-  case $answers in '' | *yes*) ;; *) echo "services silent" ;; esac
-fi
 print_backends
 awk -v now="$(date +%s)" '
   /^mainstay_etcd_backup_last_success_seconds/ { age = now - $2 }

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
@@ -163,7 +164,8 @@ final class ExplainProblemsTest {
               Fixture.facts(
                   machines.stream().map(FakeHost::facts).toList(),
                   Optional.of(Fixture.api(SPEC, bundle))),
-              Duration.ofMinutes(1));
+              Duration.ofMinutes(1),
+              problems::add);
     }
     assertThat(hosts.scripts()).containsExactly("w1 causes/diagnose");
   }
@@ -180,11 +182,21 @@ final class ExplainProblemsTest {
     String found = "outage containerd|stopped|||\n";
     for (Output output : List.of(new Output(0, found, ""), new Output(1, "", "failed"))) {
       hosts.answer("causes/diagnose", output);
-      assertThat(finder.find(SPEC, facts, Duration.ofMinutes(1)))
+      assertThat(finder.find(SPEC, facts, Duration.ofMinutes(1), problems::add))
           .extracting(outage -> outage.component().word())
           .containsExactly("containerd");
     }
     assertThat(hosts.ran.getFirst().arguments()).startsWith("master", "-", "ready");
+    assertThat(problems).isEmpty();
+
+    assertThat(
+            new FindOutages(hosts, Clock.systemUTC())
+                .find(SPEC, facts, Duration.ofMinutes(1), problems::add))
+        .isEmpty();
+    assertThat(problems)
+        .as("a failure without an earlier result")
+        .extracting(Problem::code)
+        .containsExactly(QueryError.OBSERVATION_FAILED);
   }
 
   @Test

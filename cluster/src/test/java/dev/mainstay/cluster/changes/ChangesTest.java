@@ -50,6 +50,6 @@ final class ChangesTest extends PlannerCase {
   @Test
   void theLookAtTheWholeBelongsToNoPart() {
     assertThat(ids(all().only(List.of("hosts", "masters", "workers", "cluster")).plan()))
-        .isEqualTo(ids(all().plan()).subList(0, all().plan().steps().size() - 1));
+        .isEqualTo(ids(all().plan()).subList(0, all().plan().steps().size() - 2));
   }
 }

@@ -48,7 +48,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FailedObservationsTest {
   /** A plan without these must warn. The drain itself enforces the first two. */
   private static final Set<String> ADVISORY =
-      Set.of("nodes/drain/budgets", "nodes/drain/lone-pods", "nodes/upgrade/removed-apis");
+      Set.of(
+          "nodes/drain/budgets",
+          "nodes/drain/lone-pods",
+          "nodes/upgrade/removed-apis",
+          "outcomes/inspect");
 
   /** These only predict whether a join will succeed. */
   private static final Set<String> PREDICTIONS =

@@ -131,7 +131,7 @@ final class PlannerCloudTest {
 
     assertThat(ids(plan))
         .doesNotContain("cluster/addons/dns-spread")
-        .endsWith(AWAIT, "cluster/dns/spread", "cluster/verify");
+        .endsWith(AWAIT, "cluster/dns/spread", "cluster/verify", "cluster/test-pods");
     assertThat(waits(plan, AWAIT, "workers/join/w1")).isTrue();
     assertThat(((ConfigureDns) step(plan, "cluster/addons/dns-settings").action()).awaitsPods())
         .isFalse();

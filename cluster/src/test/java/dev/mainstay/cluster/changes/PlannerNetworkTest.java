@@ -248,7 +248,7 @@ final class PlannerNetworkTest {
       Plan<Action> plan = creation(lines + "\ndns: {replicas: 3}");
       assertThat(ids(plan))
           .doesNotContain("cluster/addons/dns-spread")
-          .endsWith("cluster/dns/spread", "cluster/verify");
+          .endsWith("cluster/dns/spread", "cluster/verify", "cluster/test-pods");
       assertThat(((ConfigureDns) step(plan, "cluster/addons/dns-settings").action()).awaitsPods())
           .isFalse();
     }

@@ -109,7 +109,8 @@ final class PlannerTest extends PlannerCase {
             "cluster/addons/network",
             "cluster/addons/dns-spread",
             "cluster/addons/description",
-            "cluster/verify");
+            "cluster/verify",
+            "cluster/test-pods");
     assertThat(step(plan, "cluster/addons/dns-spread").after())
         .containsExactly("masters/join/m2/finish");
     assertThat(plan.steps().subList(0, 15)).allMatch(step -> step.disrupts() == Disruption.NONE);
@@ -161,7 +162,8 @@ final class PlannerTest extends PlannerCase {
   void theLookAtTheWholeWaitsForEverything() {
     Plan<Action> plan = found(host("m1"), host("m2"), host("m3"), host("w1"), host("w2"));
     List<String> others = new ArrayList<>(ids(plan));
-    others.remove("cluster/verify");
+    others.removeAll(List.of("cluster/verify", "cluster/test-pods"));
+    assertThat(step(plan, "cluster/test-pods").after()).contains("cluster/verify");
     assertThat(step(plan, "cluster/verify").after()).containsExactlyInAnyOrderElementsOf(others);
   }
 
@@ -269,19 +271,29 @@ final class PlannerTest extends PlannerCase {
   @Test
   void workersGoOnFromTheirStage() {
     Plan<Action> empty = change(host("m1", Stage.PROVISIONED), host("w1", Stage.EMPTY));
-    assertThat(ids(empty)).containsExactly("workers/join/w1", "workers/recovery", "cluster/verify");
+    assertThat(ids(empty))
+        .containsExactly(
+            "workers/join/w1", "workers/recovery", "cluster/verify", "cluster/test-pods");
 
     Plan<Action> started = change(host("m1", Stage.PROVISIONED), host("w1", Stage.STARTED));
     assertThat(ids(started))
         .containsExactly(
-            "hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
+            "hosts/clean-up/w1",
+            "workers/join/w1",
+            "workers/recovery",
+            "cluster/verify",
+            "cluster/test-pods");
     assertThat(waits(started, "workers/join/w1", "hosts/clean-up/w1")).isTrue();
 
     // kubeadm ended well, but the worker was never marked: it begins again
     Plan<Action> joined = change(host("m1", Stage.PROVISIONED), host("w1", Stage.JOINED));
     assertThat(ids(joined))
         .containsExactly(
-            "hosts/clean-up/w1", "workers/join/w1", "workers/recovery", "cluster/verify");
+            "hosts/clean-up/w1",
+            "workers/join/w1",
+            "workers/recovery",
+            "cluster/verify",
+            "cluster/test-pods");
 
     Plan<Action> finished = change(host("m1", Stage.PROVISIONED), host("w1", Stage.PROVISIONED));
     assertThat(finished.isEmpty()).isTrue();
@@ -326,7 +338,8 @@ final class PlannerTest extends PlannerCase {
             "masters/join/m3",
             "masters/join/m3/finish",
             "cluster/addons/description",
-            "cluster/verify");
+            "cluster/verify",
+            "cluster/test-pods");
     assertThat(waits(plan, "masters/join/m3", "masters/join/m2/finish")).isTrue();
     assertThat(step(plan, "hosts/deliver/m2").after()).isEmpty();
     assertThat(step(plan, "hosts/deliver/m3").after()).containsExactly("hosts/deliver/m2");
@@ -425,6 +438,7 @@ final class PlannerTest extends PlannerCase {
             "masters/init/m1/finish",
             "cluster/addons/network",
             "cluster/addons/description",
-            "cluster/verify");
+            "cluster/verify",
+            "cluster/test-pods");
   }
 }

@@ -70,9 +70,11 @@ final class ReviewPlanTest extends PlannerCase {
   }
 
   @Test
-  void anEmptyPlanAsksTheClusterNothing() throws Exception {
+  void anEmptyPlanWarnsOnlyIfTheClusterDoesNotWork() throws Exception {
     assertThat(review()).isEmpty();
-    assertThat(remote.ran).isEmpty();
+    assertThat(remote.ran).noneMatch(ran -> ran.script().matches("(changes|nodes)/.*"));
+    remote.answer("outcomes/inspect", new Output(0, "read-only /var\nend ok\n", ""));
+    assertThat(review().toString()).contains("/var is read-only");
   }
 
   @Test

@@ -257,12 +257,6 @@ final class HostHealthTest {
   }
 
   @Test
-  void aNodeWhereServicesDoNotAnswerIsShown() {
-    assertThat(HostHealth.parse("services silent\n").reachesServices()).isFalse();
-    assertThat(HostHealth.parse("backend ready self UP 60\n").reachesServices()).isTrue();
-  }
-
-  @Test
   void aWorkerWhoseProxySeesNoMasterIsShown() throws Exception {
     hosts.answer("observe/observe", new Output(0, HostFactsTest.MASTER, ""));
     hosts.answer("observe/cluster", new Output(0, ClusterAnswersTest.WHOLE, ""));

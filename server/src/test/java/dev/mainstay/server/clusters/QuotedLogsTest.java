@@ -26,4 +26,10 @@ final class QuotedLogsTest {
             QuotedLogs.removeFromText("0 of 2 pods are ready, and CoreDNS exits with: [FATAL] x"))
         .isEqualTo("0 of 2 pods are ready, and CoreDNS exits with an error");
   }
+
+  @Test
+  void theLogOfAnUnreadyPodIsRemoved() {
+    assertThat(QuotedLogs.removeFromText("is not ready, and logs: x"))
+        .isEqualTo("is not ready, and logs an error");
+  }
 }

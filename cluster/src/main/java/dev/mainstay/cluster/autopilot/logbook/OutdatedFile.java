@@ -39,12 +39,10 @@ public final class OutdatedFile {
     return missing(file, logbook, logbook.repairedDuringUpgrade());
   }
 
-  /** {@code file} after the finished replacements and changes of address. */
-  public static ClusterSpec withReplacements(ClusterSpec file, Logbook logbook) {
-    return withReplacements(file, logbook, _ -> false);
-  }
-
-  /** The same, except that a machine keeps its address in the file if it responds there. */
+  /**
+   * {@code file} after the finished replacements and moves. However, a machine keeps its address in
+   * the file if it responds there.
+   */
   public static ClusterSpec withReplacements(
       ClusterSpec file, Logbook logbook, Predicate<NodeName> hasMovedBack) {
     return Change.apply(

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.nodes.remove.RemovalAction;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.nodes.settings.UploadConfig;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
+import dev.mainstay.cluster.outcomes.RepairReason;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.Autonomy;
@@ -126,7 +127,8 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
    * have no encryption keys loaded.
    */
   private boolean canWait(Step<Action> step) {
-    return step.reason() == StepReason.SPARE_NOT_PREPARED
+    return step.reason() instanceof RepairReason
+        || step.reason() == StepReason.SPARE_NOT_PREPARED
         || step.reason() == StepReason.REMOVAL_ABANDONED
         || (step.action() instanceof ConnectBucket
             && has(Kind.MOVE, Kind.CATCH_UP)

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.drill.nodedown;
 
 import dev.mainstay.cluster.drill.Stopwatch;
+import dev.mainstay.cluster.network.dns.DnsQuery;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.Address;

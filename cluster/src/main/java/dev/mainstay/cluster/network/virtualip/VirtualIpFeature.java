@@ -12,8 +12,11 @@ import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -51,5 +54,15 @@ public final class VirtualIpFeature implements Feature {
         plan.after(MASTERS_STABLE, MASTERS_JOINED, CERTIFICATES_RENEWED, API_AVAILABLE);
     plan.spec().masters().forEach(master -> after.addAll(NodeLifecycle.of(plan).prepared(master)));
     new PlanVirtualIp(plan.spec(), plan.facts(), plan.input().bundle(), plan.draft()).plan(after);
+  }
+
+  @Override
+  public StatusProbe statusProbe(Hosts hosts, Clock clock) {
+    return (cluster, _) -> {
+      List<Problem> problems = new ArrayList<>();
+      List<StatusProbe.Endpoint> endpoints =
+          new ProbeAddresses(hosts).check(cluster.spec(), cluster.facts(), problems);
+      return new StatusProbe.Findings(problems, endpoints, List.of());
+    };
   }
 }

@@ -1,11 +1,9 @@
 # Creates the drill's objects in the new namespace $1. $2: the target node. $3: the node that measures. $4: "true" to add a StatefulSet.
 # Prints the addresses of the API and of the Service, and the nodes that run CoreDNS, as JSON.
-# Needs: clients
+# Needs: clients test-pods
 namespace=$1 target=$2 observer=$3
 request() { kubectl_here --request-timeout 30s "$@"; }
-# Every node has the sandbox image, and never deletes it.
-image=$(containerd --config /etc/mainstay/containerd.toml config dump 2> /dev/null | sed -nE "s/^ *sandbox(_image)? = ['\"](.+)['\"]$/\2/p" | head -n 1)
-[ -n "$image" ] || die "containerd's configuration specifies no sandbox image"
+image=$(sandbox_image)
 taints=$(request get nodes "$target" "$observer" -o 'jsonpath={.items[*].spec.taints[*].key}')
 tolerations=
 for key in $taints; do

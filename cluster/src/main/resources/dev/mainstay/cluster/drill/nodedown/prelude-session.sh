@@ -1,4 +1,5 @@
 # Functions for scripts that run for as long as a drill measures.
+# Needs: test-pods
 # Runs a command until standard input ends. The timeout ends its process group if the control machine disappears.
 while_connected() {
   local status
@@ -11,11 +12,4 @@ while_connected() {
     [ $status -gt 128 ] || return 0
   done
   die "$1 exited unexpectedly"
-}
-# Prints the process ID of the only container of pod $2 in namespace $1.
-process_of_pod() {
-  local container
-  container=$(timeout 20 crictl ps -q --state running --label "io.kubernetes.pod.namespace=$1" --label "io.kubernetes.pod.name=$2")
-  [ -n "$container" ] || die "the pod $1/$2 is not running on this host"
-  timeout 20 crictl inspect -o go-template --template '{{.info.pid}}' "$container"
 }

@@ -204,7 +204,8 @@ final class AppliedSpecTest {
     ClusterSpec file = read(FILE);
     List<Change> changes = List.of(replace("w1", "s1"), move("s1", 3, 30), move("m1", 1, 10));
     Logbook logbook = after(changes.toArray(Change[]::new));
-    assertThat(OutdatedFile.withReplacements(file, logbook)).isEqualTo(Change.apply(changes, file));
+    assertThat(OutdatedFile.withReplacements(file, logbook, _ -> false))
+        .isEqualTo(Change.apply(changes, file));
     assertThat(OutdatedFile.withReplacements(file, logbook, new NodeName("m1")::equals))
         .isEqualTo(Change.apply(changes.subList(0, 2), file));
   }

@@ -1,15 +1,14 @@
-package dev.mainstay.cluster.status;
+package dev.mainstay.cluster.network.virtualip;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.access.ClientTls;
 import dev.mainstay.cluster.access.ExportKubeconfig;
 import dev.mainstay.cluster.health.StatusError;
-import dev.mainstay.cluster.network.virtualip.VirtualIpHealth;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.StatusProbe.Endpoint;
 import dev.mainstay.cluster.remote.Queries;
-import dev.mainstay.cluster.status.ClusterStatus.ApiAddress;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.EndpointSpec;
@@ -46,7 +45,7 @@ record ProbeAddresses(Hosts hosts) {
   private static final String VIRTUAL = "virtualIP";
 
   /** The state of each address; adds what is wrong to {@code problems}. */
-  List<ApiAddress> check(ClusterSpec spec, ClusterFacts facts, List<Problem> problems)
+  List<Endpoint> check(ClusterSpec spec, ClusterFacts facts, List<Problem> problems)
       throws InterruptedException {
     if (spec.endpoints().equals(EndpointSpec.NONE) || !facts.clusterExists()) {
       return List.of();
@@ -55,7 +54,7 @@ record ProbeAddresses(Hosts hosts) {
     problems.addAll(health.problems());
     problems.addAll(VirtualIpHealth.stoppedServices(spec, facts));
     Optional<SSLContext> tls = credentials(spec, facts, problems);
-    List<ApiAddress> addresses = new ArrayList<>();
+    List<Endpoint> addresses = new ArrayList<>();
     if (spec.endpoints().external().isPresent()) {
       addresses.add(external(spec.endpoints().external().get(), tls, problems));
     }
@@ -88,7 +87,7 @@ record ProbeAddresses(Hosts hosts) {
     }
   }
 
-  private static ApiAddress external(
+  private static Endpoint external(
       HostAndPort address, Optional<SSLContext> tls, List<Problem> problems)
       throws InterruptedException {
     Optional<String> failure = tls.isPresent() ? failure(address, tls.get()) : Optional.empty();
@@ -103,11 +102,11 @@ record ProbeAddresses(Hosts hosts) {
                         + " TCP to port 6443 of the masters without terminating TLS. If you have"
                         + " just set the key, run %s.",
                     mainstay("apply")))));
-    return new ApiAddress(
+    return new Endpoint(
         EXTERNAL, "https://" + address, tls.isPresent() && failure.isEmpty(), List.of());
   }
 
-  private static ApiAddress virtual(
+  private static Endpoint virtual(
       HostAndPort address, List<NodeSpec> holders, Optional<SSLContext> tls, List<Problem> problems)
       throws InterruptedException {
     boolean responds = false;
@@ -127,7 +126,7 @@ record ProbeAddresses(Hosts hosts) {
                         + " not.")));
       }
     }
-    return new ApiAddress(
+    return new Endpoint(
         VIRTUAL,
         "https://" + address,
         responds,

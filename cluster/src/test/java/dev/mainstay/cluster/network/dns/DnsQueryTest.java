@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.drill.nodedown;
+package dev.mainstay.cluster.network.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,70 @@
+package dev.mainstay.cluster.outcomes;
+
+import dev.mainstay.cluster.addons.objects.ApiRequest;
+import dev.mainstay.cluster.addons.objects.ApiResponse;
+import dev.mainstay.cluster.addons.releases.ChartQueries;
+import dev.mainstay.cluster.logs.LogLine;
+import dev.mainstay.cluster.logs.SecretPatterns;
+import dev.mainstay.cluster.remote.Excerpt;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Sends queries and dry runs through the first of {@code masters} that responds. */
+public record ApiReader(RemoteScripts remote, List<NodeSpec> masters) {
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  /** The responses by request; empty if no master responds. */
+  Map<ApiRequest, ApiResponse> send(List<ApiRequest> requests) throws InterruptedException {
+    for (NodeSpec master : masters) {
+      try {
+        return new ChartQueries(remote, master, DEADLINE)
+            .read(requests).stream()
+                .collect(Collectors.toMap(ApiResponse::request, Function.identity()));
+      } catch (Failure unavailable) {
+        // Another master may respond.
+      }
+    }
+    return Map.of();
+  }
+
+  /** Empty if the query fails. */
+  public Optional<JsonNode> get(ApiRequest request) throws InterruptedException {
+    return body(send(List.of(request)), request);
+  }
+
+  static Optional<JsonNode> body(Map<ApiRequest, ApiResponse> responses, ApiRequest request) {
+    return Optional.ofNullable(responses.get(request))
+        .filter(ApiResponse::isSuccess)
+        .map(ApiResponse::body);
+  }
+
+  public static Stream<JsonNode> items(Optional<JsonNode> list) {
+    return list.stream().flatMap(body -> body.path("items").valueStream());
+  }
+
+  /** The text at a JSON pointer; empty if there is none. */
+  public static String text(JsonNode object, String pointer) {
+    return object.at(pointer).asString("");
+  }
+
+  /**
+   * A message of the cluster, without secrets and without backticks, which mark our own commands.
+   */
+  public static String quote(String message) {
+    // An ID differs with every attempt, and would make each status differ from the previous one.
+    return Excerpt.of(
+        SecretPatterns.mask(
+                LogLine.printable(message.strip().replace('`', '\'').replaceAll("\\s+", " ")))
+            .replaceAll(" ?\"?\\b[0-9a-f]{64}\\b\"?", ""),
+        400);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.mainstay.cluster.outcomes;
+
+import dev.mainstay.cluster.addons.objects.ApiRequest;
+import dev.mainstay.cluster.addons.objects.ApiResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The namespaces in which a network policy may drop a probe on purpose.
+ *
+ * @param namespaces the empty name stands for the whole cluster, including its hosts
+ */
+public record Restrictions(Set<String> namespaces) {
+  static final ApiRequest STANDARD =
+      ApiRequest.listMetadata("/apis/networking.k8s.io/v1/networkpolicies");
+  private static final Restrictions UNKNOWN = new Restrictions(Set.of(""));
+
+  static Restrictions of(List<Optional<JsonNode>> lists) {
+    return lists.stream().anyMatch(Optional::isEmpty)
+        ? UNKNOWN
+        : new Restrictions(
+            lists.stream()
+                .flatMap(ApiReader::items)
+                .map(policy -> ApiReader.text(policy, "/metadata/namespace"))
+                .collect(Collectors.toSet()));
+  }
+
+  /**
+   * Includes the policy kinds of pod networks, such as CiliumNetworkPolicy and GlobalNetworkPolicy.
+   */
+  public static Restrictions query(ApiReader api) throws InterruptedException {
+    List<ApiRequest> lists =
+        ApiReader.items(api.get(ApiRequest.discover("/apis")))
+            .flatMap(group ->
+                group
+                    .at("/versions/0/resources")
+                    .valueStream()
+                    .map(kind -> ApiReader.text(kind, "/resource"))
+                    .filter(resource -> resource.matches("[a-z]*networkpolicies"))
+                    .map(resource ->
+                        String.join(
+                            "/",
+                            "/apis",
+                            ApiReader.text(group, "/metadata/name"),
+                            ApiReader.text(group, "/versions/0/version"),
+                            resource)))
+            .map(ApiRequest::listMetadata)
+            .toList();
+    Map<ApiRequest, ApiResponse> responses = api.send(lists);
+    return lists.isEmpty()
+        ? UNKNOWN
+        : of(lists.stream().map(list -> ApiReader.body(responses, list)).toList());
+  }
+
+  public boolean applyTo(String namespace) {
+    return namespaces.contains("") || namespaces.contains(namespace);
+  }
+}

@@ -1,0 +1,269 @@
+package dev.mainstay.cluster.verify;
+
+import static dev.mainstay.cluster.outcomes.ApiReader.text;
+
+import dev.mainstay.cluster.addons.objects.ApiRequest;
+import dev.mainstay.cluster.outcomes.ApiReader;
+import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Secret;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/** The objects of one test, in a namespace of their own. The caller must hold the cluster lock. */
+record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String namespace) {
+  private static final Duration DEADLINE = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(400);
+
+  /** A running pod with an echo server. */
+  record Server(NodeSpec node, int pid, List<Address> addresses, Optional<Address> nameserver) {}
+
+  /** The namespace of the previous test may still be terminating. */
+  TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master) {
+    this(remote, spec, master, "mainstay-verify-" + UUID.randomUUID().toString().substring(0, 8));
+  }
+
+  ApiReader api() {
+    return new ApiReader(remote, List.of(master));
+  }
+
+  static String name(NodeSpec node) {
+    return "on-" + node.name();
+  }
+
+  /** Nodes have different images during an upgrade. */
+  String image(NodeSpec node) {
+    return new Queries(remote)
+        .require(List.of(node, master), "the sandbox image", "verify/image", List.of(), DEADLINE)
+        .strip();
+  }
+
+  /**
+   * A pod that meets the restricted Pod Security Standard. The last two arguments are YAML fields.
+   */
+  static String pod(String name, String app, String image, String ofPod, String ofContainer) {
+    return """
+    ---
+    {apiVersion: v1, kind: Pod, metadata: {name: %s, labels: {app: %s}}, spec: {
+      serviceAccountName: verify, terminationGracePeriodSeconds: 0, enableServiceLinks: false, %s,
+      securityContext: {runAsNonRoot: true, runAsUser: 65535, runAsGroup: 65535, fsGroup: 65535,
+        seccompProfile: {type: RuntimeDefault}},
+      containers: [{name: pause, image: '%s', imagePullPolicy: IfNotPresent,
+        securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}, %s}]}}
+    """
+        .formatted(name, app, ofPod, image, ofContainer);
+  }
+
+  /**
+   * Creates the namespace, a pod on each node and {@code others}. A pod with a node name preempts
+   * no other pod.
+   */
+  void create(List<NodeSpec> nodes, boolean withToken, String others) throws InterruptedException {
+    List<String> pods =
+        FanOut.map(
+            nodes,
+            node ->
+                pod(
+                    name(node),
+                    "echo",
+                    image(node),
+                    "nodeName: '%s', tolerations: [{operator: Exists}], automountServiceAccountToken: %s"
+                        .formatted(spec.kubernetesName(node), withToken),
+                    ""));
+    add(
+        """
+        apiVersion: v1
+        kind: Namespace
+        metadata: {name: %s, labels: {mainstay.dev/verify: 'true', istio-injection: disabled}}
+        ---
+        {apiVersion: v1, kind: ServiceAccount, metadata: {name: verify}}
+        """
+                .formatted(namespace)
+            + others
+            + String.join("", pods));
+  }
+
+  void add(String objects) throws InterruptedException {
+    remote.feed(
+        master,
+        "creating the test pods",
+        "verify/create",
+        Secret.of(objects),
+        List.of(namespace),
+        Duration.ofMinutes(8));
+  }
+
+  ApiRequest request(String resource) {
+    return ApiRequest.get("/api/v1/namespaces/" + namespace + "/" + resource);
+  }
+
+  /**
+   * The pods with this label by name, once all of them are done or the time is up. Empty if the API
+   * does not respond.
+   */
+  Map<String, JsonNode> awaitPods(String app, Predicate<JsonNode> isDone, Duration timeout)
+      throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    Map<String, JsonNode> pods = new HashMap<>();
+    while (true) {
+      ApiReader.items(api().get(request("pods").with("labelSelector", "app=" + app)))
+          .forEach(pod -> pods.put(text(pod, "/metadata/name"), pod));
+      if ((!pods.isEmpty() && pods.values().stream().allMatch(isDone)) || System.nanoTime() > end) {
+        return pods;
+      }
+      pause();
+    }
+  }
+
+  /** Waits a moment, or throws if the user has asked to stop. */
+  void pause() throws InterruptedException {
+    if (remote.endsWaits()) {
+      throw new Failure.Failed(GeneralError.INTERRUPTED, "the test was interrupted", "");
+    }
+    Thread.sleep(PAUSE);
+  }
+
+  static boolean isRunning(JsonNode pod) {
+    return pod.at("/status/containerStatuses/0/state").has("running")
+        && !pod.at("/status/podIPs").isEmpty();
+  }
+
+  /** Why the pod or the claim {@code name} is not ready. */
+  String whyPending(String name) throws InterruptedException {
+    return ApiReader.items(
+            api()
+                .get(
+                    request("events")
+                        .with(
+                            "fieldSelector",
+                            "reason!=DNSConfigForming,involvedObject.name=" + name)))
+        .max(Comparator.comparing(event -> text(event, "/type") + text(event, "/lastTimestamp")))
+        .map(event -> ApiReader.quote(text(event, "/message")))
+        .orElse("the pod is still pending, and has no Events");
+  }
+
+  /**
+   * Waits for the pods of {@code nodes} and starts their servers. Reports the start of each pod.
+   */
+  List<Server> start(List<NodeSpec> nodes, Duration timeout, List<CheckResult> results)
+      throws InterruptedException {
+    Map<String, JsonNode> pods =
+        awaitPods(
+            "echo",
+            pod ->
+                isRunning(pod)
+                    || text(pod, "/status/phase").equals("Failed")
+                    || pod.path("status").findValuesAsString("reason").contains("ImagePullBackOff"),
+            timeout.plusMillis(50L * nodes.size()));
+    Map<NodeSpec, Server> servers = new ConcurrentHashMap<>();
+    results.addAll(
+        FanOut.map(
+            nodes,
+            node -> {
+              JsonNode pod = pods.getOrDefault(name(node), MissingNode.getInstance());
+              Function<String, CheckResult> result =
+                  failure -> CheckResult.of(CheckResult.Check.START, node.name().value(), failure);
+              if (pod.isMissingNode()) {
+                return result.apply("the API did not list the pod").as(CheckResult.State.UNKNOWN);
+              }
+              if (text(pod, "/status/reason").startsWith("OutOf")) {
+                return result
+                    .apply("the node has no room for another pod")
+                    .as(CheckResult.State.UNKNOWN);
+              }
+              if (!isRunning(pod)) {
+                // Admission control may have added a container, or may insist on a registry.
+                boolean wasChanged =
+                    !text(pod, "/spec/containers/0/imagePullPolicy").equals("IfNotPresent")
+                        || !pod.path("spec")
+                            .findValuesAsString("image")
+                            .equals(List.of(image(node)));
+                return result
+                    .apply(whyPending(name(node)))
+                    .as(wasChanged ? CheckResult.State.UNKNOWN : CheckResult.State.FAILED);
+              }
+              try {
+                servers.put(node, serve(node, pod));
+                return result.apply("");
+              } catch (Failure unknown) {
+                return result.apply(unknown.what()).as(CheckResult.State.UNKNOWN);
+              }
+            }));
+    return nodes.stream().flatMap(node -> Stream.ofNullable(servers.get(node))).toList();
+  }
+
+  private Server serve(NodeSpec node, JsonNode pod) throws InterruptedException {
+    List<Address> addresses =
+        pod.at("/status/podIPs")
+            .valueStream()
+            .flatMap(ip -> Address.parse(text(ip, "/ip")).stream())
+            .toList();
+    List<String> arguments =
+        Stream.concat(Stream.of(namespace, name(node)), addresses.stream().map(Address::value))
+            .toList();
+    Map<String, List<String>> lines =
+        KeyedLines.parse(
+            remote.run(
+                node, "starting a server in the test pod", "verify/serve", arguments, DEADLINE));
+    return new Server(
+        node,
+        Integer.parseInt(Objects.requireNonNull(lines.get("pid")).getFirst()),
+        addresses,
+        lines.getOrDefault("nameserver", List.of()).stream().findFirst().flatMap(Address::parse));
+  }
+
+  /**
+   * Deletes everything, even after the loss of the cluster lock. Returns a warning if no master can
+   * do that.
+   */
+  Optional<Problem> delete(Duration wait) {
+    List<NodeSpec> masters =
+        Stream.concat(Stream.of(master), spec.masters().stream()).distinct().toList();
+    try {
+      String output =
+          new Queries(remote)
+              .require(
+                  masters,
+                  "the namespace",
+                  "verify/delete",
+                  List.of(namespace, String.valueOf(wait.toSeconds())),
+                  DEADLINE.plus(wait));
+      return Optional.of(
+              Problem.warning(
+                  VerificationError.VERIFY_CLEANUP_FAILED,
+                  namespace,
+                  "the namespace of the test pods is still terminating",
+                  "If it stays, run `kubectl describe namespace %s` to see what it waits for."
+                      .formatted(namespace)))
+          .filter(_ -> output.contains("terminating"));
+    } catch (Failure failed) {
+      return Optional.of(
+          Problem.warning(
+              VerificationError.VERIFY_CLEANUP_FAILED,
+              namespace,
+              "the namespace of the test pods could not be deleted",
+              "A timer on a master tries again within ten minutes. To delete it yourself, run `kubectl delete namespace %s`."
+                  .formatted(namespace)));
+    }
+  }
+}

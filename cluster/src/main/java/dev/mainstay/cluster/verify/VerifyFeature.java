@@ -1,0 +1,41 @@
+package dev.mainstay.cluster.verify;
+
+import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.steps.VerifyCluster;
+import dev.mainstay.model.NodeSpec;
+import java.util.List;
+
+/** Ends each plan that adds nodes with a test of their pods. */
+public final class VerifyFeature implements Feature {
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(new PlanTask(Section.VERIFICATION, VerifyFeature::plan));
+  }
+
+  private static void plan(Planning plan) {
+    List<NodeSpec> joining =
+        plan.facts().reachable(plan.spec().nodes()).stream()
+            .filter(node -> !plan.facts().isProvisioned(node))
+            .toList();
+    // A rebuilt cluster has the Nodes of its backup, which are not connected yet.
+    if (!joining.isEmpty()
+        && plan.draft().has(VerifyCluster.ID)
+        && plan.input().get(NodeRequests.class).rebuild().isEmpty()) {
+      plan.draft()
+          .add(
+              VerifyCluster.ID,
+              Steps.onCluster(
+                  "cluster/test-pods",
+                  StepReason.CLUSTER_CHANGED,
+                  "start a test pod on each new node, and check that it can be reached",
+                  plan.draft().ids(VerifyCluster.ID),
+                  new ProveJoins(joining)));
+    }
+  }
+}
