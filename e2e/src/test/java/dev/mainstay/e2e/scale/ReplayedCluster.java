@@ -15,6 +15,7 @@ import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -43,6 +45,9 @@ final class ReplayedCluster {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String SERVING_CERTIFICATE =
       "certificate /var/lib/kubelet/pki/kubelet-server-current.pem";
+  private static final String PROBES = Scripts.script("outcomes/probe").strip();
+  private static final String API_REQUESTS = Scripts.script("addons/releases/read").strip();
+  private static final Pattern PROBE_ID = Pattern.compile(" (\\d+),[a-z]+,");
   private static final String NOW = "@now@";
   private static final String HOSTS_FILE = "@hosts-file@";
 
@@ -62,6 +67,18 @@ final class ReplayedCluster {
 
   /** What {@code node} prints for {@code command}, a script with its arguments. */
   String answer(NodeSpec node, String command) throws IOException, InterruptedException {
+    // These answers depend on the requests, so they cannot be recorded. Every probe passes, and
+    // every list is empty.
+    if (command.contains(PROBES)) {
+      return PROBE_ID
+          .matcher(command)
+          .results()
+          .map(id -> id.group(1) + " passed\n")
+          .collect(Collectors.joining());
+    }
+    if (command.contains(API_REQUESTS)) {
+      return "{}\n--200\n".repeat(20);
+    }
     List<Object> key = List.of(node.name(), Recording.script(command).hashCode());
     String answer = answers.get(key);
     if (answer == null) {
@@ -82,6 +99,9 @@ final class ReplayedCluster {
   private String adapted(NodeSpec node, String recorded) {
     if (recorded.contains("\nhosts-file ")) {
       return observation(node, recorded);
+    }
+    if (recorded.contains("\nentries ")) {
+      return recorded.replaceAll("\nentries \\d+", "\nentries " + (large.nodes().size() - 1));
     }
     return recorded.contains("\nnodes ")
         ? decoded(decoded(recorded, "nodes", this::nodes), "description", this::description)
