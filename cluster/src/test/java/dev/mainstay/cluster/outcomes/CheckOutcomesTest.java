@@ -191,6 +191,12 @@ final class CheckOutcomesTest {
   }
 
   @Test
+  void aNodeThatCannotReachServicesIsReported() throws Exception {
+    isDropped = "w1 103 connect 10.96.0.1"::equals;
+    assertThat(problems()).containsExactly("w1 services-unreachable");
+  }
+
+  @Test
   void dnsThatFailsEverywhereIsOneProblem() throws Exception {
     isDropped = probe -> probe.contains(" dns ");
     assertThat(problems()).containsExactly("coredns dns-failing");
