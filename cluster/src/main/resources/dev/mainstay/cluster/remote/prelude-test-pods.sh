@@ -13,3 +13,18 @@ process_of_pod() {
   [ -n "$container" ] || die "the pod $1/$2 is not running on this host"
   timeout 20 crictl inspect -o go-template --template '{{.info.pid}}' "$container"
 }
+# Prints the configuration of an unprivileged HAProxy on port 8080. $1: its response. The other arguments are its addresses.
+test_server_config() {
+  cat << EOF
+global
+  maxconn 100
+  nbthread 1
+  uid 65535
+  gid 65535
+frontend web
+  mode http
+  timeout client 5s
+$(printf '  bind %s:8080\n' "${@:2}")
+  http-request return $1
+EOF
+}

@@ -5,18 +5,7 @@ pid=$(process_of_pod "$1" "$2")
 mkdir -p /run/mainstay
 config=$(mktemp /run/mainstay/verify.XXXXXX)
 trap 'rm -f "$config"' EXIT
-cat > "$config" << EOF
-global
-  maxconn 100
-  nbthread 1
-  uid 65535
-  gid 65535
-frontend echo
-  mode http
-  timeout client 5s
-$(printf '  bind %s:8080\n' "${@:3}")
-  http-request return status 200 content-type text/plain lf-string <%[req.hdr(echo)]>
-EOF
+test_server_config 'status 200 content-type text/plain lf-string <%[req.hdr(echo)]>' "${@:3}" > "$config"
 # In the pod's PID namespace, the server exits together with the pod.
 nsenter -t "$pid" -n -p "$tools/bin/haproxy" -D -f "$config" < /dev/null >&2
 echo "pid $pid"

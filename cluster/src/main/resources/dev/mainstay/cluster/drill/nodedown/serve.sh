@@ -3,18 +3,7 @@
 pid=$(process_of_pod "$1" "$2")
 mkdir -p /run/mainstay
 config=$(mktemp /run/mainstay/drill-web.XXXXXX)
-cat > "$config" << EOF
-global
-  maxconn 100
-  nbthread 1
-  uid 65535
-  gid 65535
-frontend web
-  mode http
-  timeout client 5s
-  bind $4:8080
-  http-request return status $3
-EOF
+test_server_config "status $3" "$4" > "$config"
 # HAProxy reads only regular files.
 exec 3< "$config"
 rm "$config"
