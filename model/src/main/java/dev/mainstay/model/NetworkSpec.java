@@ -79,6 +79,11 @@ public record NetworkSpec(
     return pods.of(parameter.contains("ipv6") || parameter.contains("ip6")).isPresent();
   }
 
+  /** The address of the Service default/kubernetes, which is the first of its range. */
+  public Address apiService() {
+    return services.first().address(1);
+  }
+
   /** Whether Mainstay runs kube-router. Plugins other than flannel enforce policies themselves. */
   public boolean hasPolicyController() {
     return policies && plugin == Plugin.FLANNEL;

@@ -30,8 +30,8 @@ public final class VerifyCommand extends ClusterCommand {
     Terminal terminal = session.terminal();
     StopSignal stop = new StopSignal();
     try (OnInterrupt _ =
-        new OnInterrupt(stop, () -> terminal.err().println("Stopping."), Duration.ofMinutes(2))) {
-      Verification result = operation.run(stop, options.json() ? _ -> {} : terminal.err()::println);
+        new OnInterrupt(stop, () -> terminal.tell("Stopping."), Duration.ofMinutes(2))) {
+      Verification result = operation.run(stop, options.json() ? _ -> {} : terminal::tell);
       if (options.json()) {
         terminal.showJson(VerifyJson.of(result));
       } else {

@@ -70,6 +70,8 @@ public final class ExplainProblems {
       explain.node(node, found);
     }
     explain.outcomes();
+    explain.failedDnsNodes();
+    explain.missingLeaders();
     explain.lostQuorum();
     explain.cluster();
     return new Causes(
@@ -225,20 +227,28 @@ public final class ExplainProblems {
                           : Stream.ofNullable(anywhere.get(code))))
           .forEach(cause -> link(problem, cause));
     }
-    // A failed node stays an endpoint of the DNS Service for a while.
-    faults.values().stream()
-        .findFirst()
-        .ifPresent(fault ->
-            problems.stream()
-                .filter(problem ->
-                    problem.code().equals(OutcomeError.DNS_FAILING)
-                        && facts.api().stream()
-                            .flatMap(api -> api.dns().nodes().stream())
-                            .flatMap(node -> spec.nodeNameOf(node).stream())
-                            .anyMatch(node -> faults.containsKey(node.value())))
-                .forEach(problem -> link(problem, fault)));
-    // A controller exits when it loses its Lease. Any other outage is the reason why it has no
-    // leader.
+  }
+
+  /** A failed node stays an endpoint of the DNS Service for a while. */
+  private void failedDnsNodes() {
+    boolean hasFailed =
+        facts.api().stream()
+            .flatMap(api -> api.dns().nodes().stream())
+            .flatMap(node -> spec.nodeNameOf(node).stream())
+            .anyMatch(node -> faults.containsKey(node.value()));
+    if (hasFailed) {
+      Problem fault = faults.values().iterator().next();
+      problems.stream()
+          .filter(problem -> problem.code().equals(OutcomeError.DNS_FAILING))
+          .forEach(problem -> link(problem, fault));
+    }
+  }
+
+  /**
+   * A controller exits when it loses its Lease. Any other outage is the reason why it has no
+   * leader.
+   */
+  private void missingLeaders() {
     outages.forEach((problem, outage) ->
         at(outage.component().word(), Set.of(OutcomeError.NO_LEADER))
             .forEach(noLeader -> {

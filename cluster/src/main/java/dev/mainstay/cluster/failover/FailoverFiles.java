@@ -77,7 +77,7 @@ final class FailoverFiles {
     return HostService.API_FAILOVER.files(
         "steer pods to healthy API servers",
         Scripts.onHost("failover/api-failover")
-            .replace("@SERVICE@", spec.network().services().first().address(1).value())
+            .replace("@SERVICE@", spec.network().apiService().value())
             .replace("@BACKEND@", backend),
         PRIORITY + HostService.QUICK_STOP);
   }

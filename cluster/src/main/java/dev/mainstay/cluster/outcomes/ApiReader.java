@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Sends queries and dry runs through the first of {@code masters} that responds. */
 public record ApiReader(RemoteScripts remote, List<NodeSpec> masters) {
@@ -49,6 +50,16 @@ public record ApiReader(RemoteScripts remote, List<NodeSpec> masters) {
 
   public static Stream<JsonNode> items(Optional<JsonNode> list) {
     return list.stream().flatMap(body -> body.path("items").valueStream());
+  }
+
+  /** A missing node if the object has no such condition. */
+  static JsonNode condition(JsonNode object, String type) {
+    return object
+        .at("/status/conditions")
+        .valueStream()
+        .filter(one -> text(one, "/type").equals(type))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 
   /** The text at a JSON pointer; empty if there is none. */

@@ -104,7 +104,7 @@ record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough)
     }
     ApiReader.items(ApiReader.body(responses, EXTENSIONS))
         .filter(service ->
-            ApiReader.text(PodStarts.condition(service, "Available"), "/status").equals("False"))
+            ApiReader.text(ApiReader.condition(service, "Available"), "/status").equals("False"))
         .map(service -> ApiReader.text(service, "/metadata/name"))
         .forEach(name ->
             problems.add(

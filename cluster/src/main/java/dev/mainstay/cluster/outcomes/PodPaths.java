@@ -61,8 +61,7 @@ final class PodPaths {
     if (paths.isEmpty()) {
       paths.addAll(toPods(index, true));
     }
-    // kubeadm gives the API's Service the first address.
-    Address service = network.services().first().address(1);
+    Address service = network.apiService();
     paths.add(
         new PodPath(
             node.node(),
@@ -102,17 +101,22 @@ final class PodPaths {
                         node.node(),
                         Target.POD,
                         peer.node(),
-                        pods(peer, restricted)
-                            .flatMap(pod -> pod.addresses().stream())
-                            .filter(address -> address.isIpv6() == ipv6)
-                            .limit(attempts)
-                            .flatMap(address ->
-                                sources(node, address).stream()
-                                    .map(pid -> new Probe(pid, Probe.Kind.REACH, address, "")))
-                            .toList(),
+                        toPodsOf(node, peer, ipv6, restricted),
                         restricted))
                 .filter(path -> !path.probes().isEmpty())
                 .limit(PEERS))
+        .toList();
+  }
+
+  private List<Probe> toPodsOf(
+      NodeInspection node, NodeInspection peer, boolean ipv6, boolean restricted) {
+    return pods(peer, restricted)
+        .flatMap(pod -> pod.addresses().stream())
+        .filter(address -> address.isIpv6() == ipv6)
+        .limit(attempts)
+        .flatMap(address ->
+            sources(node, address).stream()
+                .map(pid -> new Probe(pid, Probe.Kind.REACH, address, "")))
         .toList();
   }
 

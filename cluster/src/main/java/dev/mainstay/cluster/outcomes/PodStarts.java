@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.outcomes;
 
+import static dev.mainstay.cluster.outcomes.ApiReader.condition;
 import static dev.mainstay.cluster.outcomes.ApiReader.text;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
@@ -19,7 +20,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * Finds pending pods that wait for the cluster, and not for something that their owner must fix.
@@ -33,6 +33,7 @@ record PodStarts(ApiReader api, ApiClock clock) {
 
   static final ApiRequest UNSCHEDULED =
       pending("spec.nodeName=,spec.schedulerName=default-scheduler");
+  private static final int PAGE = 100;
   private static final int MOST_PODS = 30;
   private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(10);
   private static final Duration IGNORED = Duration.ofMinutes(1);
@@ -57,7 +58,7 @@ record PodStarts(ApiReader api, ApiClock clock) {
   private static ApiRequest pending(String selector) {
     return ApiRequest.get("/api/v1/pods")
         .with("fieldSelector", "status.phase=Pending," + selector)
-        .with("limit", "100");
+        .with("limit", String.valueOf(PAGE));
   }
 
   /** {@code nodes} are Ready. */
@@ -96,7 +97,7 @@ record PodStarts(ApiReader api, ApiClock clock) {
         // A pod has neither while its volume is provisioned.
         .filter(pod -> hasNone(pod, "persistentVolumeClaim", "ephemeral", "nominatedNodeName"))
         .filter(pod ->
-            unscheduled.size() < 100
+            unscheduled.size() < PAGE
                 && pod.at("/status/conditions").isEmpty()
                 && isOrdinary(pod)
                 && waits(pod, IGNORED, lastStart))
@@ -174,14 +175,6 @@ record PodStarts(ApiReader api, ApiClock clock) {
             "fieldSelector",
             "type=Warning,reason!=DNSConfigForming,involvedObject.uid="
                 + text(pod, "/metadata/uid"));
-  }
-
-  static JsonNode condition(JsonNode pod, String type) {
-    return pod.at("/status/conditions")
-        .valueStream()
-        .filter(one -> text(one, "/type").equals(type))
-        .findFirst()
-        .orElse(MissingNode.getInstance());
   }
 
   private static String name(JsonNode pod) {

@@ -103,7 +103,7 @@ record SystemPods(ApiReader api, ClusterState cluster, ApiClock clock) {
 
   /** A node that is not Ready would be the more likely cause. */
   private Optional<Problem> unschedulable(Workload workload, JsonNode pod) {
-    return Optional.of(PodStarts.condition(pod, "PodScheduled"))
+    return Optional.of(ApiReader.condition(pod, "PodScheduled"))
         .filter(condition -> text(condition, "/reason").equals("Unschedulable"))
         .filter(_ ->
             cluster.facts().api().orElseThrow().nodes().stream()

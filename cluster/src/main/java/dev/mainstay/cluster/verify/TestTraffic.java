@@ -72,7 +72,7 @@ record TestTraffic(TestPods pods, List<Server> servers) {
                 from.pid(),
                 from.nameserver().orElse(new Address("127.0.0.1")),
                 "echo." + pods.namespace() + ".svc." + network.dnsDomain())));
-    Address api = network.services().first().address(1);
+    Address api = network.apiService();
     requests.add(
         new Request(
             Check.API,
