@@ -47,6 +47,9 @@ final class CausesE2E {
   /** Faults of a static pod can follow each other so closely that they form one crash loop. */
   private Instant earliest = created;
 
+/** The advice for the latest outage. */
+private String advice = "";
+
   @BeforeAll
   static void create() throws IOException {
     created = Instant.now();
@@ -100,8 +103,7 @@ final class CausesE2E {
                   !problem.has("causedBy")
                       && (problem.has("outage")
                           || problem.path("severity").asString().equals("error")))
-              .map(problem -> problem.path("code").asString())
-              .containsExactly(code);
+              .singleElement().satisfies(problem -> { assertThat(problem.path("code").asString()).isEqualTo(code); advice = problem.path("advice").asString(); });
           assertThat(problems)
               .map(problem -> problem.path("outage"))
               .anySatisfy(found -> {
@@ -116,6 +118,12 @@ final class CausesE2E {
     return starts.getLast();
   }
 
+  /** Checks that the test has done what the advice says, and that this has helped. */
+  private void recoversAfter(String action) {
+    assertThat(advice).containsIgnoringCase(action);
+    CLUSTER.isHealthy(Duration.ofMinutes(3));
+  }
+
   @Test
   @Order(1)
   void aFrozenApiServer() {
@@ -123,8 +131,8 @@ final class CausesE2E {
     try {
       awaitOutage("m3", "component-down", "kube-apiserver", "suspended", "");
     } finally {
-      CLUSTER.on("m3", "pkill -CONT -x kube-apiserver");
-    }
+      CLUSTER.on("m3", "pkill -CONT -x kube-apiserver"); }
+recoversAfter("SIGCONT");
   }
 
   @Test
@@ -138,8 +146,8 @@ final class CausesE2E {
     try {
       awaitOutage("m3", "component-down", "etcd", "cannot connect to port 2380 on m1, m2", "2380");
     } finally {
-      CLUSTER.on("m3", "nft delete table inet fault");
-    }
+      CLUSTER.on("m3", "nft delete table inet fault"); }
+recoversAfter("allow TCP port 2380");
   }
 
   @Test
@@ -149,8 +157,8 @@ final class CausesE2E {
     try {
       awaitOutage("w1", "unit-not-running", "kubelet", "exited with code 1", "maxPods");
     } finally {
-      CLUSTER.on("w1", "sed -i '$d' /var/lib/kubelet/config.yaml; systemctl restart kubelet");
-    }
+      CLUSTER.on("w1", "sed -i '$d' /var/lib/kubelet/config.yaml; systemctl restart kubelet"); }
+recoversAfter("undo the edit");
   }
 
   @Test
@@ -186,6 +194,8 @@ final class CausesE2E {
             "Log:    Error: unknown flag",
             "Consequences:",
             "\n      m3: the API server is not ready");
+editApiServer("");
+recoversAfter("undo the edit");
   }
 
   @Test
@@ -195,8 +205,8 @@ final class CausesE2E {
     try {
       awaitOutage("w1", "unit-not-running", "containerd", "was stopped", "Stopped");
     } finally {
-      CLUSTER.on("w1", "systemctl start containerd");
-    }
+      CLUSTER.succeeds("apply", "--yes"); }
+recoversAfter("mainstay apply");
   }
 
   @Test
@@ -204,6 +214,8 @@ final class CausesE2E {
   void anOutOfMemoryKill() {
     editApiServer("s/^    resources:/&\\n      limits: {memory: 40Mi}/");
     awaitOutage("m3", "component-down", "kube-apiserver", "out of memory", "TaskOOM|oom-kill");
+editApiServer("s/^    resources:/&\\n      limits: {memory: 2Gi}/");
+recoversAfter("Raise the component's memory limit");
   }
 
   @Test
@@ -213,8 +225,8 @@ final class CausesE2E {
     try {
       awaitOutage("m3", "component-down", "kube-apiserver", "has not been started", "missing:1");
     } finally {
-      editApiServer("");
-    }
+      editApiServer(""); }
+recoversAfter("undo the edit");
   }
 
   @Test
@@ -233,6 +245,8 @@ final class CausesE2E {
         systemctl start kubelet
         """);
     awaitOutage("m3", "disk-full", "etcd", "exited", "no space left on device");
+CLUSTER.on("m3", "mount -o remount,size=8g /var/lib/etcd; rm /var/lib/etcd/filler");
+recoversAfter("free");
   }
 
   @Test
@@ -250,8 +264,10 @@ final class CausesE2E {
               .filteredOn(problem ->
                   !problem.has("causedBy") && problem.path("severity").asString().equals("error"))
               .map(problem -> problem.path("where").asString())
-              .containsExactly("m3");
-        });
+              .containsExactly("m3"); });
+    Result verify = CLUSTER.mainstay("verify");
+    assertThat(verify.exit()).as(verify.toString()).isEqualTo(11);
+    assertThat(verify.out()).containsPattern("w1 +ok +ok");
   }
 
   /** Runs a command in a terminal, while the SSH key is encrypted. */

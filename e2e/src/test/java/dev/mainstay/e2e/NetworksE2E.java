@@ -1,5 +1,7 @@
 package dev.mainstay.e2e;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
@@ -162,6 +164,7 @@ final class NetworksE2E {
     CLUSTER.set("addons", "{network: {manifests: network.yaml}}");
     CLUSTER.applyTwice();
     CLUSTER.isHealthy();
+    CLUSTER.succeeds("verify");
     try (EchoPods pods = new EchoPods(CLUSTER::kubectl)) {
       pods.reachEachOther(2);
     }
@@ -218,5 +221,15 @@ final class NetworksE2E {
 
   private static String corefile() {
     return CLUSTER.kubectl("-n kube-system get configmap coredns -o jsonpath='{.data.Corefile}'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{backend: host-gw}", "{pods: ['fd00:10:244::/56', 10.244.0.0/16]}"})
+  void podsReachEachOtherOnNodesWithIpv6Addresses(String network) throws IOException {
+    createHosts(IpFamilies.IPV6);
+    CLUSTER.set("network", network);
+    CLUSTER.succeeds("apply", "--yes");
+    CLUSTER.isHealthy();
+    CLUSTER.succeeds("verify");
   }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.causes;
 
+import dev.mainstay.cluster.observe.ClusterApi;
+import java.util.ArrayList;
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.health.StatusError;
@@ -70,7 +72,8 @@ public final class ExplainProblems {
       explain.node(node, found);
     }
     explain.outcomes();
-    explain.failedDnsNodes();
+    explain.failedPodNetwork();
+explain.failedDnsNodes();
     explain.missingLeaders();
     explain.lostQuorum();
     explain.cluster();
@@ -258,5 +261,15 @@ public final class ExplainProblems {
                 link(noLeader, problem);
               }
             }));
+  }
+
+  /** A node is not Ready until its pod network starts, and CoreDNS needs a Ready node. */
+  private void failedPodNetwork() {
+    List<String> waiting = new ArrayList<>();
+    spec.nodes().stream().filter(node -> facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::awaitsNetwork).isPresent())
+        .forEach(node -> waiting.add(node.name().value()));
+    if (waiting.size() == spec.nodes().size()) { waiting.add("coredns"); }
+    Stream.of("kube-flannel-ds", "cilium").flatMap(name -> at(name, Set.of(OutcomeError.SYSTEM_POD_FAILING))).findFirst()
+        .ifPresent(cause -> waiting.stream().flatMap(place -> at(place, Set.of(StatusError.COMPONENT_UNHEALTHY))).forEach(symptom -> link(symptom, cause)));
   }
 }

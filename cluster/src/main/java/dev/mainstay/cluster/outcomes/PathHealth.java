@@ -75,9 +75,7 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
               "network",
               "all paths from the pods on "
                   + CheckOutcomes.names(unknown)
-                  + (restrictions.namespaces().isEmpty()
-                      ? ""
-                      : ", because network policies may block the probes")));
+                  + restrictions.explanation()));
     }
     return problems;
   }

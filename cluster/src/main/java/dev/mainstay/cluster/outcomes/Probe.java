@@ -42,7 +42,7 @@ public record Probe(int pid, Kind kind, Address address, String data) {
      * Whether the target responded, if only with an error. No network policy causes these errors.
      */
     public boolean arrived() {
-      return passed() || failure.matches("SERVFAIL|NXDOMAIN");
+      return passed() || failure.matches(".*(SERVFAIL|NXDOMAIN)");
     }
   }
 

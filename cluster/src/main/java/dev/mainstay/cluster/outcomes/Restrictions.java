@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.outcomes;
 
+import java.util.TreeSet;
+import dev.mainstay.cluster.remote.Excerpt;
 import dev.mainstay.cluster.addons.objects.ApiRequest;
 import dev.mainstay.cluster.addons.objects.ApiResponse;
 import java.util.List;
@@ -58,5 +60,10 @@ public record Restrictions(Set<String> namespaces) {
 
   public boolean applyTo(String namespace) {
     return namespaces.contains("") || namespaces.contains(namespace);
+  }
+
+  /** The clause that explains a probe without a result. */
+  String explanation() {
+    return namespaces.isEmpty() ? "" : ", because network policies may block the probes" + (namespaces.contains("") ? "" : " (namespaces: " + Excerpt.of(String.join(", ", new TreeSet<>(namespaces)), 120) + ")");
   }
 }

@@ -30,13 +30,8 @@ public final class NetworkManifests {
       boolean isTunnel = spec.network().usesFlannelVxlan();
       return List.of(
           Scripts.resource("network/pods/flannel.yaml")
-              // of an interface that is named by IPv6 flannel wants to be told both
-              .replace(
-                  "@ADDRESS@",
-                  spec.network().pods().isDualStack() && spec.network().pods().first().isIpv6()
-                      ? ", --public-ipv6=$(HOST_IP)"
-                      : "")
-              .replace(
+              .replace("@ADDRESS@", addressFlag(spec.network()))
+.replace(
                   "@BACKEND@",
                   "{\"Type\": \"%s\"%s}"
                       .formatted(
@@ -82,5 +77,13 @@ public final class NetworkManifests {
     // flannel subtracts 50 bytes for its tunnel, but over IPv6 the tunnel needs 70
     int reserve = network.usesFlannelVxlan() && network.pods().of(true).isPresent() ? 20 : 0;
     return network.mtu().isEmpty() ? "" : format.formatted(network.mtu().getAsInt() - reserve);
+  }
+
+  /** flannel takes an IPv6 address in {@code --iface} for the node's IPv4 address. */
+  private static String addressFlag(NetworkSpec network) {
+    if (!network.pods().first().isIpv6()) { return ""; }
+    if (network.pods().isDualStack()) { return "\n        - --public-ipv6=$(HOST_IP)"; }
+    // host-gw exits if the public address differs from that one.
+    return network.usesFlannelVxlan() ? "" : "\n        - --public-ip=$(HOST_IP)";
   }
 }

@@ -108,16 +108,12 @@ public final class PlanHosts {
     this.replacing = new WorkerTurns(spec, facts, _ -> false);
   }
 
+  /** Hosts that a run has missed get the generation that it gave to the others. */
   private int nextGeneration() {
-    int newest = 0;
-    boolean allCurrent = true;
-    for (HostFacts host : facts.hosts().values()) {
-      HostsFile hosts = host.network().hostsFile();
-      newest = Math.max(newest, hosts.generation());
-      // a host without a block is new: it takes the generation that the others have
-      allCurrent &= hosts.generation() == 0 || hosts.isCurrent(block);
-    }
-    return newest == 0 ? 1 : allCurrent ? newest : newest + 1;
+    List<HostsFile> files = facts.hosts().values().stream().map(host -> host.network().hostsFile()).toList();
+    int newest = files.stream().mapToInt(HostsFile::generation).max().orElse(0);
+    boolean isCurrent = newest > 0 && files.stream().filter(file -> file.generation() == newest).allMatch(file -> file.isCurrent(block));
+    return isCurrent ? newest : newest + 1;
   }
 
   /**
