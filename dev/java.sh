@@ -22,7 +22,8 @@ jvm() {
 # Sets CLASS_PATH to the program in the folder $1: no wildcards and one order everywhere, or the JDK ignores its class archive.
 class_path() {
   local LC_ALL=C IFS=: jars
-  jars=("$1"/mainstay-cli-*.jar "$1"/lib/*.jar)
+  # A search opens each jar in turn, and those of Bouncy Castle have huge manifests.
+  jars=("$1"/mainstay-cli-*.jar "$1"/lib/[!b]*.jar "$1"/lib/b*.jar)
   CLASS_PATH="${jars[*]}"
   SERVER_LIBRARIES=$1/lib/server
 }

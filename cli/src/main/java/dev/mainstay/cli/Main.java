@@ -40,6 +40,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.Reportable;
 import dev.mainstay.model.UserPath;
 import dev.mainstay.operations.json.ErrorJson;
+import dev.mainstay.ssh.crypto.JdkCryptography;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.FileDescriptor;
@@ -98,6 +99,7 @@ public final class Main {
       out.println(Version.text());
       return;
     }
+    JdkCryptography.use();
     PrintStream err = stream(FileDescriptor.err);
     Console console = System.console();
     boolean terminal = console != null && console.isTerminal();

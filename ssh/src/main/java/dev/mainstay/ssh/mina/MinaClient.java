@@ -1,9 +1,11 @@
 package dev.mainstay.ssh.mina;
 
+import dev.mainstay.ssh.crypto.KeyExchanges;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import org.apache.sshd.client.ClientBuilder;
 import org.apache.sshd.client.ClientFactoryManager;
 import org.apache.sshd.client.SshClient;
 import org.apache.sshd.client.auth.pubkey.UserAuthPublicKey;
@@ -15,7 +17,6 @@ import org.apache.sshd.client.session.SessionFactory;
 import org.apache.sshd.common.config.keys.FilePasswordProvider;
 import org.apache.sshd.common.io.IoSession;
 import org.apache.sshd.common.io.nio2.Nio2ServiceFactoryFactory;
-import org.apache.sshd.common.kex.BuiltinDHFactories;
 import org.apache.sshd.common.keyprovider.KeyIdentityProvider;
 import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
@@ -33,13 +34,7 @@ final class MinaClient {
   static SshClient create(HostKeys hostKeys) {
     // the JDK's AES uses the processor's own instructions, Bouncy Castle's does not
     System.setProperty("org.apache.sshd.security.provider.BC.Cipher", "none");
-    SshClient ssh = SshClient.setUpDefaultClient();
-    ssh.setKeyExchangeFactories(
-        ssh.getKeyExchangeFactories().stream()
-            // 20 times slower a login than its successor, which stands first
-            .filter(kex -> !kex.getName().startsWith("sntrup761"))
-            .sorted((a, b) -> Boolean.compare(isMlKem(b.getName()), isMlKem(a.getName())))
-            .toList());
+    SshClient ssh = ClientBuilder.builder().keyExchangeFactories(KeyExchanges.offered()).build();
     ssh.setCipherFactories(
         ssh.getCipherFactories().stream()
             .sorted((a, b) -> Boolean.compare(isGcm(b.getName()), isGcm(a.getName())))
@@ -124,9 +119,5 @@ final class MinaClient {
 
   private static boolean isGcm(String cipher) {
     return cipher.endsWith("gcm@openssh.com");
-  }
-
-  private static boolean isMlKem(String name) {
-    return name.equals(BuiltinDHFactories.Constants.MLKEM768_25519_SHA256);
   }
 }

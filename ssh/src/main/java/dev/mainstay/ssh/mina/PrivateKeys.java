@@ -5,6 +5,7 @@ import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination.Identities;
+import dev.mainstay.ssh.crypto.JdkCryptography;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,15 +109,18 @@ final class PrivateKeys {
   /** Empty unless {@code content} is a private key without a passphrase. */
   static Optional<KeyPair> parse(Secret content) {
     try {
-      return Optional.of(
-          firstPair("key", new ByteArrayInputStream(content.reveal()), FilePasswordProvider.EMPTY));
+      return Optional.of(firstPair("key", content.reveal(), FilePasswordProvider.EMPTY));
     } catch (IOException | GeneralSecurityException | RuntimeException unusable) {
       return Optional.empty();
     }
   }
 
-  private static KeyPair firstPair(String name, InputStream in, FilePasswordProvider password)
+  private static KeyPair firstPair(String name, byte[] content, FilePasswordProvider password)
       throws IOException, GeneralSecurityException {
+    if (new String(content, StandardCharsets.ISO_8859_1).contains("BEGIN ENCRYPTED PRIVATE KEY")) {
+      JdkCryptography.enableEncryptedPkcs8();
+    }
+    InputStream in = new ByteArrayInputStream(content);
     Iterable<KeyPair> found =
         SecurityUtils.loadKeyPairIdentities(null, NamedResource.ofName(name), in, password);
     if (found == null || !found.iterator().hasNext()) {
@@ -152,8 +156,8 @@ final class PrivateKeys {
     if (file.toString().endsWith(".pub")) {
       return new Key(file, Optional.empty(), publicKey(file), List.of(), "it is a public key");
     }
-    try (var in = Files.newInputStream(file)) {
-      KeyPair pair = firstPair(file.toString(), in, password);
+    try {
+      KeyPair pair = firstPair(file.toString(), Files.readAllBytes(file), password);
       return new Key(file, Optional.of(pair), Optional.of(pair.getPublic()), List.of(), "");
     } catch (IOException | GeneralSecurityException | RuntimeException unreadable) {
       return new Key(

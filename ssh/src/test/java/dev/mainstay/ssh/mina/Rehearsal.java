@@ -12,7 +12,7 @@ import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceW
 
 /**
  * Runs a command while an SSH server in this process simulates its host, and exits with the
- * command's exit code. The tests of packages, bench/start and packaging/learn.sh use it.
+ * command's exit code. The tests of packages and bench/start use it.
  */
 final class Rehearsal {
   private Rehearsal() {}

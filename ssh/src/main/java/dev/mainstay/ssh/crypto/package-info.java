@@ -1,0 +1,5 @@
+/** Adapts the JDK's Ed25519 and ML-KEM to MINA, which otherwise takes them from Bouncy Castle. */
+@NullMarked
+package dev.mainstay.ssh.crypto;
+
+import org.jspecify.annotations.NullMarked;
