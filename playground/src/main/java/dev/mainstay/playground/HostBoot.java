@@ -10,9 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Boots the hosts of a playground, and configures their network. */
-record HostBoot(PlaygroundState state) {
+record HostBoot(PlaygroundState state, Optional<Path> prepared) {
   private static final Duration BOOT = Duration.ofMinutes(2);
 
   void powerOn(PlaygroundRecord record, PlaygroundRecord.Host host, PlaygroundProgress progress) {
@@ -71,6 +72,7 @@ record HostBoot(PlaygroundState state) {
     disk.mount(
         provideRootFileSystem(host, PlaygroundProgress.SILENT),
         host.options().copyOf().map(this::original),
+        prepared,
         host.options(),
         new HostDisk.Identity(
             host.name(), hostKey.privateKey(), hostKey.publicKey(), state.loginKey().publicKey()));

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
  *     layer, work  the upper and work directories of the overlay
  *     containerd, kubelet, etcd   plain directories, because overlays cannot be nested
  *   disk.img       the image of that separate file system
+ *   artifacts/     a read-only layer with the binaries of a prepared disk
  *   root/          the mounted overlay
  *   process, console.log, cut, ready
  * </pre>
@@ -77,7 +78,7 @@ final class HostDisk {
     return directory.resolve("ready");
   }
 
-  private Path disk() {
+  Path disk() {
     return directory.resolve("disk");
   }
 
@@ -104,9 +105,14 @@ final class HostDisk {
    * Makes the disk where it is not complete, mounts it, and leaves it ready to boot.
    *
    * @param original the disk that it begins as a copy of
+   * @param prepared the artifacts that a new disk starts with, from {@link PreparedDisks}
    */
   void mount(
-      Path rootFileSystem, Optional<HostDisk> original, HostOptions options, Identity identity) {
+      Path rootFileSystem,
+      Optional<HostDisk> original,
+      Optional<Path> prepared,
+      HostOptions options,
+      Identity identity) {
     try {
       if (!Files.exists(ready())) {
         delete();
@@ -119,6 +125,11 @@ final class HostDisk {
         }
       }
       mountImage();
+      if (prepared.isPresent() && !Files.exists(ready())) {
+        // The host has its own links, so the cache can be deleted.
+        copy(prepared.get().resolve("layer"), artifacts(), "read-only");
+        copy(prepared.get().resolve("containerd"), disk().resolve("containerd"), "writable");
+      }
       mountOverlay(rootFileSystem, original);
       furnish();
       if (!Files.exists(ready())) {
@@ -132,6 +143,21 @@ final class HostDisk {
           "Check the free disk space and the permissions of that directory.",
           e);
     }
+  }
+
+  private Path artifacts() {
+    return directory.resolve("artifacts");
+  }
+
+  private static void copy(Path from, Path to, String use) {
+    Command.must(
+        "sh",
+        "-c",
+        Resources.text("copy-folder.sh"),
+        "copy-folder",
+        from.toString(),
+        to.toString(),
+        use);
   }
 
   private Path image() {
@@ -168,7 +194,7 @@ final class HostDisk {
     Path work = Files.createDirectories(disk().resolve("work"));
     // The root of an overlay has the mode of its upper half.
     Files.setPosixFilePermissions(layer, PosixFilePermissions.fromString("rwxr-xr-x"));
-    String lower = rootFileSystem.toString();
+    String lower = (Files.exists(artifacts()) ? artifacts() + ":" : "") + rootFileSystem;
     if (original.isPresent()) {
       // its layer must be in no other mount
       unmount(original.get().root());
@@ -178,13 +204,7 @@ final class HostDisk {
     for (String name : REAL) {
       Path real = disk().resolve(name);
       if (original.isPresent() && !Files.exists(real)) {
-        Command.must(
-            "sh",
-            "-c",
-            Resources.text("copy-folder.sh"),
-            "copy-folder",
-            original.get().disk().resolve(name).toString(),
-            real.toString());
+        copy(original.get().disk().resolve(name), real, "writable");
       }
       Files.createDirectories(real);
     }

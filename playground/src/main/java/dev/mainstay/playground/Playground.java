@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -42,7 +43,7 @@ public final class Playground {
 
   private Playground(PlaygroundHome home, String name) {
     this.state = new PlaygroundState(home, name);
-    this.boot = new HostBoot(state);
+    this.boot = new HostBoot(state, Optional.empty());
     this.name = name;
     this.directory = home.playground(name);
   }
@@ -123,6 +124,11 @@ public final class Playground {
    * @throws PlaygroundException.Busy where another process is at work on it
    */
   public void up(PlaygroundSpec spec, PlaygroundProgress progress) {
+    up(spec, Optional.empty(), progress);
+  }
+
+  /** The same, but new hosts start with the artifacts that {@link PreparedDisks} provides. */
+  public void up(PlaygroundSpec spec, Optional<Path> prepared, PlaygroundProgress progress) {
     PlaygroundProgress one = oneAtATime(progress);
     Preflight.machine(spec, one);
     try (PlaygroundLock _ = lock()) {
@@ -136,7 +142,7 @@ public final class Playground {
       Preflight.raiseLimits();
       state.bridge().make(record.subnets());
       state.writeClusterFile(record, spec);
-      onAll(hosts, host -> boot.powerOn(record, host, one));
+      onAll(hosts, host -> new HostBoot(state, prepared).powerOn(record, host, one));
     }
   }
 

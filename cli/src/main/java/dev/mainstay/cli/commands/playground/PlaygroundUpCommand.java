@@ -8,6 +8,7 @@ import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
@@ -19,17 +20,24 @@ import dev.mainstay.model.Role;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
+import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.run.RunResult;
 import dev.mainstay.playground.IpFamilies;
 import dev.mainstay.playground.MachinePreparation;
 import dev.mainstay.playground.Playground;
+import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.playground.PlaygroundHost;
 import dev.mainstay.playground.PlaygroundSpec;
+import dev.mainstay.playground.PreparedDisks;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -117,7 +125,10 @@ final class PlaygroundUpCommand extends ClusterCommand {
         machine.await();
       }
     }
-    playground.up(asked, PlaygroundCommand.talk(session));
+    playground.up(
+        asked,
+        hostsOnly || playground.exists() ? Optional.empty() : preparedDisk(asked),
+        PlaygroundCommand.talk(session));
     if (addons != null) {
       playground.addBuiltInAddons(present.orElseGet(() -> options.spec(session)));
     }
@@ -151,6 +162,30 @@ final class PlaygroundUpCommand extends ClusterCommand {
           .orElseGet(() -> BundleChoice.plainSupply(session))
           .forPlayground(present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes()));
     }
+  }
+
+  private Optional<Path> preparedDisk(PlaygroundSpec asked) throws InterruptedException {
+    return new PreparedDisks(PlaygroundHome.ofUser(session.environment()))
+        .provide(
+            asked,
+            BundleChoice.plainSupply(session).forPlayground(asked.kubernetes()).digest(),
+            this::installArtifacts,
+            PlaygroundCommand.talk(session));
+  }
+
+  private boolean installArtifacts(Path file) throws InterruptedException {
+    ManagedCluster cluster =
+        new ManagedCluster(
+            file,
+            ClusterFile.read(file, session.home()).spec().orElseThrow(),
+            known -> options.hosts(session, known),
+            BundleChoice.plainSupply(session).forPlans(),
+            session.clock());
+    RunResult result =
+        new ApplyOperation(
+                cluster, new ApplyRequest(ApplyRequest.PLAIN.options(), Set.of(), List.of("hosts")))
+            .run(Approval.AUTOMATIC, RunObserver.NONE, new StopSignal());
+    return result.exitCode() == ExitCode.DONE;
   }
 
   PlaygroundSpec asked() {
