@@ -19,7 +19,12 @@ public sealed interface JoinAction extends RunnableAction {
    */
   record Initialise(NodeSpec node, Optional<Rebuild> rebuild) implements JoinAction {}
 
-  record JoinMaster(NodeSpec node) implements JoinAction {}
+  /** {@code overlapped} is the master whose join may still be running. */
+  record JoinMaster(NodeSpec node, Optional<NodeSpec> overlapped) implements JoinAction {
+    public JoinMaster(NodeSpec node) {
+      this(node, Optional.empty());
+    }
+  }
 
   record JoinWorker(NodeSpec node) implements JoinAction {}
 
@@ -41,7 +46,19 @@ public sealed interface JoinAction extends RunnableAction {
       case Initialise(NodeSpec node, Optional<Rebuild> rebuild) -> master.initialise(node, rebuild);
       case FinishMaster(NodeSpec node) ->
           master.finish(node, ProxyTimeouts.forNode(context.facts(), node));
-      case JoinMaster(NodeSpec node) -> join.joinMaster(node, progress);
+      case JoinMaster(NodeSpec node, Optional<NodeSpec> overlapped) -> {
+        JoinTurns turns = context.shared(JoinTurns.class, JoinTurns::new);
+        boolean joined = false;
+        try {
+          if (overlapped.isPresent()) {
+            turns.await(overlapped.get(), context, progress);
+          }
+          joined = join.joinMaster(node, progress);
+        } finally {
+          turns.finished(node, joined);
+        }
+        yield true;
+      }
       case JoinWorker(NodeSpec node) -> join.joinWorker(node);
     };
   }

@@ -29,7 +29,7 @@ record JoinNode(
     ControlPlane controlPlane) {
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Duration CLEANING = Duration.ofMinutes(13);
-  private static final Duration KUBEADM = Duration.ofMinutes(20);
+  static final Duration KUBEADM = Duration.ofMinutes(20);
 
   boolean joinMaster(NodeSpec node, Progress progress) throws InterruptedException {
     controlPlane.awaitSettledMembers(progress);

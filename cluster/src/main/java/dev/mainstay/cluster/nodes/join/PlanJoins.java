@@ -12,6 +12,7 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -129,20 +130,27 @@ public final class PlanJoins {
       previous = Set.of(cleanUp(MASTERS, master, after));
     }
     previous = snapshotOfOnlyCopy(previous);
+    Optional<NodeSpec> overlapped = Optional.empty();
+    Set<String> start = previous;
     for (NodeSpec master : joining()) {
-      Set<String> after = new HashSet<>(prepared.apply(master));
-      after.addAll(previous);
-      if (facts.stage(master) != Stage.JOINED) {
-        after =
-            Set.of(
-                draft.add(
-                    MASTERS,
-                    master,
-                    StepReason.NODE_MISSING,
-                    "join the control plane with kubeadm join",
-                    Disruption.NONE,
-                    after,
-                    new JoinAction.JoinMaster(master)));
+      // An overlapping join also waits for all that the previous join waits for.
+      start = new HashSet<>(overlapped.isPresent() ? start : previous);
+      start.addAll(prepared.apply(master));
+      Set<String> after = new HashSet<>(previous);
+      if (facts.stage(master) == Stage.JOINED) {
+        after.addAll(start);
+      } else {
+        after.add(
+            draft.add(
+                MASTERS,
+                master,
+                StepReason.NODE_MISSING,
+                "join the control plane with kubeadm join",
+                Disruption.NONE,
+                start,
+                new JoinAction.JoinMaster(master, overlapped)));
+        // A cluster with data gets no further member until this master has proved to work.
+        overlapped = Optional.of(master).filter(_ -> !facts.clusterExists());
       }
       previous = Set.of(finish(MASTERS, master, after));
     }
@@ -239,8 +247,12 @@ public final class PlanJoins {
         .filter(step ->
             step.action() instanceof JoinAction.FinishMaster
                 || step.action() instanceof JoinAction.JoinWorker)
-        .map(Step::id)
-        .findFirst();
+        // A worker joins in a fraction of a master's time.
+        .min(
+            Comparator.comparing(step ->
+                !(step.action() instanceof JoinAction.JoinWorker(NodeSpec worker)
+                    && worker.marks().taints().orElse(List.of()).isEmpty())))
+        .map(Step::id);
   }
 
   /** Registers nodes again that somebody deleted, or that a restore of etcd did not know. */

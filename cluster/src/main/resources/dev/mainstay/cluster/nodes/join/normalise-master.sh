@@ -14,7 +14,9 @@ id=$(printf '%s\n' "$members" | awk -v name="\"$name\"" '/^"ID"/ {id = $3} /^"Na
 [ -n "$id" ] || die "etcd has no member called $name"
 url=$(printf '%s\n' "$members" | awk -v id="$id" '/^"ID"/ {mine = ($3 "") == (id "")} mine && /^"PeerURL"/ {print $3; exit}' | tr -d '"')
 if [ "$url" != "https://$name:2380" ]; then
-  etcdctl_here member update "$(printf '%x' "$id")" --peer-urls="https://$name:2380" > /dev/null
+  update=(member update "$(printf '%x' "$id")" "--peer-urls=https://$name:2380")
+  # etcd drops a membership change while that of another master is pending.
+  etcdctl_here "${update[@]}" > /dev/null 2>&1 || etcdctl_here "${update[@]}" > /dev/null
   changed="$changed peer-url"
 fi
 for kubeconfig in admin super-admin; do
