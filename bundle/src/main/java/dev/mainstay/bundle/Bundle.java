@@ -267,6 +267,11 @@ public final class Bundle {
 
   /** Reads each file whole and returns all that is missing or changed; empty when all is well. */
   public List<Problem> verify() {
-    return artifacts().stream().flatMap(artifact -> stored(artifact).problem().stream()).toList();
+    return artifacts().stream().flatMap(artifact -> verify(artifact).stream()).toList();
+  }
+
+  /** The same for one artifact. */
+  public Optional<Problem> verify(Artifact artifact) {
+    return stored(artifact).problem();
   }
 }

@@ -29,7 +29,9 @@ public record DeliverySpec(Mode mode, Optional<String> mirror, UpstreamSpec upst
     /** From the control machine to one host, and from there to the others. */
     RELAY,
     /** From the mirror alone. */
-    PULL;
+    PULL,
+    /** From upstream or its mirrors where that works, and otherwise relayed or pushed. */
+    UPSTREAM;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -132,6 +133,12 @@ public final class Downloads implements AutoCloseable {
     }
     Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
     return file;
+  }
+
+  /** The header with which a registry serves the repository of {@code manifest}. */
+  Optional<String> authorization(URI manifest) throws IOException, InterruptedException {
+    get(manifest, Map.of()).body().close();
+    return authorizations.header(manifest);
   }
 
   /** The bytes of a small file: a checksum, a manifest. */

@@ -57,7 +57,7 @@ final class DeliveryKeys {
               """
               The method that Mainstay uses to deliver Kubernetes binaries and images (artifacts) to the hosts.
 
-              With `push`, the control machine (the machine that runs Mainstay) sends them to each host. With `relay`, the control machine sends them to one host, which forwards them to the other hosts. With `pull`, the hosts download them from the web server that you specify in `artifactMirror`. With `auto`, Mainstay chooses `pull` if `artifactMirror` is set and that server works. Otherwise, Mainstay chooses `relay` if the control machine's connection to the hosts is slow, and `push` if it is fast.\
+              With `push`, the control machine (the machine that runs Mainstay) sends them to each host. With `relay`, the control machine sends them to one host, which forwards them to the other hosts. With `pull`, the hosts download them from the web server that you specify in `artifactMirror`. With `upstream`, the hosts download them with curl from the public servers or from `upstream.mirrors`, and the control machine sends the rest. With `auto`, Mainstay chooses `pull` if `artifactMirror` is set and that server works. Otherwise, Mainstay chooses `relay` if the control machine's connection to the hosts is slow, and `push` if it is fast.\
               """)
           .byDefault(DeliverySpec.DEFAULT.mode().word())
           .example("delivery: relay")

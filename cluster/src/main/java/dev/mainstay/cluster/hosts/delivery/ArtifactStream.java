@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts.delivery;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.Kind;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.ssh.Stdin;
 import java.io.IOException;
@@ -21,24 +22,39 @@ import java.util.Set;
  * host. Each is preceded by a line with its size and compression.
  */
 final class ArtifactStream implements Stdin {
-  private static final int BUFFER = 256 * 1024;
+  static final int BUFFER = 256 * 1024;
 
   private final Bundle bundle;
   private final List<Artifact> artifacts;
   private final Set<String> arrived;
   private final Line line;
+  private final boolean mayDeferImages;
   private final Progress progress;
 
   /**
    * Sends nothing yet.
    *
    * @param arrived the sha256 of those that lie on the host already
+   * @param mayDeferImages whether to leave the images to {@link ImageImport} if the link is fast
    */
   ArtifactStream(
-      Bundle bundle, List<Artifact> artifacts, Set<String> arrived, Line line, Progress progress) {
+      Bundle bundle,
+      List<Artifact> artifacts,
+      Set<String> arrived,
+      Line line,
+      boolean mayDeferImages,
+      Progress progress) {
     this.bundle = bundle;
-    // small ones tell soon how fast the line is
-    this.artifacts = artifacts.stream().sorted(Comparator.comparingLong(Artifact::size)).toList();
+    // The archives measure the link, because they are large and already compressed. Small files
+    // would measure the host.
+    this.artifacts =
+        artifacts.stream()
+            .sorted(
+                Comparator.comparing((Artifact artifact) -> artifact.kind() != Kind.ARCHIVE)
+                    .thenComparing(artifact -> artifact.kind() == Kind.IMAGE)
+                    .thenComparingLong(artifact -> -artifact.size()))
+            .toList();
+    this.mayDeferImages = mayDeferImages;
     this.arrived = Set.copyOf(arrived);
     this.line = line;
     this.progress = progress;
@@ -63,13 +79,19 @@ final class ArtifactStream implements Stdin {
         artifacts.stream().filter(artifact -> !arrived.contains(artifact.sha256())).toList();
     DeliveryProgress told = new DeliveryProgress(missing, line::nanos, progress);
     long done = 0;
+    boolean isRelayed = false;
     for (Artifact artifact : missing) {
+      if (mayDeferImages && artifact.kind() == Kind.IMAGE && line.isFast() && !isRelayed) {
+        out.write("later\n".getBytes(StandardCharsets.US_ASCII));
+        continue;
+      }
       Optional<Path> compressed = line.isSlow() ? bundle.compressed(artifact) : Optional.empty();
       long size = compressed.isPresent() ? Files.size(compressed.get()) : bundle.size(artifact);
       out.write(
           "%s %d\n"
               .formatted(compressed.isPresent() ? "gzip" : "plain", size)
               .getBytes(StandardCharsets.US_ASCII));
+      isRelayed |= compressed.isPresent();
       long before = done;
       long sent = 0;
       byte[] buffer = new byte[BUFFER];

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toList;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.download.UpstreamSources;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.DeliverySpec;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -49,6 +51,7 @@ final class DeliverArtifacts {
   private final RemoteScripts remote;
   private final Line line;
   private final DownloadArtifacts download;
+  private final Optional<DownloadFromUpstream> upstream;
   private final boolean mayRelay;
 
   /** What a host must say to get artifacts from another one. */
@@ -71,6 +74,12 @@ final class DeliverArtifacts {
     this.remote = remote;
     this.line = delivery.mode() == DeliverySpec.Mode.RELAY ? Line.slow(nanos) : new Line(nanos);
     this.download = new DownloadArtifacts(delivery, bundle, remote);
+    this.upstream =
+        delivery.mode() == DeliverySpec.Mode.UPSTREAM
+            ? Optional.of(
+                new DownloadFromUpstream(
+                    new UpstreamSources(bundle, delivery.upstream(), System.getenv()), remote))
+            : Optional.empty();
     this.mayRelay = delivery.mode() != DeliverySpec.Mode.PUSH;
     byte[] random = new byte[WORD_BYTES];
     new SecureRandom().nextBytes(random);
@@ -84,6 +93,9 @@ final class DeliverArtifacts {
     }
     Set<String> arrived = new HashSet<>(arrived(node));
     arrived.addAll(download.run(node, lacking(delivery, arrived), progress));
+    if (upstream.isPresent()) {
+      arrived.addAll(upstream.get().run(node, lacking(delivery, arrived), progress));
+    }
     List<Artifact> lacking = lacking(delivery, arrived);
     resumeRelay(delivery.relayed());
     Set<Offer> asked = new HashSet<>();
@@ -202,7 +214,8 @@ final class DeliverArtifacts {
             "receiving artifacts",
             "hosts/delivery/receive",
             List.of(delivery.binariesWait() ? "binaries-wait" : "-", isFirst ? "share" : "-"),
-            new ArtifactStream(bundle, delivery.artifacts(), arrived, line, progress),
+            new ArtifactStream(
+                bundle, delivery.artifacts(), arrived, line, delivery.mayDeferImages(), progress),
             SENDING)
         .contains("kept for others");
   }

@@ -7,8 +7,6 @@ import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.NodeSpec;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -16,8 +14,6 @@ import java.util.Map;
 public sealed interface DeliveryAction extends RunnableAction {
   /** The phase that imports images. */
   String IMAGES = "hosts/images";
-
-  Duration IMPORTING = Duration.ofMinutes(20);
 
   /**
    * Sends artifacts and installs archives and binaries. Images are only staged on the host.
@@ -27,14 +23,25 @@ public sealed interface DeliveryAction extends RunnableAction {
    * @param hosts how many hosts get artifacts in this plan
    * @param relayed the hosts on which an interrupted delivery left artifacts, by the SHA-256 of
    *     each artifact
+   * @param mayDeferImages whether an {@link ImportImages} follows that may send the images itself
    */
   record Deliver(
       NodeSpec node,
       List<Artifact> artifacts,
       boolean binariesWait,
       int hosts,
-      Map<String, NodeSpec> relayed)
-      implements DeliveryAction {}
+      Map<String, NodeSpec> relayed,
+      boolean mayDeferImages)
+      implements DeliveryAction {
+    public Deliver(
+        NodeSpec node,
+        List<Artifact> artifacts,
+        boolean binariesWait,
+        int hosts,
+        Map<String, NodeSpec> relayed) {
+      this(node, artifacts, binariesWait, hosts, relayed, false);
+    }
+  }
 
   /**
    * Sends and imports images that a master's static pods need, and lets the kubelet start them.
@@ -49,7 +56,7 @@ public sealed interface DeliveryAction extends RunnableAction {
   record DeliverDirectly(NodeSpec node, List<Artifact> artifacts, boolean binariesWait)
       implements DeliveryAction {}
 
-  /** Imports staged images into containerd. */
+  /** Imports images into containerd, and sends those that are not staged on the host. */
   record ImportImages(NodeSpec node, List<Artifact> images) implements DeliveryAction {}
 
   @Override
@@ -81,7 +88,7 @@ public sealed interface DeliveryAction extends RunnableAction {
     for (Map.Entry<Bundle, List<Artifact>> source : restore.images().entrySet()) {
       delivery(context, source.getKey())
           .run(new Deliver(node, source.getValue(), true, 1, Map.of()), progress);
-      importImages(context, node, source.getValue());
+      new ImageImport(source.getKey(), remote).run(node, source.getValue());
     }
     progress.at("waiting for the static pods");
     remote.run(
@@ -94,15 +101,8 @@ public sealed interface DeliveryAction extends RunnableAction {
 
   private static void importImages(StepContext context, NodeSpec node, List<Artifact> images)
       throws InterruptedException {
-    List<String> arguments = new ArrayList<>();
-    for (Artifact image : images) {
-      arguments.add(image.sha256());
-      arguments.add(image.reference());
-      arguments.add(
-          context.bundle().on(image.arch()).addonArtifacts().contains(image) ? "addon" : "-");
-    }
     context
-        .remote()
-        .run(node, "importing images", "hosts/delivery/import-images", arguments, IMPORTING);
+        .shared(ImageImport.class, () -> new ImageImport(context.bundle(), context.remote()))
+        .run(node, images);
   }
 }

@@ -23,7 +23,7 @@ import java.util.Set;
 /** Makes hosts download artifacts from the mirror that the cluster file specifies. */
 record DownloadArtifacts(DeliverySpec delivery, Bundle bundle, RemoteScripts remote) {
   /** For one artifact, and for the host's lock before it. */
-  private static final Duration DOWNLOADING = Duration.ofMinutes(20);
+  static final Duration DOWNLOADING = Duration.ofMinutes(20);
 
   /** A mirror may lack a file or two; after so many failures it is given up for that host. */
   private static final int MOST_FAILURES = 3;

@@ -21,6 +21,9 @@ final class Line {
   /** What lies in buffers on the way says nothing of the line. */
   private static final long BUFFERED = 4_000_000;
 
+  /** One burst of this size shows what the link can carry, without the pauses between files. */
+  private static final long BURST = 4 * BUFFERED;
+
   private static final long LONG_ENOUGH = Duration.ofMillis(500).toNanos();
 
   /** What is not faster by so much may only seem so, for buffers may be larger. */
@@ -34,6 +37,8 @@ final class Line {
   private int senders;
   private long began;
   private long sent;
+  private long burstBegan;
+  private long burst;
   private boolean isFast;
   private boolean isSlow;
 
@@ -89,13 +94,27 @@ final class Line {
     long before = sent;
     sent += bytes;
     long buffered = BUFFERED * senders;
-    if (!isMeasured || sent < buffered) {
+    // Hosts that are busy with the artifacts do not make the link slower.
+    if (!isMeasured || isFast || sent < buffered) {
       return;
     }
     if (before < buffered) {
       began = nanos();
       sent = buffered;
+      burstBegan = began;
+      burst = 0;
       return;
+    }
+    burst += bytes;
+    if (burst >= BURST * senders) {
+      long now = nanos();
+      if (burst * 1e9 / Math.max(1, now - burstBegan) >= slow + MARGIN) {
+        isSlow = false;
+        isFast = true;
+        return;
+      }
+      burstBegan = now;
+      burst = 0;
     }
     long took = nanos() - began;
     if (took >= LONG_ENOUGH) {

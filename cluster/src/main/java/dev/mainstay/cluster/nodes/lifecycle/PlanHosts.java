@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
+import dev.mainstay.bundle.Source;
 import dev.mainstay.bundle.tools.ControllerProgram;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
@@ -32,6 +33,7 @@ import dev.mainstay.cluster.plan.WorkerTurns;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.HashMap;
@@ -40,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -110,9 +113,14 @@ public final class PlanHosts {
 
   /** Hosts that a run has missed get the generation that it gave to the others. */
   private int nextGeneration() {
-    List<HostsFile> files = facts.hosts().values().stream().map(host -> host.network().hostsFile()).toList();
+    List<HostsFile> files =
+        facts.hosts().values().stream().map(host -> host.network().hostsFile()).toList();
     int newest = files.stream().mapToInt(HostsFile::generation).max().orElse(0);
-    boolean isCurrent = newest > 0 && files.stream().filter(file -> file.generation() == newest).allMatch(file -> file.isCurrent(block));
+    boolean isCurrent =
+        newest > 0
+            && files.stream()
+                .filter(file -> file.generation() == newest)
+                .allMatch(file -> file.isCurrent(block));
     return isCurrent ? newest : newest + 1;
   }
 
@@ -132,6 +140,7 @@ public final class PlanHosts {
     boolean fresh =
         host.stage() == Stage.EMPTY
             && (host.installed().artifacts().isEmpty()
+                || (!facts.clusterExists() && host.identity().isEmpty())
                 || host.installed().hasFile(HostPaths.SPARE));
     List<Artifact> lacking = lacking(node, host);
     Set<String> before = new HashSet<>(start);
@@ -170,11 +179,9 @@ public final class PlanHosts {
     first.addAll(after);
     Optional<String> configured = configure(node, host, fresh, phase, first);
     if (!images.isEmpty() && !imagesFirst) {
-      importImages(
-          facts.changesRole(node) ? CHANGE_ROLE : IMAGES,
-          node,
-          images,
-          configured.map(Set::of).orElse(before));
+      Set<String> ready = new HashSet<>(configured.map(Set::of).orElse(before));
+      ready.addAll(earlierMasters(IMAGES, node));
+      importImages(facts.changesRole(node) ? CHANGE_ROLE : IMAGES, node, images, ready);
     }
     addons
         .unpin(node, host, configured.map(Set::of).orElse(before))
@@ -255,7 +262,8 @@ public final class PlanHosts {
                 + (replacesController(host, lacking) ? "; restart the node controller" : ""),
             fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
             after,
-            new DeliveryAction.Deliver(node, lacking, keepsRunning, lackingHosts, relayed)));
+            new DeliveryAction.Deliver(
+                node, lacking, keepsRunning, lackingHosts, relayed, !host.isNode())));
   }
 
   private static boolean replacesController(HostFacts host, List<Artifact> lacking) {
@@ -282,6 +290,10 @@ public final class PlanHosts {
                 missing.size(),
                 missing.size() == 1 ? "" : "s",
                 Math.ceilDiv(missing.stream().mapToLong(Artifact::size).sum(), 1_000_000));
+    if (spec.delivery().mode() == DeliverySpec.Mode.UPSTREAM
+        && bundle.manifest().source() == Source.FETCH) {
+      return "download " + amount + " from upstream where possible";
+    }
     return spec.delivery().mirrorInUse().isPresent()
         ? "download " + amount + " from the mirror"
         : "send " + amount;
@@ -308,8 +320,7 @@ public final class PlanHosts {
    */
   private Set<String> served(NodeSpec node) {
     if (!facts.clusterExists()) {
-      String first = PlanDraft.id(DELIVER, facts.founder(spec));
-      return spec.nodes().indexOf(node) > 1 && draft.has(first) ? Set.of(first) : Set.of();
+      return earlierMasters(DELIVER, node);
     }
     return joining.subList(0, Math.max(0, joining.indexOf(node))).reversed().stream()
         .map(before -> PlanDraft.id(DELIVER, before))
@@ -317,6 +328,20 @@ public final class PlanHosts {
         .findFirst()
         .map(Set::of)
         .orElse(Set.of());
+  }
+
+  /**
+   * A new cluster needs its first two masters first, so they have the link to themselves in turn.
+   */
+  private Set<String> earlierMasters(String phase, NodeSpec node) {
+    return facts.clusterExists()
+        ? Set.of()
+        : spec.masters().stream()
+            .limit(2)
+            .takeWhile(master -> !master.equals(node))
+            .map(master -> PlanDraft.id(phase, master))
+            .filter(draft::has)
+            .collect(Collectors.toSet());
   }
 
   private Optional<String> configure(

@@ -9,6 +9,8 @@ shared_port=7446
 take_artifact() {
   local form bytes file=$store/$1
   read -r -t "${stall_seconds:-300}" form bytes || not_whole "$2" "$3"
+  # Such an image goes straight into containerd, once that runs.
+  [ "$form" != later ] || return 0
   # Writing the file first and then computing its digest takes half the work of a pipe through both.
   "${receive:-take_bytes}" "$bytes" "$file.part" || not_whole "$2" "$3"
   if [ "$form" = gzip ]; then

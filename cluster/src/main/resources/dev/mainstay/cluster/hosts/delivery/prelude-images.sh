@@ -9,3 +9,8 @@ keep_image() {
   echo "$1 $2 $3" >> $list.new
   mv -f $list.new $list
 }
+# The same for an archive that was just imported, which may have contained another name.
+keep_imported() {
+  ctr -n k8s.io images ls -q "name==\"$2\"" | grep -qxF "$2" || die "containerd does not list $2 after its import"
+  keep_image "$@"
+}

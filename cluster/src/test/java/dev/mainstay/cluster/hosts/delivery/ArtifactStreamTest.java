@@ -58,7 +58,7 @@ final class ArtifactStreamTest {
             bytes.write(buffer, from, length);
           }
         };
-    new ArtifactStream(bundle, bundle.artifactsFor(Role.MASTER), Set.of(), line, said::add)
+    new ArtifactStream(bundle, bundle.artifactsFor(Role.MASTER), Set.of(), line, false, said::add)
         .writeTo(slow);
     ByteArrayInputStream in = new ByteArrayInputStream(bytes.toByteArray());
     String header = line(in);
