@@ -1,13 +1,12 @@
 package dev.mainstay.cluster.causes;
 
-import dev.mainstay.cluster.observe.ClusterApi;
-import java.util.ArrayList;
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownError;
+import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.model.ClusterSpec;
@@ -16,6 +15,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class ExplainProblems {
     }
     explain.outcomes();
     explain.failedPodNetwork();
-explain.failedDnsNodes();
+    explain.failedDnsNodes();
     explain.missingLeaders();
     explain.lostQuorum();
     explain.cluster();
@@ -266,10 +266,19 @@ explain.failedDnsNodes();
   /** A node is not Ready until its pod network starts, and CoreDNS needs a Ready node. */
   private void failedPodNetwork() {
     List<String> waiting = new ArrayList<>();
-    spec.nodes().stream().filter(node -> facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::awaitsNetwork).isPresent())
+    spec.nodes().stream()
+        .filter(node ->
+            facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::awaitsNetwork).isPresent())
         .forEach(node -> waiting.add(node.name().value()));
-    if (waiting.size() == spec.nodes().size()) { waiting.add("coredns"); }
-    Stream.of("kube-flannel-ds", "cilium").flatMap(name -> at(name, Set.of(OutcomeError.SYSTEM_POD_FAILING))).findFirst()
-        .ifPresent(cause -> waiting.stream().flatMap(place -> at(place, Set.of(StatusError.COMPONENT_UNHEALTHY))).forEach(symptom -> link(symptom, cause)));
+    if (waiting.size() == spec.nodes().size()) {
+      waiting.add("coredns");
+    }
+    Stream.of("kube-flannel-ds", "cilium")
+        .flatMap(name -> at(name, Set.of(OutcomeError.SYSTEM_POD_FAILING)))
+        .findFirst()
+        .ifPresent(cause ->
+            waiting.stream()
+                .flatMap(place -> at(place, Set.of(StatusError.COMPONENT_UNHEALTHY)))
+                .forEach(symptom -> link(symptom, cause)));
   }
 }

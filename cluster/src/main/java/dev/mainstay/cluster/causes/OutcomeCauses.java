@@ -59,7 +59,10 @@ final class OutcomeCauses {
           new Rule(
               Set.of(OutcomeError.DNS_FAILING),
               false,
-              List.of(OutcomeError.PODS_UNREACHABLE, OutcomeError.POD_NETWORK_DAMAGED, StatusError.SERVICES_UNREACHABLE)),
+              List.of(
+                  OutcomeError.PODS_UNREACHABLE,
+                  OutcomeError.POD_NETWORK_DAMAGED,
+                  StatusError.SERVICES_UNREACHABLE)),
           new Rule(Set.of(OutcomeError.PODS_NOT_SCHEDULED), true, List.of(OutcomeError.NO_LEADER)));
 
   private OutcomeCauses() {}

@@ -1,13 +1,13 @@
 package dev.mainstay.cluster.outcomes;
 
-import java.util.TreeSet;
-import dev.mainstay.cluster.remote.Excerpt;
 import dev.mainstay.cluster.addons.objects.ApiRequest;
 import dev.mainstay.cluster.addons.objects.ApiResponse;
+import dev.mainstay.cluster.remote.Excerpt;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -64,6 +64,13 @@ public record Restrictions(Set<String> namespaces) {
 
   /** The clause that explains a probe without a result. */
   String explanation() {
-    return namespaces.isEmpty() ? "" : ", because network policies may block the probes" + (namespaces.contains("") ? "" : " (namespaces: " + Excerpt.of(String.join(", ", new TreeSet<>(namespaces)), 120) + ")");
+    return namespaces.isEmpty()
+        ? ""
+        : ", because network policies may block the probes"
+            + (namespaces.contains("")
+                ? ""
+                : " (namespaces: "
+                    + Excerpt.of(String.join(", ", new TreeSet<>(namespaces)), 120)
+                    + ")");
   }
 }

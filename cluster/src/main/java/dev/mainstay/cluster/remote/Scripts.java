@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 public final class Scripts {
   private static final String ROOT = "/dev/mainstay/cluster/";
   private static final Pattern NEEDS = Pattern.compile("^# Needs: (.+)\n", Pattern.MULTILINE);
+  private static final Map<String, String> RESOURCES = new ConcurrentHashMap<>();
   private static final Map<String, String> LOADED = new ConcurrentHashMap<>();
   private static final Map<String, String> INSTALLED = new ConcurrentHashMap<>();
 
@@ -100,6 +101,10 @@ public final class Scripts {
    * The text of a file that is stored with the scripts, such as {@code network/pods/flannel.yaml}.
    */
   public static String resource(String file) {
+    return RESOURCES.computeIfAbsent(file, Scripts::read);
+  }
+
+  private static String read(String file) {
     try (InputStream in = Scripts.class.getResourceAsStream(ROOT + file)) {
       if (in == null) {
         throw new IllegalArgumentException("no such resource: " + file);

@@ -16,6 +16,7 @@ import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.StatusProbe;
+import dev.mainstay.cluster.remote.Background;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.remote.SingleFlight;
 import dev.mainstay.engine.FanOut;
@@ -223,13 +224,19 @@ public final class ShowStatus {
     Optional<HostFacts> facts = Optional.empty();
     HostHealth health = HostHealth.NONE;
     try {
+      hosts.login(node);
+      // In a large cluster, this answer would be old by the time that all hosts have responded.
+      if (node.equals(spec.masters().getFirst()) && spec.nodes().size() <= WINDOW) {
+        questions.begin(node, () -> observe.ask(node));
+      }
+      Background<HostHealth> proxy = Background.start(() -> health(node));
+      Background<HostCertificates> files =
+          Background.start(
+              () -> new ObserveCertificates(hosts, ObserveCertificates.Extent.DISK).of(node));
       HostFacts host = observe.host(spec, node, Duration.ZERO);
       facts = Optional.of(host);
-      health = health(node);
-      HostCertificates certificates =
-          host.isNode()
-              ? new ObserveCertificates(hosts, ObserveCertificates.Extent.DISK).of(node)
-              : HostCertificates.NONE;
+      health = proxy.result();
+      HostCertificates certificates = host.isNode() ? files.result() : HostCertificates.NONE;
       responseTimes.put(node.name(), Duration.between(start, clock.instant()));
       return new Seen(facts, health, Optional.of(certificates), Optional.empty());
     } catch (Failure failure) {

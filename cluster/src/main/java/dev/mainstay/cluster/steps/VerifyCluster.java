@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -145,38 +144,26 @@ public final class VerifyCluster {
             mainstay("status"), mainstay("apply")));
   }
 
-  /** The cluster and every node's proxy are asked at the same time. */
+  /** The proxies are checked last, because that slows down the pods that are still starting. */
   private List<String> lacks() throws InterruptedException {
-    AtomicReference<Optional<ClusterApi>> api = new AtomicReference<>(Optional.empty());
-    Map<NodeName, List<String>> routes = new ConcurrentHashMap<>();
-    List<List<String>> both =
-        FanOut.map(List.<Look>of(() -> unwell(api), () -> silentProxies(routes)), 2, Look::lacks);
-    if (!both.getFirst().isEmpty()) {
-      return both.getFirst();
+    Optional<ClusterApi> api = observe.ask(controlPlane.readyMaster());
+    if (api.isEmpty()) {
+      return List.of("the API server does not respond");
     }
-    return both.getLast().isEmpty()
-        ? api.get().stream()
-            .flatMap(seen -> PodRoutes.missing(spec, seen, routes).stream())
-            .map(ClusterHealth::line)
-            .toList()
-        : both.getLast();
-  }
-
-  private interface Look {
-    List<String> lacks() throws InterruptedException;
-  }
-
-  private List<String> unwell(AtomicReference<Optional<ClusterApi>> api)
-      throws InterruptedException {
-    api.set(observe.ask(controlPlane.readyMaster()));
-    return api.get()
-        .map(seen ->
-            Stream.concat(
-                    ClusterHealth.problems(spec, facts, seen, masters).stream()
-                        .map(ClusterHealth::line),
-                    verdicts(seen))
-                .toList())
-        .orElse(List.of("the API server does not respond"));
+    List<String> unhealthy =
+        Stream.concat(
+                ClusterHealth.problems(spec, facts, api.get(), masters).stream()
+                    .map(ClusterHealth::line),
+                verdicts(api.get()))
+            .toList();
+    if (!unhealthy.isEmpty()) {
+      return unhealthy;
+    }
+    Map<NodeName, List<String>> routes = new ConcurrentHashMap<>();
+    List<String> silent = silentProxies(routes);
+    return silent.isEmpty()
+        ? PodRoutes.missing(spec, api.get(), routes).stream().map(ClusterHealth::line).toList()
+        : silent;
   }
 
   /** A Node stays Ready during a short outage, but the masters must still revert their verdict. */

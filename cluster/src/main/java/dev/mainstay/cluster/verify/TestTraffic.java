@@ -98,7 +98,9 @@ record TestTraffic(TestPods pods, List<Server> servers) {
     Restrictions restrictions = Restrictions.query(pods.api());
     return results.stream()
         .map(one ->
-            one.state() == State.FAILED && !new Probe.Reply(one.detail()).arrived() && (restrictions.applyTo(pods.namespace())
+            one.state() == State.FAILED
+                    && !new Probe.Reply(one.detail()).arrived()
+                    && (restrictions.applyTo(pods.namespace())
                         || (one.check() == Check.DNS && restrictions.applyTo("kube-system")))
                 ? new CheckResult(
                     one.check(),

@@ -3,11 +3,14 @@
 # Needs: clients failed-reads observe/api
 set +e
 stop_on_failed_reads
-# Side by side: what the API answers to a GET of path $2, kept as $1.
-ask() { (api_fetch "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") & }
+requests=()
+# Queues a GET request for the path $2, whose response is stored as $1.
+ask() { requests+=("$1" "$2"); }
 system=/api/v1/namespaces/kube-system
 # the list grows with the number of nodes, each of which has a line in /etc/hosts
-api_timeout=$((5 + $(wc -l < /etc/hosts) / 250)) ask nodes /api/v1/nodes
+# shellcheck disable=SC2034  # the prelude reads it
+api_timeout=$((5 + $(wc -l < /etc/hosts) / 250))
+ask nodes /api/v1/nodes
 ask daemonsets /apis/apps/v1/namespaces/kube-system/daemonsets
 ask deployments /apis/apps/v1/namespaces/kube-system/deployments
 ask network /apis/apps/v1/namespaces/kube-flannel/daemonsets
@@ -20,6 +23,7 @@ ask dns "$system/pods?labelSelector=k8s-app%3Dkube-dns&fieldSelector=status.phas
 (etcdctl_here member list --command-timeout 5s -w json > "$answers/.members" 2> /dev/null && mv "$answers/.members" "$answers/members") &
 # tells of those that live, and fails when one does not
 etcdctl_here endpoint status --cluster --command-timeout 3s -w json > "$answers/etcd-status" 2> /dev/null &
+api_fetch_all "${requests[@]}"
 wait
 # The last log line of a crashing CoreDNS pod.
 if grep -qs CrashLoopBackOff "$answers/dns"; then
@@ -28,4 +32,4 @@ if grep -qs CrashLoopBackOff "$answers/dns"; then
     awk '$2 == "CrashLoopBackOff" {print $1; exit}')
   [ -z "$failing" ] || kubectl_here --request-timeout 5s -n kube-system logs "$failing" --previous --tail 1 2> /dev/null | cut -c1-3000 > "$answers/dns-trouble"
 fi
-for answer in "$answers"/*; do printf '%s %s\n' "${answer##*/}" "$(base64 -w0 < "$answer")"; done
+for answer in "$answers"/*; do echo -n "${answer##*/} "; base64 -w0 < "$answer"; echo; done

@@ -18,7 +18,12 @@ say_line() {
   { read -r line < "$2"; } 2> /dev/null
   say "$1" "$line"
 }
-content() { [ -f "$2" ] && say "$1" "$(base64 -w0 "$2")"; }
+content() { [ -f "$2" ] && { printf '%s ' "$1"; base64 -w0 "$2"; echo; }; }
+# Sets $value to the word after $1 in the kernel's file $2.
+kernel_value() {
+  local key
+  while read -r key value _; do [ "$key" != "$1" ] || return 0; done < "$2"
+}
 
 # The time that a connection takes to the port where a master's proxy says how it is: nodes need that one anyhow, and a
 # refusal comes as fast. What the kernel measured counts where it did: on a busy host we ourselves wait for a processor longer
@@ -83,19 +88,21 @@ done
 command -v curl > /dev/null || command -v wget > /dev/null || say lacks "curl or wget"
 [ "${BASH_VERSINFO[0]}" -ge 5 ] || say lacks "bash 5"
 say cpus "$(nproc)"
-say memory-mib "$(($(sed -n 's/^MemTotal: *\([0-9]*\) kB/\1/p' /proc/meminfo) / 1024))"
-# in KiB: Ubuntu's new df has no other unit that awk could read as GNU's
-say disk-free-mib "$(df -Pk /var/lib | awk 'NR == 2 {print int($4 / 1024)}')"
-awk 'NR > 1 {print "swap " $1}' /proc/swaps
-capabilities=$((0x$(sed -n 's/^CapBnd:\t*//p' /proc/1/status)))
-say cap-sys-resource "$(((capabilities >> 24) & 1))"
+kernel_value MemTotal: /proc/meminfo
+say memory-mib $((value / 1024))
+value=$(stat -fc '%a * %S' /var/lib)
+say disk-free-mib $((value / 1048576))
+while read -r value _; do [ "$value" = Filename ] || say swap "$value"; done < /proc/swaps
+kernel_value CapBnd: /proc/1/status
+say cap-sys-resource $(((0x$value >> 24) & 1))
 conntrack=/proc/sys/net/netfilter/nf_conntrack_max
 # it is there once its module is loaded, and in a container where the machine has it
 if [ -w $conntrack ] || { [ ! -e $conntrack ] && ! systemd-detect-virt -cq; }; then say conntrack-writable 1; fi
 # a nameserver on the host's loopback or link, or of an IP family that pods lack, is none for a pod; systemd-resolved keeps the real
 # ones in a file of its own, which lies there until the next boot where it was stopped
 nameservers() {
-  awk -v pods="$pods" '$1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && index(pods, $2 ~ /:/ ? "ipv6" : "ipv4") {count++} END {print count + 0}' < <(cat "$1" 2> /dev/null)
+  [ -e "$1" ] || { echo 0; return; }
+  awk -v pods="$pods" '$1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && index(pods, $2 ~ /:/ ? "ipv6" : "ipv4") {count++} END {print count + 0}' "$1"
 }
 resolv_conf=/etc/resolv.conf
 resolved=/run/systemd/resolve/resolv.conf
@@ -106,7 +113,7 @@ say resolv-conf $resolv_conf
 count=$(nameservers $resolv_conf)
 say nameservers "$count"
 awk '$1 == "nameserver" && $2 ~ /^(127\.|::1$)/ {print "loopback-nameserver " $2; exit}' $resolv_conf 2> /dev/null
-[ -z "$(find -L /etc/hosts ! -perm -o=r 2> /dev/null)" ] || say hosts-unreadable 1
+find -L /etc/hosts ! -perm -o=r -printf 'hosts-unreadable 1\n' 2> /dev/null
 for parameter in net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables net.ipv6.conf.all.forwarding net.bridge.bridge-nf-call-ip6tables; do
   value=missing
   read -r value 2> /dev/null < "/proc/sys/${parameter//.//}"
@@ -264,8 +271,7 @@ for file in /etc/kubernetes/*.conf; do [ -f "$file" ] && kubeconfigs+=("$file");
     if ("kubelet" in leads) print "cluster-endpoint " (leads["admin"] != "" ? leads["admin"] : leads["kubelet"])
   }' "${kubeconfigs[@]}"
 for component in kube-apiserver kube-controller-manager kube-scheduler etcd; do
-  manifest=/etc/kubernetes/manifests/$component.yaml
-  [ -f $manifest ] && say manifest "$component $(base64 -w0 $manifest)"
+  content "manifest $component" /etc/kubernetes/manifests/$component.yaml
 done
 # without the file that pods' nameservers come from kubelet starts none
 reads=$(sed -n 's/^resolvConf: *"\{0,1\}\([^"]*\).*/\1/p' /var/lib/kubelet/config.yaml 2> /dev/null)
@@ -313,19 +319,15 @@ all_addresses 2> /dev/null | awk -v virtual="$(cat /run/mainstay-virtual-ip/addr
 content settled /etc/mainstay/address
 [ -f /var/lib/mainstay/amending ] && sed 's/^/amending /' /var/lib/mainstay/amending
 etcd_lost_its_data && say etcd-data-lost 1
-etcd=$(static_process etcd)
-if [ -n "$etcd" ] && mounted=$(stat -L -c %d:%i "/proc/$etcd/root/etc/hosts") && [ "$mounted" != "$(stat -c %d:%i /etc/hosts)" ]; then
+if [ -d /var/lib/etcd/member ] && mounted=/proc/$(static_process etcd)/root/etc/hosts && [ ! "$mounted" -ef /etc/hosts ] && [ -e "$mounted" ]; then
   say etcd-sees-other-hosts 1
 fi
 if [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null; then
-  echo 'show servers state masters' | timeout 5 socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock |
+  timeout 5 socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock <<< 'show servers state masters' |
     awk '$2 == "masters" && $4 !~ /^last-/ {print "backend " $4 " " $5 ":" $19}'
 fi
 fingerprints
-if [ -f /etc/mainstay/haproxy.cfg ]; then
-  class=$(sed -n 's/^# round trip class: \([0-9]*\) ms$/\1/p; 2q' /etc/mainstay/haproxy.cfg)
-  [ -n "$class" ] && say round-trip-class "$class"
-fi
+[ ! -f /etc/mainstay/haproxy.cfg ] || sed -n 's/^# round trip class: \([0-9]*\) ms$/round-trip-class \1/p; 2q' /etc/mainstay/haproxy.cfg
 for master in "${masters[@]}"; do say master-asked "$master"; done
 cat <&9
 cat <&6

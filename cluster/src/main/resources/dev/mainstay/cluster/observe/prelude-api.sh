@@ -1,7 +1,8 @@
 # Sends GET requests to this master's API server. Responses are stored in the directory $answers.
 # Needs: clients
 set +e
-mkdir -p /run/mainstay
+[ -d /etc/kubernetes ] || die "this host is not a master"
+[ -d /run/mainstay ] || mkdir -p /run/mainstay
 answers=$(mktemp -d /run/mainstay/answers.XXXXXX)
 trap 'rm -rf "$answers"' EXIT
 client=$answers/.client
@@ -24,3 +25,24 @@ if command -v openssl > /dev/null && [ -s "$client" ]; then
 else
   api_fetch() { kubectl_here --request-timeout "${api_timeout:-5}s" get --raw "$1" > "$2" 2> "$2.error" || grep -q NotFound "$2.error"; }
 fi
+# Sends requests in parallel. The arguments are pairs of NAME PATH. Only a request that succeeds leaves the file $answers/NAME.
+api_fetch_all() {
+  local transfers=() results result file
+  while [ $# -ge 2 ]; do
+    if [ -x "$tools/libexec/curl" ] && [ -s "$client" ]; then
+      transfers+=(-o "$answers/.bodies/$1" "https://127.0.0.1:6443$2")
+    else
+      (api_fetch "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") &
+    fi
+    shift 2
+  done
+  [ ${#transfers[@]} != 0 ] || { wait; return; }
+  # With curl's own user agent, the API server would indent its JSON.
+  results=$(OPENSSL_CONF=/dev/null "$tools/libexec/curl" -q -sg --no-progress-meter --parallel --create-dirs -A mainstay --max-time "${api_timeout:-5}" \
+    --cacert /etc/kubernetes/pki/ca.crt --cert "$client" -w '%{exitcode}:%{http_code} %{filename_effective}\n' "${transfers[@]}")
+  transfers=()
+  while read -r result file; do
+    case $result in 0:200) transfers+=("$file") ;; 0:404) : > "$answers/${file##*/}" ;; esac
+  done <<< "$results"
+  [ ${#transfers[@]} = 0 ] || mv "${transfers[@]}" "$answers"
+}

@@ -23,7 +23,9 @@ running_components() {
       read -r -d '' cgroup < "/proc/$pid/cgroup"
       [[ ${cgroup:-} =~ pod[0-9a-f]{32}([^0-9a-f]|$) ]] || continue
       find_image_of_process "$pid"
-      echo "running $component $((EPOCHSECONDS - changed)) ${image:--} $(base64 -w0 < "/proc/$pid/cmdline")"
+      echo -n "running $component $((EPOCHSECONDS - changed)) ${image:--} "
+      base64 -w0 < "/proc/$pid/cmdline"
+      echo
       continue 2
     done <<< "$processes"
     echo "stopped $component"

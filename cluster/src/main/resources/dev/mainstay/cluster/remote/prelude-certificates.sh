@@ -49,12 +49,14 @@ served_on() {
 first_certificate() { awk '/^-----END CERTIFICATE-----/ {exit} inside {printf "%s", $0} /^-----BEGIN CERTIFICATE-----/ {inside = 1}'; }
 # Whether component $1 started before its kubeconfig received the current certificate.
 is_outdated() {
-  local process clock started
+  local process clock started fields
+  [ -e "/etc/kubernetes/${1#kube-}.conf" ] || return 1
   clock=$(stat -c %Y "/etc/kubernetes/${1#kube-}.conf" 2> /dev/null) || return 1
   process=$(static_process "$1")
   [ -n "$process" ] || return 1
-  started=$(sed 's/.*) //' "/proc/$process/stat" 2> /dev/null | cut -d' ' -f20) || return 1
-  started=$(($(sed -n 's/^btime //p' /proc/stat) + started / $(getconf CLK_TCK)))
+  { read -ra fields < "/proc/$process/stat"; } 2> /dev/null && [[ $(< /proc/stat) =~ btime\ ([0-9]+) ]] || return 1
+  # Linux reports the start in hundredths of a second since the boot.
+  started=$((BASH_REMATCH[1] + fields[21] / 100))
   # Both times are whole seconds, so allow for one second of rounding.
   [ "$clock" -gt $((started + 1)) ]
 }

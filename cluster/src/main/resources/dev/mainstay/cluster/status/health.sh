@@ -11,7 +11,7 @@ set +e
 # shellcheck disable=SC2046  # words
 exec 9< <(find_tunnel && stalled_peers $(tunnel_peers 4))
 print_backends
-awk -v now="$(date +%s)" '
+awk -v now="$EPOCHSECONDS" '
   /^mainstay_etcd_backup_last_success_seconds/ { age = now - $2 }
   /^mainstay_etcd_backup_last_try_ok/ { ok = $2 }
   END { if (ok != "") print "backup " ok " " (age == "" ? "-" : age) }' /var/lib/mainstay/metrics/mainstay-etcd-backup.prom 2> /dev/null || true
@@ -23,7 +23,7 @@ if { read -r time < /var/lib/mainstay/renewal/last-renewal; } 2> /dev/null; then
 for what in hosts proxy; do [ ! -e /run/mainstay/repair/$what.conflict ] || echo "repair-conflict $what"; done
 if [ -e /etc/mainstay/etcd-bucket.conf ]; then
   echo bucket
-  awk -v now="$(date +%s)" '{ if ($2 != "-") $2 = now - $2; print "upload " $0 }' /var/lib/mainstay/etcd-upload 2> /dev/null
+  awk -v now="$EPOCHSECONDS" '{ if ($2 != "-") $2 = now - $2; print "upload " $0 }' /var/lib/mainstay/etcd-upload 2> /dev/null
 fi
 # as the network's plugins said it when they made each pod's; after a reboot those of old ones lie there still
 for result in /var/lib/cni/results/*-eth0; do

@@ -31,7 +31,7 @@ public final class NetworkManifests {
       return List.of(
           Scripts.resource("network/pods/flannel.yaml")
               .replace("@ADDRESS@", addressFlag(spec.network()))
-.replace(
+              .replace(
                   "@BACKEND@",
                   "{\"Type\": \"%s\"%s}"
                       .formatted(
@@ -81,8 +81,12 @@ public final class NetworkManifests {
 
   /** flannel takes an IPv6 address in {@code --iface} for the node's IPv4 address. */
   private static String addressFlag(NetworkSpec network) {
-    if (!network.pods().first().isIpv6()) { return ""; }
-    if (network.pods().isDualStack()) { return "\n        - --public-ipv6=$(HOST_IP)"; }
+    if (!network.pods().first().isIpv6()) {
+      return "";
+    }
+    if (network.pods().isDualStack()) {
+      return "\n        - --public-ipv6=$(HOST_IP)";
+    }
     // host-gw exits if the public address differs from that one.
     return network.usesFlannelVxlan() ? "" : "\n        - --public-ip=$(HOST_IP)";
   }
