@@ -34,3 +34,27 @@ measure() {
 }
 # Prints the median and the worst time of the series $1, with the title $2.
 row() { sort -n "$out/$1" | awk -v title="$2" '{all[NR] = $1} END {printf "| %s | %.1f s | %.1f s |\n", title, all[int((NR + 1) / 2)], all[NR]}'; }
+
+# Builds the commit $1 in $out/baseline.
+build_baseline() {
+  git clone -q "$root" "$out/baseline"
+  git -C "$out/baseline" checkout -q "$1"
+  root=$out/baseline run --version
+}
+# Calls the function $2 with "current" and with "baseline" in each of $1 rounds, and alternates which goes first.
+alternate() {
+  local round side sides=(current baseline)
+  for round in $(seq "$1"); do
+    for side in "${sides[@]}"; do "$2" "$side"; done
+    sides=("${sides[1]}" "${sides[0]}")
+    echo "round $round: $(cd "$out" && for series in *.current *.baseline; do printf '%s %.1f, ' "$series" "$(tail -n 1 "$series")"; done)" >&2
+  done
+}
+median_and_worst() { sort -n | awk -v format="%.$1f (%.$1f)" '{all[NR] = $1} END {printf format, all[int((NR + 1) / 2)], all[NR]}'; }
+# Prints a row with the title $2: the series $1.current, the series $1.baseline, and their ratios within each round.
+compare() {
+  echo "| $2 | $(median_and_worst 1 < "$out/$1.current") | $(median_and_worst 1 < "$out/$1.baseline") |" \
+    "$(paste "$out/$1".{current,baseline} | awk '{print $1 / $2}' | median_and_worst 2) |"
+}
+# The directories of the CPU controller for the playground's hosts.
+host_cgroups() { find /sys/fs/cgroup/{cpu/,system.slice/,} -maxdepth 1 -name "mainstay-$name-[mw][0-9]*" 2> /dev/null || true; }

@@ -13,7 +13,7 @@ on() {
   local host=$1
   shift
   ssh -i "$state/id_ed25519" -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR \
-    -o ControlMaster=auto -o ControlPath="/tmp/by-hand-%C" -o ControlPersist=60 "root@$(address "$host")" "$@"
+    -o ControlMaster=auto -o ControlPath="$state/by-hand-$host" -o ControlPersist=60 "root@$(address "$host")" "$@"
 }
 
 hosts_block="127.0.0.1 api.$domain"

@@ -47,8 +47,8 @@ final class CausesE2E {
   /** Faults of a static pod can follow each other so closely that they form one crash loop. */
   private Instant earliest = created;
 
-/** The advice for the latest outage. */
-private String advice = "";
+  /** The advice for the latest outage. */
+  private String advice = "";
 
   @BeforeAll
   static void create() throws IOException {
@@ -103,7 +103,11 @@ private String advice = "";
                   !problem.has("causedBy")
                       && (problem.has("outage")
                           || problem.path("severity").asString().equals("error")))
-              .singleElement().satisfies(problem -> { assertThat(problem.path("code").asString()).isEqualTo(code); advice = problem.path("advice").asString(); });
+              .singleElement()
+              .satisfies(problem -> {
+                assertThat(problem.path("code").asString()).isEqualTo(code);
+                advice = problem.path("advice").asString();
+              });
           assertThat(problems)
               .map(problem -> problem.path("outage"))
               .anySatisfy(found -> {
@@ -131,8 +135,9 @@ private String advice = "";
     try {
       awaitOutage("m3", "component-down", "kube-apiserver", "suspended", "");
     } finally {
-      CLUSTER.on("m3", "pkill -CONT -x kube-apiserver"); }
-recoversAfter("SIGCONT");
+      CLUSTER.on("m3", "pkill -CONT -x kube-apiserver");
+    }
+    recoversAfter("SIGCONT");
   }
 
   @Test
@@ -146,8 +151,9 @@ recoversAfter("SIGCONT");
     try {
       awaitOutage("m3", "component-down", "etcd", "cannot connect to port 2380 on m1, m2", "2380");
     } finally {
-      CLUSTER.on("m3", "nft delete table inet fault"); }
-recoversAfter("allow TCP port 2380");
+      CLUSTER.on("m3", "nft delete table inet fault");
+    }
+    recoversAfter("allow TCP port 2380");
   }
 
   @Test
@@ -157,8 +163,9 @@ recoversAfter("allow TCP port 2380");
     try {
       awaitOutage("w1", "unit-not-running", "kubelet", "exited with code 1", "maxPods");
     } finally {
-      CLUSTER.on("w1", "sed -i '$d' /var/lib/kubelet/config.yaml; systemctl restart kubelet"); }
-recoversAfter("undo the edit");
+      CLUSTER.on("w1", "sed -i '$d' /var/lib/kubelet/config.yaml; systemctl restart kubelet");
+    }
+    recoversAfter("undo the edit");
   }
 
   @Test
@@ -194,8 +201,8 @@ recoversAfter("undo the edit");
             "Log:    Error: unknown flag",
             "Consequences:",
             "\n      m3: the API server is not ready");
-editApiServer("");
-recoversAfter("undo the edit");
+    editApiServer("");
+    recoversAfter("undo the edit");
   }
 
   @Test
@@ -205,8 +212,9 @@ recoversAfter("undo the edit");
     try {
       awaitOutage("w1", "unit-not-running", "containerd", "was stopped", "Stopped");
     } finally {
-      CLUSTER.succeeds("apply", "--yes"); }
-recoversAfter("mainstay apply");
+      CLUSTER.succeeds("apply", "--yes");
+    }
+    recoversAfter("mainstay apply");
   }
 
   @Test
@@ -214,8 +222,8 @@ recoversAfter("mainstay apply");
   void anOutOfMemoryKill() {
     editApiServer("s/^    resources:/&\\n      limits: {memory: 40Mi}/");
     awaitOutage("m3", "component-down", "kube-apiserver", "out of memory", "TaskOOM|oom-kill");
-editApiServer("s/^    resources:/&\\n      limits: {memory: 2Gi}/");
-recoversAfter("Raise the component's memory limit");
+    editApiServer("s/^    resources:/&\\n      limits: {memory: 2Gi}/");
+    recoversAfter("Raise the component's memory limit");
   }
 
   @Test
@@ -225,8 +233,9 @@ recoversAfter("Raise the component's memory limit");
     try {
       awaitOutage("m3", "component-down", "kube-apiserver", "has not been started", "missing:1");
     } finally {
-      editApiServer(""); }
-recoversAfter("undo the edit");
+      editApiServer("");
+    }
+    recoversAfter("undo the edit");
   }
 
   @Test
@@ -245,8 +254,8 @@ recoversAfter("undo the edit");
         systemctl start kubelet
         """);
     awaitOutage("m3", "disk-full", "etcd", "exited", "no space left on device");
-CLUSTER.on("m3", "mount -o remount,size=8g /var/lib/etcd; rm /var/lib/etcd/filler");
-recoversAfter("free");
+    CLUSTER.on("m3", "mount -o remount,size=8g /var/lib/etcd; rm /var/lib/etcd/filler");
+    recoversAfter("free");
   }
 
   @Test
@@ -264,7 +273,8 @@ recoversAfter("free");
               .filteredOn(problem ->
                   !problem.has("causedBy") && problem.path("severity").asString().equals("error"))
               .map(problem -> problem.path("where").asString())
-              .containsExactly("m3"); });
+              .containsExactly("m3");
+        });
     Result verify = CLUSTER.mainstay("verify");
     assertThat(verify.exit()).as(verify.toString()).isEqualTo(11);
     assertThat(verify.out()).containsPattern("w1 +ok +ok");
