@@ -12,6 +12,11 @@
   <name>Mainstay: ssh</name>
   <description>The transport port and its MINA adapter</description>
 
+  <properties>
+    <!-- As in the program. The tests of other modules cover MINA's default, which users of the library get. -->
+    <short.run>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.apache.sshd.security.registrars=dev.mainstay.ssh.crypto.JdkCryptography</short.run>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.mainstay</groupId>

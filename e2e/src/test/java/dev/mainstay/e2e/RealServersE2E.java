@@ -54,18 +54,29 @@ final class RealServersE2E {
             .withMasters(1)
             .withWorkers(1)
             .withOptions(
-                HostOptions.DEFAULT.withSudoer("ops").withoutRootLogin().withPackages("tcsh")),
+                HostOptions.DEFAULT
+                    .withSudoer("ops")
+                    .withoutRootLogin()
+                    .withPackages("tcsh", "curl")),
         PlaygroundProgress.SILENT);
     Path project = Files.createDirectory(work.resolve("project"));
     String file = project.resolve("cluster.yaml").toString();
+    String master = HOSTS.playground.hosts().getFirst().address().value();
     String sshConfig = prepareLogins().toString();
     Map<String, String> cache =
         Map.of("XDG_CACHE_HOME", work.resolve("cache").toString(), SshConfig.VARIABLE, sshConfig);
 
-    try (UpstreamServer mirror = new UpstreamServer(work.resolve("upstream"), work)) {
-      Files.writeString(Path.of(file), clusterFile() + mirror.clusterFileKeys());
+    try (UpstreamServer mirror =
+        new UpstreamServer(work.resolve("upstream"), work, master.replaceFirst("\\d+$", "1"))) {
+      // w1 does not trust the mirror, so it gets its artifacts over SSH.
+      HOSTS.on(
+          "m1",
+          "mkdir -p /etc/ssl/certs; echo '%s' >> /etc/ssl/certs/ca-certificates.crt"
+              .formatted(Files.readString(mirror.caFile())));
+      Files.writeString(
+          Path.of(file), clusterFile() + "delivery: upstream\n" + mirror.clusterFileKeys());
       Program user =
-          Program.here(
+          new Program(
               Map.of(
                   "XDG_CACHE_HOME",
                   work.resolve("cache").toString(),
@@ -81,7 +92,16 @@ final class RealServersE2E {
 
       Result fetched = succeeded(user.run("bundle", "fetch", "-f", file));
       assertThat(fetched.err()).doesNotContain("kubeadm cannot run");
-      succeeded(user.run("apply", "--yes", "-f", file));
+      assertThat(succeeded(user.run("apply", "--yes", "-f", file)).err().lines())
+          .filteredOn(line -> line.contains("warning") && line.contains("downloading"))
+          .isNotEmpty()
+          .allMatch(line -> line.contains("w1"));
+      assertThat(
+              mirror.downloads.stream()
+                  .filter(line -> line.startsWith(master + " "))
+                  .toList()
+                  .toString())
+          .contains("/kubelet", "cni-plugins", "/etcd/blobs/", "/flannel/blobs/");
     }
 
     // From here on neither the mirror nor its password is needed.
@@ -106,7 +126,7 @@ final class RealServersE2E {
     HOSTS.playground.up(PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
     HOSTS.applyTwice();
     Path file = HOSTS.playground.clusterFile();
-    try (UpstreamServer mirror = new UpstreamServer(work.resolve("upstream"), work)) {
+    try (UpstreamServer mirror = new UpstreamServer(work.resolve("upstream"), work, "127.0.0.1")) {
       Files.writeString(
           file,
           Files.readString(file).replace(KubernetesVersion.DEFAULT.toString(), UNPINNED.toString())

@@ -29,6 +29,14 @@ final class ScaleE2E {
   }
 
   @Test
+  void statusLoadsNoClassOfBouncyCastle() {
+    Path log = work.resolve("classes");
+    new Program(Map.of("JDK_JAVA_OPTIONS", "-Xlog:class+load:file=" + log))
+        .run(SharedCluster.CLUSTER.with("status"));
+    assertThat(log).content().contains("HostHealth").doesNotContain(" org.bouncycastle.");
+  }
+
+  @Test
   @Tag("long")
   void aClusterCanHaveMoreHostsThanAreInspectedAtOnce() throws Exception {
     isSummarized(200);

@@ -13,14 +13,16 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * A company's mirror on the loopback interface: HTTPS with a private CA, a login for files, and
- * tokens for registries. It serves the directory that {@link UpstreamRelease} writes.
+ * A company's mirror on this machine: HTTPS with a private CA, a login for files, and tokens for
+ * registries. It serves the directory that {@link UpstreamRelease} writes.
  */
 final class UpstreamServer implements AutoCloseable {
   static final String PASSWORD = "open-sesame";
@@ -38,8 +40,12 @@ final class UpstreamServer implements AutoCloseable {
   private final String token = UUID.randomUUID().toString();
   private final HttpsServer server;
 
+  /** The client's address and the path of each download. */
+  final Set<String> downloads = ConcurrentHashMap.newKeySet();
+
   /** Serves {@code root} and keeps its keys in the existing directory {@code work}. */
-  UpstreamServer(Path root, Path work) throws IOException, GeneralSecurityException {
+  UpstreamServer(Path root, Path work, String address)
+      throws IOException, GeneralSecurityException {
     this.root = root;
     Path store = work.resolve("mirror.p12");
     Program.local(
@@ -52,7 +58,7 @@ final class UpstreamServer implements AutoCloseable {
         "-dname",
         "CN=mirror",
         "-ext",
-        "san=ip:127.0.0.1",
+        "san=ip:" + address,
         "-keystore",
         store.toString(),
         "-storepass",
@@ -69,8 +75,7 @@ final class UpstreamServer implements AutoCloseable {
     identity.init(keys, STORE_PASSWORD.toCharArray());
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(identity.getKeyManagers(), null, null);
-    this.server =
-        HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    this.server = HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral(address), 0), 0);
     server.setHttpsConfigurator(new HttpsConfigurator(tls));
     server.createContext("/", this::serve);
     server.start();
@@ -91,7 +96,7 @@ final class UpstreamServer implements AutoCloseable {
   }
 
   private String url() {
-    return "https://127.0.0.1:" + server.getAddress().getPort();
+    return "https://" + server.getAddress().getHostString() + ":" + server.getAddress().getPort();
   }
 
   private void serve(HttpExchange exchange) throws IOException {
@@ -114,6 +119,7 @@ final class UpstreamServer implements AutoCloseable {
         exchange.sendResponseHeaders(200, 0);
         exchange.getResponseBody().write(utf8("{\"token\": \"" + token + "\"}"));
       } else if (Files.isRegularFile(file)) {
+        downloads.add(exchange.getRemoteAddress().getAddress().getHostAddress() + " " + path);
         exchange.sendResponseHeaders(200, Files.size(file));
         Files.copy(file, exchange.getResponseBody());
       } else {

@@ -46,7 +46,7 @@ public record PreparedDisks(PlaygroundHome home) {
   }
 
   /** Hosts have hard links to the images, so damage on a host reaches the cache. */
-  static boolean isIntact(Path directory) {
+  private static boolean isIntact(Path directory) {
     Captured changed =
         Command.run(
             "find",

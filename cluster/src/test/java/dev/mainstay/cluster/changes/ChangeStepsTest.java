@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -335,5 +336,40 @@ final class ChangeStepsTest {
                 .plan(SPEC, NO_BUNDLE, PlanChanges.Wishes.NONE))
         .isInstanceOf(Failure.Unreachable.class)
         .hasMessageContaining("another machine");
+  }
+
+  @Test
+  void anOverlappingJoinStartsOnlyWhenThePreviousMemberIsAVoter() throws Exception {
+    AtomicInteger checks = new AtomicInteger();
+    hosts.answer(
+        "nodes/join/is-voter", _ -> new Output(checks.incrementAndGet() < 2 ? 1 : 0, "", ""));
+    assertThat(only(run(new JoinAction.JoinMaster(node("m2"), Optional.of(node("m1"))))).isDone())
+        .isTrue();
+    assertThat(hosts.scripts())
+        .startsWith(
+            "m1 nodes/join/is-voter",
+            "m1 nodes/join/is-voter",
+            "m1 steps/ready",
+            "m1 steps/members-healthy");
+  }
+
+  @Test
+  void aFailedJoinKeepsTheNextMasterFromStarting() {
+    ClusterFacts facts = Fixture.facts(List.of(), Optional.empty());
+    StepContext context =
+        new StepContext(
+            SPEC,
+            facts,
+            bundle,
+            new RemoteScripts(hosts),
+            new Observe(hosts, CLOCK),
+            _ -> {},
+            Duration.ZERO);
+    assertThatThrownBy(() -> new JoinAction.JoinMaster(node("m1")).run(context, _ -> {}))
+        .hasMessageContaining("not ready");
+    assertThatThrownBy(() ->
+            new JoinAction.JoinMaster(node("m2"), Optional.of(node("m1"))).run(context, _ -> {}))
+        .hasMessageContaining("cannot join before m1");
+    assertThat(hosts.scripts()).isEmpty();
   }
 }

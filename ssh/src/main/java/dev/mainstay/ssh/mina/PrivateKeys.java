@@ -152,7 +152,7 @@ final class PrivateKeys {
     return false;
   }
 
-  private static Key read(Path file, FilePasswordProvider password) {
+  static Key read(Path file, FilePasswordProvider password) {
     if (file.toString().endsWith(".pub")) {
       return new Key(file, Optional.empty(), publicKey(file), List.of(), "it is a public key");
     }

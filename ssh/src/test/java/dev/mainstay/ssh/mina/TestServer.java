@@ -31,6 +31,7 @@ import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.common.util.buffer.Buffer;
+import org.apache.sshd.common.util.security.SecurityUtils;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.apache.sshd.server.Environment;
 import org.apache.sshd.server.ExitCallback;
@@ -106,6 +107,9 @@ final class TestServer implements AutoCloseable {
   }
 
   static KeyPair key(String type) throws GeneralSecurityException {
+    if (type.equals("ssh-ed25519")) {
+      return SecurityUtils.getKeyPairGenerator("Ed25519").generateKeyPair();
+    }
     if (!type.equals("ssh-rsa")) {
       return KeyUtils.generateKeyPair(type, 256);
     }

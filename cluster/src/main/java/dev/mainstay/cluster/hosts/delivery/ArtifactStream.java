@@ -92,6 +92,9 @@ final class ArtifactStream implements Stdin {
               .formatted(compressed.isPresent() ? "gzip" : "plain", size)
               .getBytes(StandardCharsets.US_ASCII));
       isRelayed |= compressed.isPresent();
+      if (compressed.isPresent()) {
+        line.restart();
+      }
       long before = done;
       long sent = 0;
       byte[] buffer = new byte[BUFFER];

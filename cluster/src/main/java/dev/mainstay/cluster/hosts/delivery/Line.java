@@ -21,15 +21,16 @@ final class Line {
   /** What lies in buffers on the way says nothing of the line. */
   private static final long BUFFERED = 4_000_000;
 
-  /** One burst of this size shows what the link can carry, without the pauses between files. */
+  /** The fastest burst shows what the link can carry, without the pauses between files. */
   private static final long BURST = 4 * BUFFERED;
 
   private static final long LONG_ENOUGH = Duration.ofMillis(500).toNanos();
 
-  /** What is not faster by so much may only seem so, for buffers may be larger. */
-  private static final long MARGIN = 30_000_000;
+  /** Bytes a second that even a new JVM on a small machine exceeds. */
+  private static final long CLEARLY_SLOW = 5_000_000;
 
-  private static final long SURE = Duration.ofSeconds(3).toNanos();
+  /** After this many bytes, the JVM has compiled its ciphers. */
+  private static final long WARM = 120_000_000;
 
   private final LongSupplier nanos;
   private final boolean isMeasured;
@@ -37,6 +38,7 @@ final class Line {
   private int senders;
   private long began;
   private long sent;
+  private long total;
   private long burstBegan;
   private long burst;
   private boolean isFast;
@@ -85,7 +87,8 @@ final class Line {
     restart();
   }
 
-  private void restart() {
+  /** Starts a new measurement, because the sender has paused. */
+  synchronized void restart() {
     sent = 0;
     began = nanos();
   }
@@ -93,34 +96,30 @@ final class Line {
   synchronized void sent(long bytes) {
     long before = sent;
     sent += bytes;
+    total += bytes;
     long buffered = BUFFERED * senders;
     // Hosts that are busy with the artifacts do not make the link slower.
     if (!isMeasured || isFast || sent < buffered) {
       return;
     }
+    long now = nanos();
     if (before < buffered) {
-      began = nanos();
+      began = now;
       sent = buffered;
-      burstBegan = began;
+      burstBegan = now;
       burst = 0;
       return;
     }
     burst += bytes;
     if (burst >= BURST * senders) {
-      long now = nanos();
-      if (burst * 1e9 / Math.max(1, now - burstBegan) >= slow + MARGIN) {
-        isSlow = false;
-        isFast = true;
-        return;
-      }
+      isFast = burst * 1e9 / Math.max(1, now - burstBegan) >= slow;
       burstBegan = now;
       burst = 0;
     }
-    long took = nanos() - began;
-    if (took >= LONG_ENOUGH) {
-      double speed = (sent - buffered) * 1e9 / took;
-      isSlow = speed < slow;
-      isFast = speed >= slow + MARGIN || (took >= SURE && !isSlow);
+    boolean isClearlySlow =
+        now - began >= LONG_ENOUGH && (sent - buffered) * 1e9 / (now - began) < CLEARLY_SLOW;
+    if (isFast || now - began >= LONG_ENOUGH) {
+      isSlow = !isFast && (isClearlySlow || total >= WARM);
     }
   }
 

@@ -17,6 +17,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.ssh.Output;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -214,5 +215,21 @@ final class DeliverArtifactsTest {
     silentAddress = holder.address().value();
     deliver(1_000_000_000);
     assertThat(List.of(sentTo("m1"), sentTo("m2"), sentTo("m3"))).containsExactly(5L, 0L, 0L);
+  }
+
+  @Test
+  void aDamagedImageIsNotStreamed() throws IOException {
+    Artifact image =
+        bundle.artifacts().stream()
+            .filter(one -> one.kind() == Kind.IMAGE)
+            .findFirst()
+            .orElseThrow();
+    Files.write(bundle.path(image), new byte[Math.toIntExact(image.size())]);
+    hosts.answer("hosts/delivery/import-images", new Output(0, "absent " + image.sha256(), ""));
+    assertThatThrownBy(() ->
+            new ImageImport(bundle, new RemoteScripts(hosts))
+                .run(SPEC.masters().getFirst(), List.of(image)))
+        .hasMessageContaining("but the manifest specifies");
+    assertThat(hosts.scripts()).containsExactly("m1 hosts/delivery/import-images");
   }
 }

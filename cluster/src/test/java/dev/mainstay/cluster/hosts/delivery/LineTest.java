@@ -3,6 +3,7 @@ package dev.mainstay.cluster.hosts.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,5 +29,19 @@ final class LineTest {
     }
     assertThat(line.isSlow()).isEqualTo(isSlow);
     assertThat(line.isFast()).isEqualTo(!isSlow);
+  }
+
+  @Test
+  void neitherASlowStartNorABusyHostMakesAFastLinkSlow() {
+    AtomicLong clock = new AtomicLong();
+    Line line = new Line(clock::get);
+    line.isSharedBy(5);
+    line.begin();
+    for (int megabyte = 0; megabyte < 500; megabyte++) {
+      clock.addAndGet(1_000_000_000 / (megabyte > 60 && megabyte < 100 ? 100 : 17));
+      line.sent(1_000_000);
+      assertThat(line.isSlow()).isFalse();
+    }
+    assertThat(line.isFast()).isTrue();
   }
 }

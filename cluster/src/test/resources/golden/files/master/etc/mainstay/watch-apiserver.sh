@@ -26,6 +26,7 @@ meter='' there='' used='' still=0 looks=0 last=0
 find_meter() {
   local pid controllers path
   there='' meter=''
+  [ -d /etc/kubernetes/manifests ] || return
   for pid in $(pgrep -x kube-apiserver); do
     grep -qE 'pod[0-9a-f]{32}([^0-9a-f]|$)' "/proc/$pid/cgroup" || continue
     there=yes
