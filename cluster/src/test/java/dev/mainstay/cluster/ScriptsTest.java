@@ -25,6 +25,8 @@ final class ScriptsTest {
   /** What changes nothing on the host that it runs on; all others take the host's step lock. */
   private static final Set<String> WITHOUT_STEP_LOCK =
       Set.of(
+          "hosts/delivery/stream-image",
+          "nodes/join/is-voter",
           "causes/diagnose",
           "logs/read",
           "support/api",
@@ -213,7 +215,9 @@ final class ScriptsTest {
     for (String name : FakeHosts.Vocabulary.NAMES) {
       String script = own(name);
       // receive.sh checks each part by itself: what arrived whole need not be sent again
-      if (script.contains("Standard input:") || script.contains("on standard input")) {
+      // containerd rejects a truncated image.
+      if (!name.endsWith("/stream-image")
+          && (script.contains("Standard input:") || script.contains("on standard input"))) {
         String first =
             script.lines().filter(line -> !line.startsWith("#")).findFirst().orElseThrow();
         assertThat(first).describedAs(name).isEqualTo("take_input \"$1\"");

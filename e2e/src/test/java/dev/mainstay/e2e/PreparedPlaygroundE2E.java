@@ -2,6 +2,7 @@ package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ final class PreparedPlaygroundE2E {
     CLUSTER.down();
   }
 
-  private static String up() {
+  private static String up() throws IOException {
     Program.Result up =
         CLUSTER.program.run("playground", "up", "--name=cached", "--masters=1", "--workers=1");
     assertThat(up.exit()).as(up.toString()).isZero();
@@ -26,7 +27,7 @@ final class PreparedPlaygroundE2E {
   }
 
   @Test
-  void damageOnAHostDoesNotReachTheNextPlayground() {
+  void damageOnAHostDoesNotReachTheNextPlayground() throws IOException {
     up();
     CLUSTER.on(
         "w1",

@@ -111,8 +111,7 @@ final class PlannerTest extends PlannerCase {
             "cluster/addons/description",
             "cluster/verify",
             "cluster/test-pods");
-    assertThat(step(plan, "cluster/addons/dns-spread").after())
-        .containsExactly("masters/join/m2/finish");
+    assertThat(step(plan, "cluster/addons/dns-spread").after()).containsExactly("workers/join/w1");
     assertThat(plan.steps().subList(0, 15)).allMatch(step -> step.disrupts() == Disruption.NONE);
     assertThat(waits(plan, "masters/init/m1", "hosts/images/m1")).isTrue();
     assertThat(waits(plan, "masters/init/m1", "hosts/configure/m2")).isFalse();
@@ -142,11 +141,24 @@ final class PlannerTest extends PlannerCase {
   }
 
   @Test
-  void mastersJoinOneAtATime() {
+  void theJoinsOfANewClusterOverlap() {
     Plan<Action> plan = found(host("m1"), host("m2"), host("m3"), host("w1"), host("w2"));
     assertThat(waits(plan, "masters/join/m2", "masters/init/m1/finish")).isTrue();
     assertThat(step(plan, "masters/join/m3").after())
-        .contains("masters/join/m2/finish", "hosts/images/m3");
+        .contains("hosts/images/m3")
+        .containsAll(step(plan, "masters/join/m2").after());
+    assertThat(waits(plan, "masters/join/m3", "masters/join/m2")).isFalse();
+    assertThat(overlaps(plan, "masters/join/m3", "masters/join/m2")).isTrue();
+    assertThat(waits(plan, "masters/join/m3/finish", "masters/join/m2/finish")).isTrue();
+  }
+
+  private static boolean overlaps(Plan<Action> plan, String join, String earlier) {
+    return has(plan, "masters/init/m1")
+        && step(plan, join).action() instanceof JoinAction.JoinMaster master
+        && master
+            .overlapped()
+            .filter(previous -> earlier.endsWith("/" + previous.name()))
+            .isPresent();
   }
 
   @Test
@@ -410,7 +422,11 @@ final class PlannerTest extends PlannerCase {
       }
       for (String other : joins) {
         if (!join.equals(other)) {
-          assertThat(waits(plan, join, other + "/finish") || waits(plan, other, join + "/finish"))
+          assertThat(
+                  waits(plan, join, other + "/finish")
+                      || waits(plan, other, join + "/finish")
+                      || overlaps(plan, join, other)
+                      || overlaps(plan, other, join))
               .isTrue();
         }
       }

@@ -33,7 +33,7 @@ final class DeliveryReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "delivery: pul | must be auto, push, relay or pull",
+        "delivery: pul | must be auto, push, relay, pull or upstream",
         "delivery: pull | pull requires an artifact mirror",
         "artifactMirror: mirror.example.com | is not the URL",
         "artifactMirror: https://example.com:80800 | is not the URL",

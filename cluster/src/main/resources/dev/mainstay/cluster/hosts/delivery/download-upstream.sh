@@ -1,12 +1,13 @@
 # Downloads artifacts from upstream into the store. $2: "file", or "archive" for a compressed tar archive that contains them.
 # The other arguments are SHA256:SIZE for each artifact.
-# Standard input lists the pieces of the download: "literal BASE64" or "remote URL [AUTHORIZATION]".
+# Standard input: the pieces of the download, each "literal BASE64" or "remote URL [AUTHORIZATION]".
 # Needs: input hosts/delivery/artifacts step-lock
 take_input "$1"
 one_at_a_time
 command -v curl > /dev/null || die "curl is not installed on this host"
 mkdir -p "$store"
 trap 'rm -f "$input" "$store"/*.part' EXIT
+export store wanted=${*:3}
 # The next run waits ten minutes for the lock.
 deadline=$((SECONDS + 540))
 
@@ -34,6 +35,6 @@ if [ "$2" = file ]; then
   print_pieces | head -c "${3#*:}" > "$store/${3%:*}.part"
   keep_verified "${3%:*}" "the download"
 else
-  print_pieces | store=$store wanted=${*:3} program="$(declare -f digest keep_member); keep_member" tar -xzf - --to-command 'bash -c "$program"'
+  print_pieces | program="$(declare -f digest keep_member); keep_member" tar -xzf - --to-command 'bash -c "$program"'
   for artifact in "${@:3}"; do [ -f "$store/${artifact%:*}" ] || die "the archive has no file with the SHA-256 ${artifact%:*}" 65; done
 fi
