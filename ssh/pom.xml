@@ -14,7 +14,7 @@
 
   <properties>
     <!-- As in the program. The tests of other modules cover MINA's default, which users of the library get. -->
-    <short.run>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.apache.sshd.security.registrars=dev.mainstay.ssh.crypto.JdkCryptography</short.run>
+    <short.run>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.apache.sshd.security.registrars=dev.mainstay.ssh.mina.crypto.JdkCryptography</short.run>
   </properties>
 
   <dependencies>

@@ -53,6 +53,7 @@ create() {
     */baseline) command=(bash "$root/bench/provision/by-hand.sh" "$state" "$bundle") ;;
   esac
   if [ "$scenario" = quotas ]; then
+    [ "$(host_cgroups | wc -l)" = 5 ] || { echo "The cgroups of the hosts were not found." >&2; exit 1; }
     for group in $(host_cgroups); do limit "$group" 30; done
     mkdir -p $control
     limit $control 40

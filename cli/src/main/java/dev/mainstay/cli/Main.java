@@ -40,7 +40,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.Reportable;
 import dev.mainstay.model.UserPath;
 import dev.mainstay.operations.json.ErrorJson;
-import dev.mainstay.ssh.crypto.JdkCryptography;
+import dev.mainstay.ssh.mina.crypto.JdkCryptography;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.FileDescriptor;

@@ -25,7 +25,6 @@ final class ScriptsTest {
   /** What changes nothing on the host that it runs on; all others take the host's step lock. */
   private static final Set<String> WITHOUT_STEP_LOCK =
       Set.of(
-          "hosts/delivery/stream-image",
           "nodes/join/is-voter",
           "causes/diagnose",
           "logs/read",
@@ -204,7 +203,7 @@ final class ScriptsTest {
   @Test
   void scriptsThatChangeAHostRunOneAtATime() throws IOException {
     for (String name : FakeHosts.Vocabulary.NAMES) {
-      boolean locks = own(name).lines().anyMatch(line -> line.matches("one_at_a_time( \\S+)?"));
+      boolean locks = own(name).lines().anyMatch(line -> line.matches("one_at_a_time( \\S+)*"));
       assertThat(locks).describedAs(name).isEqualTo(!WITHOUT_STEP_LOCK.contains(name));
     }
     assertThat(FakeHosts.Vocabulary.NAMES).containsAll(WITHOUT_STEP_LOCK);

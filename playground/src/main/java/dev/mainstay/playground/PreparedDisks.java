@@ -35,6 +35,8 @@ public record PreparedDisks(PlaygroundHome home) {
       if (!isIntact(directory)) {
         long start = System.nanoTime();
         progress.note("preparing a disk with the binaries and images (once for each bundle)");
+        // An interrupted deletion must not leave a disk that looks complete.
+        Command.run("find", cache.toString(), "-maxdepth", "2", "-name", "ready", "-delete");
         Mounts.deleteTree(cache);
         if (!fill(directory, spec, installer)) {
           return Optional.empty();
@@ -62,7 +64,8 @@ public record PreparedDisks(PlaygroundHome home) {
 
   private boolean fill(Path directory, PlaygroundSpec spec, Installer installer)
       throws InterruptedException {
-    Playground temporary = Playground.of(home, PLAYGROUND);
+    PlaygroundState state = new PlaygroundState(home, PLAYGROUND);
+    Playground temporary = Playground.of(home, state.name());
     temporary.down(PlaygroundProgress.SILENT);
     try {
       temporary.up(spec.withMasters(1).withWorkers(0), PlaygroundProgress.SILENT);
@@ -75,7 +78,7 @@ public record PreparedDisks(PlaygroundHome home) {
           "-c",
           Resources.text("keep-artifacts.sh"),
           "keep-artifacts",
-          new PlaygroundState(home, PLAYGROUND).disk(HOST).disk().toString(),
+          state.disk(HOST).disk().toString(),
           directory.toString());
       return true;
     } finally {

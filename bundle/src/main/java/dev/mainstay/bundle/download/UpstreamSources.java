@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -62,7 +64,8 @@ public final class UpstreamSources {
   private final Bundle bundle;
   private final Upstream upstream;
   private final Map<String, String> environment;
-  private final Map<URI, Token> tokens = new ConcurrentHashMap<>();
+  private final Map<URI, Token> tokens = new HashMap<>();
+  private final Set<String> unreachable = new HashSet<>();
 
   public UpstreamSources(Bundle bundle, UpstreamSpec mirrors, Map<String, String> environment) {
     this.bundle = bundle;
@@ -126,15 +129,19 @@ public final class UpstreamSources {
   }
 
   private synchronized Optional<String> token(URI manifest) throws InterruptedException {
+    if (unreachable.contains(manifest.getAuthority())) {
+      return Optional.empty();
+    }
     Token token = tokens.get(manifest);
     if (token == null || token.expires().isBefore(Instant.now())) {
       Optional<String> header;
       try (Downloads downloads =
           new Downloads(Network.of(environment), upstream, bundle.directory(), _ -> {})) {
         header = downloads.authorization(manifest);
-      } catch (IOException unreachable) {
+      } catch (IOException failed) {
         // The hosts may reach the registry anyway, and it may need no token.
-        header = Optional.empty();
+        unreachable.add(manifest.getAuthority());
+        return Optional.empty();
       }
       token = new Token(header, Instant.now().plus(REUSE));
       tokens.put(manifest, token);

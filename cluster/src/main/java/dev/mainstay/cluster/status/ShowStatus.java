@@ -181,6 +181,10 @@ public final class ShowStatus {
     Optional<ClusterApi> api =
         Observe.askAny(
             Observe.ready(spec, facts), patience, master -> askWithPatience(spec, master));
+    if (!Observe.ready(spec, facts).contains(spec.masters().getFirst())) {
+      // The next inspection must not use this early answer.
+      questions.take(spec.masters().getFirst(), Duration.ZERO);
+    }
     ClusterFacts seen = new ClusterFacts(facts, unreachable, api);
     return api.isPresent() || ApiOutage.isConfirmed(spec, seen, healths)
         ? seen

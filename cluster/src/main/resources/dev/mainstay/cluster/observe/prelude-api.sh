@@ -27,19 +27,18 @@ else
 fi
 # Sends requests in parallel. The arguments are pairs of NAME PATH. Only a request that succeeds leaves the file $answers/NAME.
 api_fetch_all() {
-  local transfers=() results result file
-  while [ $# -ge 2 ]; do
-    if [ -x "$tools/libexec/curl" ] && [ -s "$client" ]; then
-      transfers+=(-o "$answers/.bodies/$1" "https://127.0.0.1:6443$2")
-    else
-      (api_fetch "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") &
-    fi
+  local pairs=("$@") transfers=() results='' result file i
+  for ((i = 0; i < $#; i += 2)); do transfers+=(-o "$answers/.bodies/${pairs[i]}" "https://127.0.0.1:6443${pairs[i + 1]}"); done
+  # With curl's own user agent, the API server would indent its JSON.
+  [ ! -s "$client" ] || results=$(OPENSSL_CONF=/dev/null "$tools/libexec/curl" -q -sg --parallel --create-dirs -A mainstay \
+    --max-time "${api_timeout:-5}" --cacert /etc/kubernetes/pki/ca.crt --cert "$client" \
+    -w '%{exitcode}:%{http_code} %{filename_effective}\n' "${transfers[@]}" 2> /dev/null)
+  # The host tools may be missing or damaged.
+  while [ -z "$results" ] && [ $# -ge 2 ]; do
+    (api_fetch "$2" "$answers/.$1" && mv "$answers/.$1" "$answers/$1") &
     shift 2
   done
-  [ ${#transfers[@]} != 0 ] || { wait; return; }
-  # With curl's own user agent, the API server would indent its JSON.
-  results=$(OPENSSL_CONF=/dev/null "$tools/libexec/curl" -q -sg --no-progress-meter --parallel --create-dirs -A mainstay --max-time "${api_timeout:-5}" \
-    --cacert /etc/kubernetes/pki/ca.crt --cert "$client" -w '%{exitcode}:%{http_code} %{filename_effective}\n' "${transfers[@]}")
+  wait
   transfers=()
   while read -r result file; do
     case $result in 0:200) transfers+=("$file") ;; 0:404) : > "$answers/${file##*/}" ;; esac

@@ -1,6 +1,6 @@
 package dev.mainstay.ssh.mina;
 
-import dev.mainstay.ssh.crypto.KeyExchanges;
+import dev.mainstay.ssh.mina.crypto.KeyExchanges;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination.Identities;
-import dev.mainstay.ssh.crypto.JdkCryptography;
+import dev.mainstay.ssh.mina.crypto.JdkCryptography;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

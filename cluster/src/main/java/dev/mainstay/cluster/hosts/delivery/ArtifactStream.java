@@ -81,7 +81,11 @@ final class ArtifactStream implements Stdin {
     long done = 0;
     boolean isRelayed = false;
     for (Artifact artifact : missing) {
-      if (mayDeferImages && artifact.kind() == Kind.IMAGE && line.isFast() && !isRelayed) {
+      if (mayDeferImages
+          && artifact.kind() == Kind.IMAGE
+          && artifact.size() <= ImageImport.LARGEST
+          && line.isFast()
+          && !isRelayed) {
         out.write("later\n".getBytes(StandardCharsets.US_ASCII));
         continue;
       }

@@ -158,10 +158,7 @@ final class DeliverArtifacts {
         return false;
       }
       if (remote.endsWaits()) {
-        throw new Failure.Failed(
-            GeneralError.INTERRUPTED,
-            "the run was stopped before the artifacts were sent to this host",
-            "Run the same command again to resume.");
+        throw stopped();
       }
       if (line.isSlow() && !isTold) {
         progress.at("waiting for another host to receive the artifacts and relay them");
@@ -273,5 +270,12 @@ final class DeliverArtifacts {
         // it ends by itself
       }
     }
+  }
+
+  static Failure stopped() {
+    return new Failure.Failed(
+        GeneralError.INTERRUPTED,
+        "the run was stopped before the artifacts were sent to this host",
+        "Run the same command again to resume.");
   }
 }

@@ -36,7 +36,10 @@ record DownloadFromUpstream(UpstreamSources sources, RemoteScripts remote) {
     Set<String> failedServers = new HashSet<>();
     for (Map.Entry<URI, List<Artifact>> source : bySource.entrySet()) {
       String server = source.getKey().getAuthority();
-      if (failedServers.contains(server) || remote.endsWaits()) {
+      if (remote.endsWaits()) {
+        throw DeliverArtifacts.stopped();
+      }
+      if (failedServers.contains(server)) {
         continue;
       }
       String doing = "downloading " + source.getValue().getFirst().name() + " from " + server;
@@ -44,7 +47,7 @@ record DownloadFromUpstream(UpstreamSources sources, RemoteScripts remote) {
         progress.at(doing);
         download(node, doing, source.getKey(), source.getValue());
         source.getValue().forEach(artifact -> arrived.add(artifact.sha256()));
-      } catch (Failure.Failed | BundleException | IOException failed) {
+      } catch (Failure.Failed | Failure.InvalidFile | BundleException | IOException failed) {
         failedServers.add(server);
         progress.warn(
             failed.getMessage()

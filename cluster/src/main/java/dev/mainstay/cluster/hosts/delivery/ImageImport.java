@@ -24,6 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * verifies each blob.
  */
 final class ImageImport {
+  /** A stream has a deadline, so larger images are staged. */
+  static final long LARGEST = 200_000_000;
+
   private static final Duration DEADLINE = Duration.ofMinutes(20);
   private static final String ABSENT = "absent ";
 
@@ -32,7 +35,10 @@ final class ImageImport {
 
   private final Bundle bundle;
   private final RemoteScripts remote;
-  private final Map<Artifact, Optional<Problem>> damage = new ConcurrentHashMap<>();
+
+  /** By artifact and modification time, because a bundle may be replaced during a run. */
+  private final Map<Map.Entry<Artifact, Long>, Optional<Problem>> damage =
+      new ConcurrentHashMap<>();
 
   ImageImport(Bundle bundle, RemoteScripts remote) {
     this.bundle = bundle;
@@ -54,7 +60,10 @@ final class ImageImport {
   }
 
   private String stream(NodeSpec node, Artifact image) throws InterruptedException {
-    Optional<Problem> problem = damage.computeIfAbsent(image, bundle::verify);
+    Optional<Problem> problem =
+        damage.computeIfAbsent(
+            Map.entry(image, bundle.path(image).toFile().lastModified()),
+            _ -> bundle.verify(image));
     if (problem.isPresent()) {
       throw new Failure.Failed(
           problem.get().code(),

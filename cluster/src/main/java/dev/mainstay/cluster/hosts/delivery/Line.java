@@ -30,7 +30,7 @@ final class Line {
   private static final long CLEARLY_SLOW = 5_000_000;
 
   /** After this many bytes, the JVM has compiled its ciphers. */
-  private static final long WARM = 120_000_000;
+  private static final long WARM = 100_000_000;
 
   private final LongSupplier nanos;
   private final boolean isMeasured;
@@ -64,6 +64,7 @@ final class Line {
 
   /** It was slow in the run before, and counts so until it is measured. */
   synchronized void wasSlow() {
+    total = WARM;
     isSlow = true;
   }
 

@@ -124,7 +124,9 @@ public final class PlanJoins {
   public Set<String> joinMasters(Set<String> ready) {
     Set<String> previous = ready;
     // a learner that an unfinished join left behind would hold up every join: all of them go first
-    for (NodeSpec master : unfinished(Stage.STARTED)) {
+    // The last one to start is the most likely to be unhealthy, which would block the other
+    // removals.
+    for (NodeSpec master : unfinished(Stage.STARTED).reversed()) {
       Set<String> after = new HashSet<>(prepared.apply(master));
       after.addAll(previous);
       previous = Set.of(cleanUp(MASTERS, master, after));

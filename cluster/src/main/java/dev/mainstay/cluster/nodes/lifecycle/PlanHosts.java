@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -61,6 +60,9 @@ public final class PlanHosts {
    * Masters receive this much for add-ons in parallel. More could slow down etcd on all of them.
    */
   private static final long PARALLEL_BYTES = 256_000_000;
+
+  /** More hosts could leave a streamed image too little of the link to meet its deadline. */
+  private static final int MOST_STREAMING_HOSTS = 10;
 
   private final ClusterSpec spec;
   private final ClusterFacts facts;
@@ -180,7 +182,7 @@ public final class PlanHosts {
     Optional<String> configured = configure(node, host, fresh, phase, first);
     if (!images.isEmpty() && !imagesFirst) {
       Set<String> ready = new HashSet<>(configured.map(Set::of).orElse(before));
-      ready.addAll(earlierMasters(IMAGES, node));
+      ready.addAll(firstMaster(IMAGES));
       importImages(facts.changesRole(node) ? CHANGE_ROLE : IMAGES, node, images, ready);
     }
     addons
@@ -263,7 +265,12 @@ public final class PlanHosts {
             fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
             after,
             new DeliveryAction.Deliver(
-                node, lacking, keepsRunning, lackingHosts, relayed, !host.isNode())));
+                node,
+                lacking,
+                keepsRunning,
+                lackingHosts,
+                relayed,
+                !host.isNode() && lackingHosts <= MOST_STREAMING_HOSTS)));
   }
 
   private static boolean replacesController(HostFacts host, List<Artifact> lacking) {
@@ -315,12 +322,12 @@ public final class PlanHosts {
 
   /**
    * What a delivery waits for, so that who is needed first does not share the line with those who
-   * are not: a new cluster needs its first master first and its second one next; masters that join
-   * a cluster do so one at a time, and the artifacts of one come while the one before it joins.
+   * are not: a new cluster needs its first master first; masters that join a cluster do so one at a
+   * time, and the artifacts of one come while the one before it joins.
    */
   private Set<String> served(NodeSpec node) {
     if (!facts.clusterExists()) {
-      return earlierMasters(DELIVER, node);
+      return firstMaster(DELIVER);
     }
     return joining.subList(0, Math.max(0, joining.indexOf(node))).reversed().stream()
         .map(before -> PlanDraft.id(DELIVER, before))
@@ -330,18 +337,10 @@ public final class PlanHosts {
         .orElse(Set.of());
   }
 
-  /**
-   * A new cluster needs its first two masters first, so they have the link to themselves in turn.
-   */
-  private Set<String> earlierMasters(String phase, NodeSpec node) {
-    return facts.clusterExists()
-        ? Set.of()
-        : spec.masters().stream()
-            .limit(2)
-            .takeWhile(master -> !master.equals(node))
-            .map(master -> PlanDraft.id(phase, master))
-            .filter(draft::has)
-            .collect(Collectors.toSet());
+  /** A new cluster needs its first master first, so that one has the link to itself. */
+  private Set<String> firstMaster(String phase) {
+    String id = PlanDraft.id(phase, facts.founder(spec));
+    return !facts.clusterExists() && draft.has(id) ? Set.of(id) : Set.of();
   }
 
   private Optional<String> configure(

@@ -1,5 +1,5 @@
 /** Adapts the JDK's Ed25519 and ML-KEM to MINA, which otherwise takes them from Bouncy Castle. */
 @NullMarked
-package dev.mainstay.ssh.crypto;
+package dev.mainstay.ssh.mina.crypto;
 
 import org.jspecify.annotations.NullMarked;

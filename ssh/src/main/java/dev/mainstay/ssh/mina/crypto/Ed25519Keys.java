@@ -1,4 +1,4 @@
-package dev.mainstay.ssh.crypto;
+package dev.mainstay.ssh.mina.crypto;
 
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
