@@ -197,8 +197,10 @@ final class HostProcess {
     List<String> line = new ArrayList<>();
     line.addAll(List.of("sh", "-c", Resources.text("join.sh"), "join", "-"));
     line.add(lines(ControlGroups.ofProcess(init)));
-    line.addAll(List.of("nsenter", "--target=" + init, "--all"));
+    line.addAll(List.of("nsenter", "--target=" + init, "--all", "--no-fork"));
     line.add("--wd=/proc/" + init + "/root/root");
+    // A shutdown suspends all processes. nsenter would suspend itself too, and block the reboot.
+    line.addAll(List.of("/bin/sh", "-c", "\"$@\"; exit", "sh"));
     line.addAll(List.of("env", "-i", "HOME=/root", "USER=root", "LOGNAME=root"));
     line.addAll(List.of("SHELL=/bin/bash", "LANG=C.UTF-8", "PATH=" + PATH));
     line.add("TERM=" + System.getenv().getOrDefault("TERM", "dumb"));
