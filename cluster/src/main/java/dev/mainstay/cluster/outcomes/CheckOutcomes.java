@@ -100,6 +100,7 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
     problems.addAll(
         ServiceRules.problems(
             cluster.spec().network(), ready, ApiReader.body(responses, ServiceRules.SLICES), time));
+    ServiceRules.unchecked(ready).ifPresent(problems::add);
     OutdatedNameservers.find(cluster, nodes, api).ifPresent(problems::add);
     return problems;
   }

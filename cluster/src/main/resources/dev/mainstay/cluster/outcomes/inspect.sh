@@ -75,7 +75,10 @@ report_flannel() {
 }
 
 report_kube_proxy() {
-  { exec 7<> /dev/tcp/127.0.0.1/10249; } || return
+  exec 7<> /dev/tcp/127.0.0.1/10249 || exec 7<> /dev/tcp/::1/10249 || {
+    echo "proxy-without-metrics $(ps -o etimes= -C kube-proxy)"
+    return
+  }
   printf %s $'GET /metrics HTTP/1.0\r\n\r\n' >&7
   timeout 3 sed -n 's/^kubeproxy_sync_proxy_rules_last_/proxy /p' <&7
   [ $? != 124 ] || echo "proxy-frozen yes"

@@ -312,4 +312,12 @@ final class CheckOutcomesTest {
             + " \"False\"}]}}]}");
     assertThat(problems()).containsExactly("warning kube-apiserver api-service-unavailable");
   }
+
+  @Test
+  void serviceRulesAreUnknownWithoutMetrics() throws Exception {
+    onW1 = "proxy-without-metrics 2\n";
+    assertThat(problems()).isEmpty();
+    onW1 = "proxy-without-metrics 60\n";
+    assertThat(problems()).containsExactly("warning kube-proxy observation-failed");
+  }
 }
