@@ -12,7 +12,13 @@ members=$(etcdctl_here member list -w fields)
 id=$(printf '%s\n' "$members" | awk -v name="\"$name\"" -v urls="$urls " '
   /^"ID"/ {id = $3} (/^"Name"/ && $3 == name) || (/^"PeerURL"/ && index(urls, " " $3 " ")) {print id; exit}')
 if [ -n "$id" ]; then
-  etcdctl_here member remove "$(printf '%x' "$id")" \
-    || fail etcd-member-not-removed "etcd refused to remove the member $name"
+  # etcd refuses until its members have been connected for five seconds, as after a reboot.
+  until output=$(etcdctl_here member remove "$(printf '%x' "$id")" 2>&1); do
+    if [[ $output != *'unhealthy cluster'* ]] || [ $SECONDS -ge 15 ]; then
+      echo "${output##*$'\n'}" >&2
+      fail etcd-member-not-removed "etcd refused to remove the member $name"
+    fi
+    sleep 0.5
+  done
 fi
 kubectl_here --request-timeout 20s delete node "$name" --ignore-not-found --wait=false
