@@ -246,6 +246,7 @@ final class CausesE2E {
         """
         set -e
         systemctl stop kubelet
+        pkill -KILL -x kube-apiserver
         crictl ps -q --name '^etcd$' | xargs crictl stop -t 5
         cd /var/lib/etcd
         mount -t tmpfs -o size=100m,mode=700 fault /var/lib/etcd
