@@ -56,8 +56,19 @@ final class ServiceRules {
 
   /** A kube-proxy that has just started does not listen yet. */
   static Optional<Problem> unchecked(List<NodeInspection> nodes) {
-    List<String> names = nodes.stream().filter(node -> node.number("proxy-without-metrics") > DELAY.toSeconds()).map(NodeInspection::name).toList();
-    return names.isEmpty() ? Optional.empty() : Optional.of(CheckOutcomes.unknown("kube-proxy", "the Service rules on " + CheckOutcomes.names(names) + ", because port 10249 on loopback has no metrics"));
+    List<String> names =
+        nodes.stream()
+            .filter(node -> node.number("proxy-without-metrics") > DELAY.toSeconds())
+            .map(NodeInspection::name)
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            CheckOutcomes.unknown(
+                "kube-proxy",
+                "the Service rules on "
+                    + CheckOutcomes.names(names)
+                    + ", because port 10249 on loopback has no metrics"));
   }
 
   private static Optional<String> whyOutdated(
