@@ -61,7 +61,7 @@ for size in "${sizes[@]}"; do
   status=$(time_rounds ./mainstay status -f "$file")
   lines=$(wc -l < "$out/output")
   plan=$(time_rounds ./mainstay plan -f "$file")
-  openssh=$(rounds=1 time_rounds "$out/openssh" "$file" "$state/id_ed25519")
+  openssh=$(time_rounds "$out/openssh" "$file" "$state/id_ed25519")
   echo "| $size | $status | $lines | $plan | ${openssh%% *} |"
   stop
 done

@@ -67,7 +67,7 @@ final class ScaleE2E {
       program.run("status", "-f", file.toString());
       Result status = program.run("status", "-f", file.toString());
       assertThat(status.exit()).as(status.toString()).isZero();
-      assertThat(status.out()).contains("w1+" + (hosts - 4));
+      assertThat(status.out()).contains("w1+" + (hosts - 4)).doesNotContain("observation-failed");
       assertThat(status.out().lines()).hasSizeLessThan(25);
       Result plan = program.run("plan", "-f", file.toString());
       assertThat(plan.exit()).as(plan.toString()).isZero();

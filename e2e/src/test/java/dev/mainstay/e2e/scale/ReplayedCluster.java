@@ -70,14 +70,15 @@ final class ReplayedCluster {
     // These answers depend on the requests, so they cannot be recorded. Every probe passes, and
     // every list is empty.
     if (command.contains(PROBES)) {
-      return PROBE_ID
-          .matcher(command)
-          .results()
-          .map(id -> id.group(1) + " passed\n")
-          .collect(Collectors.joining());
+      return start(node, command)
+          + PROBE_ID
+              .matcher(command)
+              .results()
+              .map(id -> id.group(1) + " passed\n")
+              .collect(Collectors.joining());
     }
     if (command.contains(API_REQUESTS)) {
-      return "{}\n--200\n".repeat(20);
+      return start(node, command) + "{}\n--200\n".repeat(20);
     }
     List<Object> key = List.of(node.name(), Recording.script(command).hashCode());
     String answer = answers.get(key);
@@ -90,6 +91,11 @@ final class ReplayedCluster {
             .replace(NOW, String.valueOf(System.currentTimeMillis()))
             .replace(HOSTS_FILE, hostsFile(node, command))
         : answer;
+  }
+
+  /** The marker with which the output of every script starts. */
+  private String start(NodeSpec node, String command) throws IOException, InterruptedException {
+    return recording.answer(model(node), command.substring(0, command.indexOf("set --")));
   }
 
   private NodeSpec model(NodeSpec node) {
