@@ -33,7 +33,7 @@ measure() {
   seconds_since "$start" >> "$out/$1"
 }
 # Prints the median and the worst time of the series $1, with the title $2.
-row() { sort -n "$out/$1" | awk -v title="$2" '{all[NR] = $1} END {printf "| %s | %.1f s | %.1f s |\n", title, all[int((NR + 1) / 2)], all[NR]}'; }
+row() { echo "| $2 | $(median_and_worst 1 < "$out/$1" | sed 's/ (/ s | /; s/)/ s/') |"; }
 
 # Builds the commit $1 in $out/baseline.
 build_baseline() {
@@ -50,7 +50,11 @@ alternate() {
     echo "round $round: $(cd "$out" && for series in *.current *.baseline; do printf '%s %.1f, ' "$series" "$(tail -n 1 "$series")"; done)" >&2
   done
 }
-median_and_worst() { sort -n | awk -v format="%.$1f (%.$1f)" '{all[NR] = $1} END {printf format, all[int((NR + 1) / 2)], all[NR]}'; }
+median_and_worst() {
+  sort -n | awk -v format="%.$1f (%.$1f)" '
+    {all[NR] = $1}
+    END {printf format, (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2, all[NR]}'
+}
 # Prints a row with the title $2: the series $1.current, the series $1.baseline, and their ratios within each round.
 compare() {
   echo "| $2 | $(median_and_worst 1 < "$out/$1.current") | $(median_and_worst 1 < "$out/$1.baseline") |" \
