@@ -18,13 +18,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Makes a host download the artifacts that upstream publishes. The others are left to the upload.
+ * Mutable and thread-safe: makes hosts download the artifacts that upstream publishes. The others
+ * are left to the upload. The first host downloads alone, so that its upload starts early and
+ * overlaps the downloads of the other hosts.
  */
-record DownloadFromUpstream(UpstreamSources sources, RemoteScripts remote) {
+final class DownloadFromUpstream {
+  private final UpstreamSources sources;
+  private final RemoteScripts remote;
+  private final AtomicBoolean hasStarted = new AtomicBoolean();
+  private final CountDownLatch firstFinished = new CountDownLatch(1);
+
+  DownloadFromUpstream(UpstreamSources sources, RemoteScripts remote) {
+    this.sources = sources;
+    this.remote = remote;
+  }
+
   /** Returns the SHA-256 of each artifact that has arrived. */
   Set<String> run(NodeSpec node, List<Artifact> artifacts, Progress progress)
+      throws InterruptedException {
+    if (hasStarted.getAndSet(true)) {
+      firstFinished.await();
+    }
+    try {
+      return downloadAll(node, artifacts, progress);
+    } finally {
+      firstFinished.countDown();
+    }
+  }
+
+  private Set<String> downloadAll(NodeSpec node, List<Artifact> artifacts, Progress progress)
       throws InterruptedException {
     Map<URI, List<Artifact>> bySource = new LinkedHashMap<>();
     artifacts.forEach(artifact ->

@@ -297,13 +297,17 @@ public final class PlanHosts {
                 missing.size(),
                 missing.size() == 1 ? "" : "s",
                 Math.ceilDiv(missing.stream().mapToLong(Artifact::size).sum(), 1_000_000));
-    if (spec.delivery().mode() == DeliverySpec.Mode.UPSTREAM
-        && bundle.manifest().source() == Source.FETCH) {
+    if (downloadsFromUpstream()) {
       return "download " + amount + " from upstream where possible";
     }
     return spec.delivery().mirrorInUse().isPresent()
         ? "download " + amount + " from the mirror"
         : "send " + amount;
+  }
+
+  private boolean downloadsFromUpstream() {
+    return spec.delivery().mode() == DeliverySpec.Mode.UPSTREAM
+        && bundle.manifest().source() == Source.FETCH;
   }
 
   private String importImages(
@@ -327,7 +331,7 @@ public final class PlanHosts {
    */
   private Set<String> served(NodeSpec node) {
     if (!facts.clusterExists()) {
-      return firstMaster(DELIVER);
+      return downloadsFromUpstream() ? Set.of() : firstMaster(DELIVER);
     }
     return joining.subList(0, Math.max(0, joining.indexOf(node))).reversed().stream()
         .map(before -> PlanDraft.id(DELIVER, before))

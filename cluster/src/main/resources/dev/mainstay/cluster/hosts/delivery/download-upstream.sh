@@ -17,8 +17,11 @@ print_pieces() {
     case $kind in
       literal) base64 -d <<< "$value" ;;
       # curl does not send this header to another server after a redirect.
-      remote) curl -q -fsSgL --proto-redir "=https,${value%%:*}" --connect-timeout 10 --speed-time 30 --speed-limit 10000 \
-        --max-time $((deadline > SECONDS ? deadline - SECONDS : 1)) -H @<(echo "Authorization:${authorization:+ $authorization}") "$value" ;;
+      remote)
+        curl -q -fsSgL --proto-redir "=https,${value%%:*}" --connect-timeout 10 --speed-time 30 --speed-limit 10000 \
+          --max-time $((deadline > SECONDS ? deadline - SECONDS : 1)) \
+          -H @<(echo "Authorization:${authorization:+ $authorization}") "$value"
+        ;;
     esac || return
   done < "$input"
 }
