@@ -9,14 +9,18 @@ import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Role;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The scripts and systemd units with which a node maintains itself. */
 public final class UpkeepFeature implements Feature {
   @Override
   public NodeFiles files(ClusterSpec spec) {
-    return (node, _) -> of(spec, node);
+    Map<Role, List<HostFile>> byRole = new ConcurrentHashMap<>();
+    return (node, _) -> byRole.computeIfAbsent(node.role(), _ -> of(spec, node));
   }
 
   /** The files of {@code node}, including those that must be absent. */
