@@ -90,7 +90,7 @@ command -v curl > /dev/null || command -v wget > /dev/null || say lacks "curl or
 say cpus "$(nproc)"
 kernel_value MemTotal: /proc/meminfo
 say memory-mib $((value / 1024))
-value=$(stat -fc '%a * %S' /var/lib)
+value=$(stat -fc '%a * %S' /var/lib) || die "the free space in /var/lib could not be read" 74
 say disk-free-mib $((value / 1048576))
 while read -r value _; do [ "$value" = Filename ] || say swap "$value"; done < /proc/swaps
 kernel_value CapBnd: /proc/1/status
