@@ -134,7 +134,8 @@ final class ChangeStepsTest {
 
   @Test
   void aMasterJoinsThroughAReadyMaster() throws Exception {
-    assertThat(only(run(new JoinAction.JoinMaster(node("m2")))).isDone()).isTrue();
+    assertThat(only(run(new JoinAction.JoinMaster(node("m2"), Optional.empty()))).isDone())
+        .isTrue();
     assertThat(hosts.scripts())
         .containsExactly(
             "m1 steps/ready",
@@ -156,7 +157,8 @@ final class ChangeStepsTest {
   @Test
   void noSecretIsInAnyCommandLinePlanOrJournal() throws Exception {
     try (Journal<Action> journal = Journal.start(folder.resolve("run"), Map.of(), CLOCK)) {
-      Map<Step<Action>, StepResult> results = run(journal, new JoinAction.JoinMaster(node("m2")));
+      Map<Step<Action>, StepResult> results =
+          run(journal, new JoinAction.JoinMaster(node("m2"), Optional.empty()));
       assertThat(results.toString()).doesNotContain(TOKEN, KEY, base64(KEY));
     }
     for (FakeHosts.Ran ran : hosts.ran) {
@@ -172,7 +174,7 @@ final class ChangeStepsTest {
   void aFailedJoinPutsNoSecretIntoTheJournal() throws Exception {
     hosts.answer(
         "nodes/join/join", new Output(1, "", "error execution phase preflight: unhealthy cluster"));
-    StepResult result = only(run(new JoinAction.JoinMaster(node("m2"))));
+    StepResult result = only(run(new JoinAction.JoinMaster(node("m2"), Optional.empty())));
     assertThat(result.outcome()).isEqualTo(StepResult.Outcome.FAILED);
     assertThat(result.detail())
         .startsWith(
@@ -365,7 +367,8 @@ final class ChangeStepsTest {
             new Observe(hosts, CLOCK),
             _ -> {},
             Duration.ZERO);
-    assertThatThrownBy(() -> new JoinAction.JoinMaster(node("m1")).run(context, _ -> {}))
+    assertThatThrownBy(
+            () -> new JoinAction.JoinMaster(node("m1"), Optional.empty()).run(context, _ -> {}))
         .hasMessageContaining("not ready");
     assertThatThrownBy(() ->
             new JoinAction.JoinMaster(node("m2"), Optional.of(node("m1"))).run(context, _ -> {}))

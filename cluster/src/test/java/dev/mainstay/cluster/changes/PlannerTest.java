@@ -247,7 +247,7 @@ final class PlannerTest extends PlannerCase {
     assertThat(waits(plan, "masters/join/m1", "hosts/clean-up/m1")).isTrue();
     assertThat(waits(plan, "masters/join/m1/finish", "masters/join/m1")).isTrue();
     assertThat(step(plan, "masters/join/m1").action())
-        .isEqualTo(new JoinAction.JoinMaster(Fixture.node(SPEC, "m1")));
+        .isEqualTo(new JoinAction.JoinMaster(Fixture.node(SPEC, "m1"), Optional.empty()));
   }
 
   @Test

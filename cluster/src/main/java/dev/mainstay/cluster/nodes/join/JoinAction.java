@@ -20,11 +20,7 @@ public sealed interface JoinAction extends RunnableAction {
   record Initialise(NodeSpec node, Optional<Rebuild> rebuild) implements JoinAction {}
 
   /** {@code overlapped} is the master whose join may still be running. */
-  record JoinMaster(NodeSpec node, Optional<NodeSpec> overlapped) implements JoinAction {
-    public JoinMaster(NodeSpec node) {
-      this(node, Optional.empty());
-    }
-  }
+  record JoinMaster(NodeSpec node, Optional<NodeSpec> overlapped) implements JoinAction {}
 
   record JoinWorker(NodeSpec node) implements JoinAction {}
 
