@@ -138,7 +138,7 @@ id=$($E member list | awk -F', ' -v n="$1" '$3 == n {print $1}')
 $E member update "$id" --peer-urls="https://$1:2380" > /dev/null
 sed -i 's|server: .*|server: https://127.0.0.1:6443|' /etc/kubernetes/kubelet.conf /etc/kubernetes/controller-manager.conf /etc/kubernetes/scheduler.conf
 systemctl restart kubelet
-crictl ps -q --name 'kube-(controller-manager|scheduler)' | xargs crictl stop > /dev/null
+crictl ps -q --name 'kube-(controller-manager|scheduler)' | xargs crictl --timeout 30s stop > /dev/null
 until [ "$(kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 get --raw /readyz 2>/dev/null)" = ok ]; do sleep 0.5; done
 EOF
   proxy_cfg "    server self 127.0.0.1:6443" | on "$1" 'cat > /etc/by-hand/haproxy.cfg; systemctl reload local-proxy'
