@@ -1,4 +1,5 @@
 # Sourced by ./mainstay: builds the program when a source is newer than the last build.
+# Whatever ./mainstay and "./package zip" run must work on macOS, with bash 3.2 and without GNU's options.
 MODULES="model engine ssh endpoint controller bundle cluster operations server playground cli"
 
 # Only ./check checks the format and the dependencies.
@@ -22,7 +23,11 @@ install_packages() {
 
 # Installs the Debian package $2 if the command $1 is missing, or says how to get it.
 find_tool() {
-  command -v "$1" > /dev/null || install_packages "$2" || { echo "mainstay: needs $1 $3: sudo apt-get install $2" >&2; return 1; }
+  local installer='sudo apt-get'
+  if command -v "$1" > /dev/null || install_packages "$2"; then return 0; fi
+  [ "$(uname -s)" != Darwin ] || installer=brew
+  echo "mainstay: needs $1 $3: $installer install $2" >&2
+  return 1
 }
 
 # Sets MVN to the installed Maven, or to the wrapper in the checkout $here. Without unzip, the wrapper's checksum does not match.
@@ -53,6 +58,9 @@ remove_outdated_classes() {
 # The commit that a build is of, as mainstay --version has it after the version: " (13bf7847a9)". Nothing where git does not know.
 built_commit() { git describe --always --abbrev=10 --exclude '*' --dirty 2> /dev/null | sed 's/.*/ (&)/'; }
 
+# Locks the file that is open as descriptor 9. macOS has no flock.
+lock_build() { if command -v flock > /dev/null; then flock 9; else perl -e 'flock STDOUT, 2 or die $!' >&9; fi; }
+
 build_if_stale() {
   local here=$1 stamp=$1/cli/target/.built sources=() module
   for module in $MODULES; do sources+=("$here/$module/src/main" "$here/$module/pom.xml"); done
@@ -63,11 +71,11 @@ build_if_stale() {
   printf 'mainstay: building (about a minute the first time):' >&2
   (
     cd "$here"
-    flock 9
+    lock_build
     remove_outdated_jars "$here"
     # shellcheck disable=SC2086 # words
     "$MVN" -T 2 -pl "${MODULES// /,}" $PROGRAM_ONLY "-Dbuild.commit=$(built_commit)" package 2>&1 | tee .build.log |
-      sed -un 's/^\[INFO\] Building Mainstay: \([a-z]*\).*/ \1/p' | tr -d '\n' >&2
+      sed -n 's/^\[INFO\] Building Mainstay: \([a-z]*\).*/ \1/p' | tr -d '\n' >&2
     if [ "${PIPESTATUS[0]}" != 0 ]; then
       printf '\n' >&2
       grep '^\[ERROR\]' .build.log >&2 || cat .build.log >&2

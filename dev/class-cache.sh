@@ -2,7 +2,7 @@
 
 # Prints the classes to archive for the built checkout $1. The server's classes need libraries that other commands do not load.
 class_list() {
-  find "$1"/*/target/classes -name '*.class' ! -name package-info.class ! -path "$1/server/*" -printf '%P\n' | sed 's/[.]class$//' |
+  find "$1"/*/target/classes -name '*.class' ! -name package-info.class ! -path "$1/server/*" | sed 's|.*/target/classes/||; s/[.]class$//' |
     LC_ALL=C sort -ru - "$1/packaging/start-classes.txt"
 }
 
@@ -26,7 +26,7 @@ cache_if_stale() {
   if is_cache_current "$1" || [ ! -w "$target" ]; then return 0; fi
   echo "mainstay: creating the start-up cache (a few seconds, once per build and JDK)" >&2
   (
-    flock 9
+    lock_build
     # Another command may have had the lock first.
     ! is_cache_current "$1" || exit 0
     rm -f "$target/start.jsa"

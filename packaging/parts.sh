@@ -18,12 +18,17 @@ uname_of() { case $1 in amd64) echo x86_64 ;; arm64) echo aarch64 ;; esac; }
 
 pom_version() { sed -n '/<artifactId>mainstay</,/<version>/s|.*<version>\(.*\)</version>.*|\1|p' pom.xml; }
 
+# The time of the last commit in the format $1.
+commit_time() { TZ=UTC git -C "$here" log -1 --format=%cd --date="format-local:$1"; }
+# Gives that time to everything in $1.
+set_times() { TZ=UTC find "$1" -exec touch -h -t "$(commit_time %Y%m%d%H%M.%S)" {} +; }
+
 # The POM's version; that of a snapshot has the time of its commit, so that a later one replaces it.
 package_version() {
   local version
   version=$(pom_version)
   case $version in
-    *-SNAPSHOT) echo "${version%-SNAPSHOT}-dev.$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M)" ;;
+    *-SNAPSHOT) echo "${version%-SNAPSHOT}-dev.$(commit_time %Y%m%d%H%M)" ;;
     *) echo "$version" ;;
   esac
 }
@@ -32,7 +37,7 @@ package_version() {
 build_program() {
   local source=$work/source
   mkdir -p "$source" "$1"
-  git archive HEAD | tar -x -C "$source"
+  git archive HEAD | tar -xf - -C "$source"
   # shellcheck disable=SC2086 # words
   if ! (cd "$source" && "$MVN" -q -pl "${MODULES// /,}" -Ppackages $PROGRAM_ONLY "-Dbuild.version=$version" \
       "-Dbuild.commit= ($(git -C "$here" rev-parse --short=10 HEAD))" \
@@ -77,7 +82,7 @@ write_pages() {
 # With the JDK at $1, if one comes along.
 write_licences() {
   "$JAVA_HOME/bin/java" -cp "$work/program/lib/*" packaging/Licences.java "$work/sbom.json" "$work/share/doc/mainstay" "$@"
-  find "$work/share" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
+  set_times "$work/share"
 }
 
 # Copies the program in $1 to $2, and adds Java and what lets it start quickly.
@@ -97,7 +102,7 @@ add_runtime() {
   # jlink copies the trust store of this machine. Mainstay uses the CAs of the machine that it runs on.
   rm -f "$2/runtime/lib/security/cacerts"
   # the archive names files with their times
-  find "$2" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+  set_times "$2"
   if [ "$(uname -m)" != "$(uname_of "$architecture")" ]; then
     echo "package: the $architecture package starts more slowly, because its class archive can be created only on that architecture" >&2
     return
@@ -116,7 +121,7 @@ add_runtime() {
       [[ $digests != *"$digest"* ]] || break
       digests+=$digest
     done
-    touch -d "@$SOURCE_DATE_EPOCH" start.jsa
+    set_times start.jsa
   )
 }
 
@@ -134,8 +139,8 @@ make_zip() {
   mkdir -p "$folder"
   cp -a "$work"/program/lib "$work/share" packaging/any/* "$folder"
   cp -a "$work"/program/mainstay-cli-*.jar "$folder/lib"
-  find "$work/zip" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
-  (cd "$work/zip" && find . -type f | sort | zip -q -X -9 -@ "$1")
+  set_times "$work/zip"
+  (cd "$work/zip" && find . -type f | LC_ALL=C sort | zip -q -X -9 -@ "$1")
 }
 
 # The container image, which has no man pages to show.

@@ -25,3 +25,16 @@ jobs:
     uses: ./.github/workflows/hosts.yaml
     with:
       tier: e2e
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - run: /bin/bash ./mainstay --version
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: /bin/bash ./package zip
+      - run: unzip -q dist/*.zip -d unpacked && ./unpacked/*/mainstay --version

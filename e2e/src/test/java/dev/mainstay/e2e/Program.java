@@ -41,7 +41,7 @@ final class Program {
   private static final String LAUNCHER =
       """
       set -eu
-      . dev/jdk.sh; . dev/java.sh; . dev/class-cache.sh
+      . dev/jdk.sh; . dev/java.sh; . dev/class-cache.sh; . dev/build.sh
       find_jdk; cache_if_stale "$PWD" 2> /dev/null; jvm "$1"; class_path "$PWD/cli/target"; add_server "$1"
       use_class_cache "$PWD/cli/target"
       printf '%s\n' "${JVM[@]}" -cp "$CLASS_PATH" dev.mainstay.cli.Main

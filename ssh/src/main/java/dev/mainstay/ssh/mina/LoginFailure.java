@@ -111,7 +111,8 @@ final class LoginFailure {
           "Check that the host is running, that the address is correct, and that no firewall blocks"
               + " port "
               + port
-              + ".",
+              + "."
+              + localNetworkAdvice(System.getProperty("os.name"), why),
           true);
     }
     if (connected
@@ -144,6 +145,13 @@ final class LoginFailure {
         "To investigate, run `ssh -p %s %s@%s`."
             .formatted(port, login.user, login.destination.alias()),
         true);
+  }
+
+  static String localNetworkAdvice(String system, String why) {
+    return system.startsWith("Mac") && why.contains("No route to host")
+        ? " On macOS, also allow your terminal in System Settings > Privacy & Security > Local"
+            + " Network."
+        : "";
   }
 
   /** A sentence for each configured key or certificate that could not be offered. */
