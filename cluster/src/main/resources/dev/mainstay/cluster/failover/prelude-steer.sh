@@ -3,14 +3,17 @@
 # Needs: failover/proxy-view
 # Sends new connections to the addresses in the arguments. Without arguments, it leaves them to kube-proxy.
 steer_to() {
-  local family address targets='' count=0 rule table=''
+  local family address rules='' remaining=$# table=''
   family=$(family_of "$service")
-  for address; do targets+="$((count++)) : $address, "; done
-  rule="$family daddr $service tcp dport 443 dnat to numgen random mod $count map { $targets } : 6443"
+  # A map from nft 1.1.2 or later would crash older versions, such as kube-proxy's.
+  for address; do
+    [ "$family" = ip ] || address="[$address]"
+    rules+="$family daddr $service tcp dport 443 numgen random mod $((remaining--)) 0 dnat to $address:6443; "
+  done
   # kube-proxy has the priority -100. The host's own connections have the source address of the route to the Service, so they need another.
-  [ $count = 0 ] || table="table $family mainstay-api-failover {
-    chain prerouting { type nat hook prerouting priority -110; $rule; }
-    chain output { type nat hook output priority -110; $rule; }
+  [ $# = 0 ] || table="table $family mainstay-api-failover {
+    chain prerouting { type nat hook prerouting priority -110; $rules }
+    chain output { type nat hook output priority -110; $rules }
     chain postrouting { type nat hook postrouting priority 110; ct original $family daddr $service fib saddr type local masquerade; }
   }"
   nft -f - <<< "table $family mainstay-api-failover; delete table $family mainstay-api-failover; $table"

@@ -34,19 +34,39 @@ final class PacketRecord {
     String rules =
         """
         table TABLE {
-          set nodes { type TYPE; }
-          set heard { type TYPE; flags dynamic, timeout; timeout 1d; size 65535; }
+          set nodes { typeof FAMILY saddr; }
+          set heard { typeof FAMILY saddr; flags dynamic, timeout; timeout 1d; size 65535; }
           chain prerouting { type filter hook prerouting priority -310; }
         }
         flush set TABLE nodes; add element TABLE nodes { ADDRESSES }
         flush chain TABLE prerouting; add rule TABLE prerouting FAMILY saddr @nodes update @heard { FAMILY saddr }
         """
             .replace("TABLE", TABLE)
-            .replace("TYPE", isIpv6 ? "ipv6_addr" : "ipv4_addr")
             .replace("FAMILY", isIpv6 ? "ip6" : "ip")
             .replace("ADDRESSES", String.join(", ", addresses));
-    Programs.output(TIMEOUT, rules, "nft", "-f", "-");
+    Programs.output(TIMEOUT, hasOldSets() ? recreated(rules) : rules, "nft", "-f", "-");
     recorded = Set.copyOf(addresses);
+  }
+
+  /**
+   * Earlier releases declared their sets with "type". If nft 1.1.2 or later does that, older
+   * versions crash, such as kube-proxy's (kubernetes/kubernetes#136786).
+   */
+  private static boolean hasOldSets() {
+    return Programs.run(TIMEOUT, "", "nft", "-t", "list table " + TABLE)
+        .output()
+        .contains("type ipv");
+  }
+
+  /** The ages stay, because a node that is already dead would never be recorded again. */
+  private String recreated(String rules) {
+    StringBuilder all = new StringBuilder("delete table " + TABLE + "\n" + rules);
+    ages()
+        .forEach((address, age) ->
+            all.append(
+                "add element %s heard { %s timeout 1d expires %sms }\n"
+                    .formatted(TABLE, address, DAY_MILLIS - age)));
+    return all.toString();
   }
 
   Map<String, Long> ages() {

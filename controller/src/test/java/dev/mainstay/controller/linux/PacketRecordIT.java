@@ -18,12 +18,22 @@ final class PacketRecordIT {
       String own = arguments[0] + "1";
       Set<String> addresses = Set.of(own, arguments[0] + "2");
       PacketRecord record = new PacketRecord();
+      Programs.output(
+          Duration.ofMinutes(1),
+          "table inet mainstay-node-failover { set heard { type ipv%s_addr; flags dynamic, timeout; timeout 1d; elements = { %s2 expires 23h }; }; }\n"
+              .formatted(own.contains(":") ? 6 : 4, arguments[0]),
+          "nft",
+          "-f",
+          "-");
       record.record(addresses);
+      System.out.println(
+          Programs.output(Duration.ofMinutes(1), "", "nft", "list ruleset").contains("type ipv"));
       knock(own);
       record.record(Set.of(own));
       System.out.println(
           record.ages().entrySet().stream()
               .map(age -> age.getKey() + " " + (age.getValue() < 50_000))
+              .sorted()
               .toList());
       Programs.output(Duration.ofMinutes(1), "", "nft", "flush ruleset");
       record.record(Set.of(own));
@@ -55,6 +65,7 @@ final class PacketRecordIT {
             System.getProperty("java.class.path"),
             Probe.class.getName());
     assertThat(output.lines())
-        .containsExactly("[" + network + "1 true]", "[]", "[" + network + "1]");
+        .containsExactly(
+            "false", "[" + network + "1 true, " + network + "2 false]", "[]", "[" + network + "1]");
   }
 }
