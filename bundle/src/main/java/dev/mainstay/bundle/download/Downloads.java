@@ -406,6 +406,13 @@ public final class Downloads implements AutoCloseable {
       return "If a private CA or a proxy issued the server's certificate, add that CA to the"
           + " system's trust store, or set SSL_CERT_FILE to the path of the CA certificate.";
     }
+    if (last instanceof Retries.RateLimited
+        && String.valueOf(uri.getHost()).endsWith(".docker.io")) {
+      return "Docker Hub limits anonymous pulls from each address per six hours. Wait, use another"
+          + " network, or set a mirror for docker.io in upstream.mirrors. You can also"
+          + " create the cluster without `network.policies` and add-ons, and add them"
+          + " later.";
+    }
     String mirror =
         upstream
             .mirrorName(uri)
