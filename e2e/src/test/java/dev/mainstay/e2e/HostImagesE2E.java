@@ -106,13 +106,19 @@ final class HostImagesE2E {
     Result closed = CLUSTER.mainstay("check");
     assertThat(closed.exit()).as(closed.toString()).isEqualTo(5);
     assertThat(closed.out() + closed.err()).contains("6443", "8472", advice);
+    onAll(documentedRules(CLUSTER, command));
+  }
+
+  /**
+   * The lines of the manual that begin with {@code command}, for the network of {@code cluster}.
+   */
+  static String documentedRules(Cluster cluster, String command) throws IOException {
     String nodes =
-        CLUSTER.playground.hosts().getFirst().address().value().replaceFirst("\\d+$", "0/24");
-    onAll(
-        Files.readAllLines(Path.of("../docs/reference/requirements.md")).stream()
-            .filter(line -> line.startsWith(command + " "))
-            .collect(Collectors.joining(" && "))
-            .replace("192.0.2.0/24", nodes));
+        cluster.playground.hosts().getFirst().address().value().replaceFirst("\\d+$", "0/24");
+    return Files.readAllLines(Path.of("../docs/reference/requirements.md")).stream()
+        .filter(line -> line.startsWith(command + " "))
+        .collect(Collectors.joining(" && "))
+        .replace("192.0.2.0/24", nodes);
   }
 
   /**

@@ -273,6 +273,10 @@ final class HostDisk {
         "Port %d%nPermitRootLogin %s%n"
             .formatted(options.sshPort(), options.rootLogin() ? "prohibit-password" : "no"),
         "rw-r--r--");
+    if (Files.isDirectory(root().resolve("etc/cloud"))) {
+      write(
+          "etc/cloud/cloud.cfg.d/99-playground.cfg", Resources.text("cloud-init.cfg"), "rw-r--r--");
+    }
     authorize("root", identity.authorized());
     for (HostOptions.Account account : options.accounts()) {
       make(account);
