@@ -22,6 +22,6 @@ if [ ! -e $unmanaged ]; then
     [ ! -f $path ] || cp -pL --parents $path $kept
   done
   touch $unmanaged
-  sync $unmanaged /etc/mainstay
+  sync -d $unmanaged /etc/mainstay
 fi
 lay_authority

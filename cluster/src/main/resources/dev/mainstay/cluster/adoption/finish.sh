@@ -5,4 +5,4 @@ one_at_a_time
 install -m 644 "$input" /etc/mainstay/kubelet-settings.yaml.mainstay-new
 replace_file /etc/mainstay/kubelet-settings.yaml
 rm -f $unmanaged
-sync /etc/mainstay
+sync -d /etc/mainstay

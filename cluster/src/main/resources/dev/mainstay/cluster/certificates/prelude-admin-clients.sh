@@ -16,7 +16,7 @@ update_root_kubeconfig() {
   target=$(readlink -f $own)
   cp -p "$target" "$target.mainstay-new"
   printf '%s\n' "$updated" > "$target.mainstay-new"
-  sync "$target.mainstay-new"
+  sync -d "$target.mainstay-new"
   mv -f "$target.mainstay-new" "$target"
 }
 # Restarts the containers of the owner's static pods that mount admin.conf, such as kube-vip. They keep seeing the file that was replaced.

@@ -120,7 +120,7 @@ install_staged() {
     replaced+=("/etc/kubernetes/$file")
   done < <(find $staged -type f -printf '%P\n' | sort -r)
   # All files are complete before the first is replaced, so a key and its certificate differ only for an instant.
-  [ ${#replaced[@]} = 0 ] || sync "${replaced[@]/%/.mainstay-new}"
+  [ ${#replaced[@]} = 0 ] || sync -d "${replaced[@]/%/.mainstay-new}"
   for file in "${replaced[@]}"; do mv -f "$file.mainstay-new" "$file"; done
   rm -rf $staged
   new_files=" ${replaced[*]} "

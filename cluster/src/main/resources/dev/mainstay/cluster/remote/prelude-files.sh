@@ -3,7 +3,7 @@
 # complete new one.
 replace_file() {
   local new=${2:-$1.mainstay-new}
-  sync "$new"
+  sync -d "$new"
   mv -f "$new" "$1"
 }
 # Atomically writes $2 to /etc/mainstay/$1.

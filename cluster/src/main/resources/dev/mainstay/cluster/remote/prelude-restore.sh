@@ -18,7 +18,7 @@ read_stage() {
 remember_stage() {
   printf '%s %s %s\n' "$1" "$2" "$3" > $restores/state.new
   replace_file $restores/state $restores/state.new
-  sync $restores
+  sync -d $restores
 }
 # Prevents the kubelet from starting while $restores/hold exists. An old member must never start alongside restored ones, even after a power
 # failure.
@@ -37,7 +37,7 @@ remove_hold() {
 # Prevents the kubelet from starting, and stops the control plane.
 hold_control_plane() {
   touch $restores/hold
-  sync $restores
+  sync -d $restores
   stop_control_plane
 }
 # Stops the control plane, and returns when etcd has exited. The kubelet is stopped first, because it would restart the containers.
@@ -89,7 +89,7 @@ install_encryption_config() {
   mkdir -p -m 700 "${encryption_config%/*}"
   (umask 077 && cat "$1" > $encryption_config.mainstay-new)
   replace_file $encryption_config
-  sync "${encryption_config%/*}"
+  sync -d "${encryption_config%/*}"
 }
 # Installs the encryption keys of restore $1, if its backup has any, and keeps the previous ones. It can be called again after an interruption.
 swap_encryption_config() {
@@ -98,7 +98,7 @@ swap_encryption_config() {
   if [ ! -e "$keys.previous" ]; then
     copy_encryption_config "$keys.previous.mainstay-new"
     replace_file "$keys.previous"
-    sync $restores
+    sync -d $restores
   fi
   install_encryption_config "$keys.restored"
 }

@@ -8,11 +8,11 @@ make_scratch
 take_snapshot
 describe_snapshot > "$scratch/snapshot.db.json"
 mkdir -p -m 700 /var/lib/mainstay/backup "$kept"
-sync "$scratch/snapshot.db"
+sync -d "$scratch/snapshot.db"
 mv "$scratch/snapshot.db" "$kept/before.db"
 if [ -s "$scratch/encryption.yaml" ]; then
   (umask 077 && emit_encryption_keys "$scratch/encryption.yaml" > "$kept/before.db.pki")
-  sync "$kept/before.db.pki"
+  sync -d "$kept/before.db.pki"
 fi
 mv "$scratch/snapshot.db.json" "$kept/before.db.json"
 sync -f "$kept"

@@ -190,7 +190,7 @@ final class BackupScriptIT extends ScriptSandbox {
                 echo mine > /var/lib/mainstay/etcd-backups/before-upgrade.db
                 cat > /usr/local/bin/sync <<'EOF'
                 #!/bin/bash
-                [ ! -s "$1" ] || echo "sync ${1##*/}" | sed 's/-m1-[^.]*/-m1-NOW/' >> /run/calls
+                [ "$1" != -d ] || [ ! -s "$2" ] || echo "sync ${2##*/}" | sed 's/-m1-[^.]*/-m1-NOW/' >> /run/calls
                 EOF
                 chmod 755 /usr/local/bin/sync
                 bash /etc/mainstay/etcd-backup.sh > /dev/null; echo "exit $?"

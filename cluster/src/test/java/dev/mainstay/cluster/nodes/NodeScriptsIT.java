@@ -332,7 +332,7 @@ final class NodeScriptsIT extends ScriptSandbox {
         sandbox(
             """
             echo '    server: https://old' > /etc/kubernetes/kubelet.conf
-            printf '#!/bin/bash\nstat -c %%%%a "$@"\n' > /usr/local/bin/sync
+            printf '#!/bin/bash\nstat -c %%%%a "${@: -1}"\n' > /usr/local/bin/sync
             printf '#!/bin/bash\nstat -c %%%%a "${@: -1}"\n/usr/bin/chmod "$@"\n' > /run/chmod
             chmod 755 /usr/local/bin/sync /run/chmod; mv /run/chmod /usr/local/bin/chmod
             %s https://new; cat /etc/kubernetes/kubelet.conf; ls /etc/kubernetes

@@ -10,4 +10,4 @@ sequence() { sed -n 's/^{"sequence":\([0-9]*\).*/\1/p' "$1"; }
 [[ ! -e $file || $(sequence "$file") -lt $(sequence "$input") ]] || exit 0
 cp "$input" "$file.mainstay-new"
 replace_file "$file"
-sync "${file%/*}"
+sync -d "${file%/*}"

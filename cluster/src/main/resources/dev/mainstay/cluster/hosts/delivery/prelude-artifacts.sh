@@ -79,7 +79,7 @@ install_archive() {
   mkdir -p "$new"
   tar -xmf "$store/$1" --no-same-owner -C "$new" || { rm -rf "$new"; return 1; }
   use_contexts "$new"
-  find "$new" -type f -exec sync {} +
+  find "$new" -type f -exec sync -d {} +
   ln -sfn "${new##*/}" "$2.mainstay-new"
   mv -fT "$2.mainstay-new" "$2"
   $3

@@ -12,7 +12,7 @@ release_file() {
   if [ -e "$original" ] || [ -L "$original" ]; then
     mkdir -p "${1%/*}"
     cp -a --remove-destination "$original" "$1.mainstay-new"
-    [ -L "$original" ] || sync "$1.mainstay-new"
+    [ -L "$original" ] || sync -d "$1.mainstay-new"
     mv -fT "$1.mainstay-new" "$1"
   else
     rm -f "$1"

@@ -27,10 +27,10 @@ write_file() {
     if [ -e "$path" ] || [ -L "$path" ]; then
       mkdir -p "$preparation/originals$directory"
       cp -a --remove-destination "$path" "$preparation/originals$path"
-      [ -L "$path" ] || sync "$preparation/originals$path"
+      [ -L "$path" ] || sync -d "$preparation/originals$path"
     fi
     echo "$path" >> $preparation/files
-    sync $preparation/files
+    sync -d $preparation/files
   fi
   while [ ! -d "$directory/" ]; do
     echo "$directory" >> $preparation/directories

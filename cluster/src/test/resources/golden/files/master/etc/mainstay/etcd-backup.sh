@@ -404,7 +404,7 @@ has_recipients() { if [ -n "$recipients" ]; then grep -qF "$recipients_json" "$1
 # Moves file $1 into the backup directory as $2. It is on disk before it has that name.
 store() {
   mv "$1" "$backups/$2.part"
-  sync "$backups/$2.part"
+  sync -d "$backups/$2.part"
   mv "$backups/$2.part" "$backups/$2"
 }
 # Encrypts standard input to file $1.
@@ -449,7 +449,7 @@ else
   [ ! -s "$scratch/encryption.yaml" ] || store "$scratch/keys" "$name.pki"
 fi
 store "$scratch/metadata" "$name.json"
-sync $backups
+sync -d $backups
 oldest=
 [ "$(good | wc -l)" -lt "$keep" ] || oldest=$(good | tail -n "$keep" | head -n 1)
 # also one whose description is torn or missing; the one just made is the newest, and stays
