@@ -36,6 +36,7 @@ nav:
       - Configure the network:
           - docs/tasks/networks.md
           - docs/tasks/network-policies.md
+          - docs/tasks/firewall.md
           - docs/tasks/dns.md
       - Run applications:
           - docs/tasks/built-in-addons.md
@@ -120,6 +121,7 @@ nav:
       - docs/design/runs.md
       - docs/design/health-checks.md
       - docs/design/outcomes.md
+      - docs/design/firewall.md
       - docs/design/node-failover.md
       - docs/design/autopilot.md
       - docs/design/connect.md

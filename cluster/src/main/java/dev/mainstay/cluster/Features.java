@@ -10,6 +10,7 @@ import dev.mainstay.cluster.failover.FailoverFeature;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFeature;
 import dev.mainstay.cluster.hosts.preparation.PreparationFeature;
 import dev.mainstay.cluster.network.dns.DnsFeature;
+import dev.mainstay.cluster.network.firewall.FirewallFeature;
 import dev.mainstay.cluster.network.pods.PodNetworkFeature;
 import dev.mainstay.cluster.network.policies.PoliciesFeature;
 import dev.mainstay.cluster.network.virtualip.VirtualIpFeature;
@@ -48,6 +49,7 @@ public final class Features {
           new KubeProxyFeature(),
           new ContainerdFeature(),
           new PoliciesFeature(),
+          new FirewallFeature(),
           new ServingFeature(),
           new EncryptionFeature(),
           new CertificatesFeature(),

@@ -82,6 +82,7 @@ final class ScriptsTest {
           "network/dns/could-move",
           "network/dns/corefile",
           "network/dns/configure", // changes the cluster, not the host
+          "network/firewall/source",
           "network/policies/pods",
           "network/virtualip/look",
           "network/virtualip/probe",

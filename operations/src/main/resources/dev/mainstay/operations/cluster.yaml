@@ -25,6 +25,8 @@ workers:
 network:
   # Enforce NetworkPolicies.
   policies: true
+  # etcd, the kubelets and the pod network accept only the cluster itself and these sources.
+  # firewall: {allow: [203.0.113.7/32]}
   # The pod and Service networks must not overlap each other or the network of the hosts.
   # pods: 10.244.0.0/16
   # services: 10.96.0.0/12

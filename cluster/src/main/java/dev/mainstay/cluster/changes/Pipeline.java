@@ -20,9 +20,11 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.FirewallSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.file.FirewallKeys;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,8 +125,11 @@ record Pipeline(
     Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
     AdoptionGuard.refuseDowngrade(inspection, bundle);
     problems.addAll(inspection.warnings());
-    // Fast failover starts with the next plan, which delivers the node controller.
-    NodeFiles files = Features.files(spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT));
+    // The firewall and fast failover start with the next plan, which delivers the node controller.
+    NodeFiles files =
+        Features.files(
+            spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT)
+                .with(FirewallKeys.FIREWALL, FirewallSpec.DEFAULT));
     return new Changes(
             spec,
             facts,

@@ -24,6 +24,7 @@ final class StepsWithoutApi {
       List.of(
           "hosts",
           "certificates",
+          "nodes/firewall",
           NodeLifecycle.FOLLOW,
           PlanReconfiguration.MASTERS,
           PlanReconfiguration.WORKERS,

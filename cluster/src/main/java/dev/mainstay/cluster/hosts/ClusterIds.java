@@ -17,7 +17,9 @@ public final class ClusterIds {
   private static final int VERSION_INDEX = 14;
 
   /** Includes the version. Earlier IDs have 42 random bits in its place. */
-  private static final String MARKER = "-0000-8000-8001-";
+  private static final String MARKER = "-0000-8000-8002-";
+
+  private static final String MARKER_WITHOUT_FIREWALL = "-0000-8000-8001-";
 
   private static final int MARKER_INDEX = 8;
 
@@ -32,6 +34,11 @@ public final class ClusterIds {
 
   /** Whether the cluster was created with fast failover, graceful shutdown and reserved memory. */
   public static boolean hasFailoverDefaults(String id) {
+    return hasFirewallDefault(id) || id.startsWith(MARKER_WITHOUT_FIREWALL, MARKER_INDEX);
+  }
+
+  /** Whether the cluster has a firewall unless its file turns it off. */
+  public static boolean hasFirewallDefault(String id) {
     return id.startsWith(MARKER, MARKER_INDEX);
   }
 

@@ -43,6 +43,9 @@ public final class HostPaths {
   /** The {@link NodeIdentity} of a spare. It is deleted when the spare joins. */
   public static final String SPARE = "/etc/mainstay/spare.json";
 
+  /** Makes the firewall accept TCP connections from the /64 of each IPv6 node. */
+  public static final String FIREWALL_SUBNETS = "/etc/mainstay/firewall-ipv6-subnets";
+
   /** Every path that a node of any role may have, so that an observation can ask for all. */
   public static final List<String> ALL =
       Stream.concat(
@@ -75,6 +78,7 @@ public final class HostPaths {
                   "/etc/sysctl.d/90-mainstay.conf", // of earlier releases
                   "/etc/sysctl.d/99-zz-mainstay.conf",
                   "/etc/systemd/network/00-mainstay.network",
+                  "/etc/systemd/networkd.conf.d/00-mainstay.conf",
                   "/etc/NetworkManager/conf.d/99-mainstay.conf",
                   "/etc/systemd/system/containerd.service",
                   "/etc/systemd/system/kubelet.service",

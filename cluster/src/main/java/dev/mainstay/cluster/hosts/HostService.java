@@ -24,8 +24,9 @@ public record HostService(String name, String purpose, boolean hasTimer) {
       new HostService("node-failover", "the node controller", false);
   public static final HostService SHUTDOWN =
       new HostService("shutdown", "the handling of shutdowns", false);
+  public static final HostService FIREWALL = new HostService("firewall", "the firewall", false);
   public static final List<HostService> ALL =
-      List.of(RENEWAL, DEFRAG, METRICS, REPAIR, API_FAILOVER, NODE_FAILOVER, SHUTDOWN);
+      List.of(RENEWAL, DEFRAG, METRICS, REPAIR, API_FAILOVER, NODE_FAILOVER, SHUTDOWN, FIREWALL);
 
   /**
    * In a container with cgroup v1, systemd can miss the exit of a child process, and wait for 90 s.
@@ -40,6 +41,10 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   /** The file of {@link #unit}. */
   public String unitFile() {
     return hasTimer ? "/etc/systemd/system/" + unit() : serviceFile();
+  }
+
+  public boolean isInstalled(HostFacts host) {
+    return host.installed().hasFile(unitFile());
   }
 
   private String serviceFile() {

@@ -9,6 +9,7 @@ public enum ProvisionError implements ErrorCode {
   /** The node's address is not configured on its host, usually because of NAT. */
   ADDRESS_NOT_ON_HOST,
   APISERVER_FILE_MISSING,
+  APPARMOR_BLOCKS_SIGNALS,
   AUTOMATIC_REBOOTS_ENABLED,
   BASH_TOO_OLD,
   BINARIES_NOT_ALLOWED,
@@ -41,6 +42,7 @@ public enum ProvisionError implements ErrorCode {
   MTU_ABOVE_INTERFACE,
   NAMESERVER_UNUSABLE,
   NOT_ENOUGH_DISK_SPACE,
+  OS_RELEASE_LOCKED,
   OTHER_CNI_CONFIGURED,
   PORT_BLOCKED,
   PORT_CHECK_SKIPPED,

@@ -5,11 +5,17 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KubeletDefaults;
 import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.FirewallSpec;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.components.ProfileSettings;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.file.FirewallKeys;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Adds the component settings that a cluster file implies without listing them. Plans and health
@@ -28,7 +34,8 @@ public final class EffectiveSpec {
 
   /** The same for a plan, which gives the cluster the ID {@code freshId} if no host has one yet. */
   public static ClusterSpec of(ClusterSpec file, ClusterFacts facts, String freshId) {
-    ClusterSpec selected = withClusterDefaults(file, facts.clusterId().orElse(freshId));
+    String clusterId = facts.clusterId().orElse(freshId);
+    ClusterSpec selected = withFirewall(withClusterDefaults(file, clusterId), facts, clusterId);
     ClusterSpec spec = ProfileSettings.addedTo(selected, true);
     if (!canVerifyKubelets(spec, facts)) {
       spec = ProfileSettings.addedTo(selected, false);
@@ -91,5 +98,33 @@ public final class EffectiveSpec {
         ? KubeletDefaults.addedTo(spec)
             .with(FailoverKeys.FAILOVER, spec.get(FailoverKeys.FAILOVER).fastByDefault())
         : spec;
+  }
+
+  private static ClusterSpec withFirewall(ClusterSpec spec, ClusterFacts facts, String clusterId) {
+    FirewallSpec firewall = spec.get(FirewallKeys.FIREWALL);
+    if (!firewall.enabled().orElse(ClusterIds.hasFirewallDefault(clusterId))) {
+      return spec;
+    }
+    // The host that needs the subnets may be the unreachable one.
+    boolean trustsSubnets =
+        spec.nodes().stream()
+                .anyMatch(node -> facts.hostMatches(node, host -> hasOtherSources(node, host)))
+            || (!facts.unreachable().isEmpty()
+                && facts.anyHost(host -> host.installed().hasFile(HostPaths.FIREWALL_SUBNETS)));
+    return spec.with(
+        FirewallKeys.FIREWALL,
+        new FirewallSpec(Optional.of(true), firewall.allow(), trustsSubnets));
+  }
+
+  /** An IPv6 host may send from any of its addresses in a subnet, including temporary ones. */
+  private static boolean hasOtherSources(NodeSpec node, HostFacts host) {
+    return Cidr.around(node.address() + "/64")
+        .filter(subnet ->
+            host.bindings().local().stream()
+                    .flatMap(text -> Address.parse(text).stream())
+                    .filter(subnet::contains)
+                    .count()
+                > 1)
+        .isPresent();
   }
 }

@@ -4,6 +4,8 @@ package dev.mainstay.cluster.pipeline;
 public enum Milestone {
   /** New hosts are ready for Mainstay to install its files. */
   NEW_HOSTS_PREPARED,
+  /** The firewalls accept the nodes that move or leave. */
+  PEERS_ADMITTED,
   /** Nodes that an interrupted run had started to remove or drain are back in service. */
   NODES_RETURNED,
   NODES_REMOVED,

@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys
+# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys network/firewall/table
 set +e
 stop_on_failed_reads
 patience=$1
@@ -170,6 +170,9 @@ if [ "$(cat /etc/mainstay/stage 2> /dev/null)" != provisioned ]; then
   done
   [ ${#denied[@]} = 0 ] || say hazard "modules-denied ${denied[*]}"
   grep -qsw memory /sys/fs/cgroup/cgroup.controllers || [ -e /sys/fs/cgroup/memory ] || say hazard "memory-uncounted -"
+  if grep -qs Y /sys/module/apparmor/parameters/enabled && [[ $(uname -rv) =~ ^([0-9]+)[.]([0-9]+).*Ubuntu ]]; then
+    [ $((BASH_REMATCH[1] * 100 + BASH_REMATCH[2])) -lt 617 ] || say hazard "apparmor-signals -"
+  fi
   pgrep -x fapolicyd > /dev/null && say hazard "programs-denied fapolicyd"
   # the C library and Go go by it alike; without that line /etc/hosts comes first
   awk '{sub(/#.*/, "")} sub(/^[ \t]*hosts:/, " ") {
@@ -211,14 +214,16 @@ regular=()
 for file in "${paths[@]}"; do [ ! -f "$file" ] || regular+=("$file"); done
 [ ${#regular[@]} = 0 ] || sha256sum "${regular[@]}" | sed 's/^\([0-9a-f]*\)  /file \1 /'
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
-systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown}.service systemd-networkd.service NetworkManager.service |
+systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown,firewall}.service systemd-networkd.service NetworkManager.service |
   awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
 [ "${PIPESTATUS[0]}" = 0 ] || [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"
 
 report_preparation
 report_shutdown
+report_firewall
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
 wants_reboot && say wants-reboot 1
+[ ! -e /etc/amazon-linux-release ] || [ -s /etc/dnf/vars/releasever ] || say hazard "release-locked -"
 dpkg_was_interrupted && say hazard "dpkg-interrupted -"
 
 # what Mainstay put here and is still as it was put
@@ -320,7 +325,9 @@ content settled /etc/mainstay/address
 [ -f /var/lib/mainstay/amending ] && sed 's/^/amending /' /var/lib/mainstay/amending
 etcd_lost_its_data && say etcd-data-lost 1
 if [ -d /var/lib/etcd/member ] && mounted=/proc/$(static_process etcd)/root/etc/hosts && [ ! "$mounted" -ef /etc/hosts ] && [ -e "$mounted" ]; then
-  say etcd-sees-other-hosts 1
+  # Some cloud images replace the file at each boot. configure.sh also updates the copy that etcd has kept.
+  block='/^# BEGIN mainstay /,/^# END mainstay /{/^#/!p}'
+  [ "$(sed -n "$block" "$mounted")" = "$(sed -n "$block" /etc/hosts)" ] || say etcd-sees-other-hosts 1
 fi
 if [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null; then
   timeout 5 socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock <<< 'show servers state masters' |

@@ -11,6 +11,9 @@ timeout 5 nft list ruleset | awk -v port="$1" '
     gsub(/^[ \t]+|counter packets [0-9]+ bytes [0-9]+ |type filter .* priority [^;]*; |;/, "")
     print "the firewall chain " chain " of the table " table " has the rule \047" $0 "\047"
   }'
+if [ -e /sys/class/net/flannel.1 ] && [ -d /sys/module/vmxnet3 ]; then
+  echo "VMware's checksum offload can corrupt VXLAN packets (try 'ethtool -K flannel.1 tx-checksum-ip-generic off')"
+fi
 error=$(ip route get "$2" 2>&1) || echo "the route to $2 is unusable (${error##*: })"
 if [ -s /run/flannel/subnet.env ] && compgen -G '/var/lib/cni/networks/cbr0/[0-9a-f]*' > /dev/null; then
   [ "$(cat /sys/class/net/cni0/operstate)" = up ] && ip -o address show dev cni0 scope global | grep -q . ||

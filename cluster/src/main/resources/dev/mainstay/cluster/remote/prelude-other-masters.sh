@@ -14,7 +14,8 @@ others_or_die() {
         [ -z "$answer" ] || echo "$name etcd is running at revision $answer"
       } &
       for address in $({ echo "$2"; awk -v name="$1" '{sub(/#.*/, "")} $1 != "::1" {for (i = 2; i <= NF; i++) if ($i == name) print $1}' /etc/hosts; } | sort -u); do
-        for port in 2379 2380 6443 10250; do
+        # A firewall that does not know this host leaves only 6443 and 10256 open.
+        for port in 2379 2380 6443 10250 10256; do
           { ! timeout 2 bash -c ': > "/dev/tcp/$0/$1"' "$address" $port 2> /dev/null || echo "$name port $port is open"; } &
         done
       done

@@ -8,14 +8,19 @@ import dev.mainstay.cluster.hosts.ChangedFile;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.nodes.upgrade.LockedReleases;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script that observes a host. */
 final class ObserveScriptIT extends ScriptSandbox {
@@ -588,5 +593,38 @@ final class ObserveScriptIT extends ScriptSandbox {
                   .formatted(compacted, script("observe/deleted-nodes")));
       assertThat(result.out()).isEqualTo("a last\n");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "6.17.0-5-generic #5-Ubuntu, true",
+    "7.0.0-1-aws #1-Ubuntu, true",
+    "6.8.0-1-generic #1-Ubuntu, false",
+    "6.18.0 #1 Debian, false"
+  })
+  void findsTheKernelsOnWhichAppArmorDeniesSignals(String kernel, boolean isAffected)
+      throws Exception {
+    String host =
+        """
+        mount -t tmpfs sandbox /sys/module && install -D <(echo Y) /sys/module/apparmor/parameters/enabled
+        install <(echo 'echo "%s"') /usr/local/bin/uname
+        """;
+    assertThat(
+            observed(host.formatted(kernel)).settings().hazards().containsKey("apparmor-signals"))
+        .isEqualTo(isAffected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 1", "latest, 0"})
+  void anUpdateOfAmazonLinuxWarnsUnlessAReleaseIsChosen(String release, int warnings)
+      throws Exception {
+    HostFacts host =
+        observed(
+            "touch /etc/amazon-linux-release; install -D <(printf '%s') /etc/dnf/vars/releasever\n"
+                .formatted(release));
+    assertThat(
+            LockedReleases.warnings(
+                Fixture.facts(List.of(host), Optional.empty()), Set.of(host.node())))
+        .hasSize(warnings);
   }
 }

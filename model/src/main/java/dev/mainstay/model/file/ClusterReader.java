@@ -208,8 +208,10 @@ public final class ClusterReader {
     required(top, entries, "masters");
     NodesReader.Machines machines = nodesReader.read(entries);
     List<NodeSpec> listed = machines.nodes();
+    Section networkEntries = entries.section("network");
     NetworkSpec network =
-        new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues).read(entries, listed);
+        new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues)
+            .read(entries, networkEntries, listed);
     ManagedSettings managed = new ManagedSettings(name.map(ClusterName::value).orElse(""), network);
     EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd(), source.references()).read(entries);
     ComponentSettings settings =
@@ -225,6 +227,7 @@ public final class ClusterReader {
                     poolsReader.complete(node, nodesReader.entriesOf(node), pools, settings))
                 .toList());
     Map<String, Object> features = entries.features(fields);
+    features.putAll(networkEntries.features(fields));
     HostSpec host = new HostReader(yaml, fields, network).read(entries);
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);

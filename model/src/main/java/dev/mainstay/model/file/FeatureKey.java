@@ -5,7 +5,10 @@ import dev.mainstay.model.Setting;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A top-level key that needs no field in {@link ClusterSpec}. See {@link Key.Builder#readAs}. */
+/**
+ * A key at the top level or in {@code network} that needs no field in {@link ClusterSpec}. See
+ * {@link Key.Builder#readAs}.
+ */
 public final class FeatureKey<T> implements Setting<T> {
   private final Key<ClusterSpec> key;
   private final T absent;

@@ -139,7 +139,8 @@ final class NetworkKeys {
                       .onChange(
                           "Mainstay installs the controller, or removes the controller and its"
                               + " firewall rules. Pods keep running.")
-                      .storedAs(spec -> spec.network().policies())));
+                      .storedAs(spec -> spec.network().policies()),
+                  FirewallKeys.FIREWALL.key()));
 
   private NetworkKeys() {}
 }

@@ -77,10 +77,10 @@ final class NetworkReader {
     this.nodeValues = nodeValues;
   }
 
-  /** The network of the file whose top level has {@code entries}. */
-  NetworkSpec read(Section entries, List<NodeSpec> nodes) {
+  /** Reads the section {@code its} of the file whose top level has {@code entries}. */
+  NetworkSpec read(Section entries, Section its, List<NodeSpec> nodes) {
     Optional<Value> network = entries.get("network");
-    Section its = entries.section("network");
+
     Optional<Networks> givenPods = its.get("pods").flatMap(this::networks);
     Optional<Networks> givenServices = its.get("services").flatMap(this::networks);
     boolean isRead =

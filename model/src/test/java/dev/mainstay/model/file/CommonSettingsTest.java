@@ -24,6 +24,8 @@ final class CommonSettingsTest {
   @ValueSource(
       strings = {
         "domain: lan",
+        "network: {firewall: false}",
+        "network: {firewall: {allow: [203.0.113.7, '2001:db8::/32']}}",
         "host: {files: {/var/lib/kubelet/seccomp/profiles/audit.json: audit.json}}",
         "host: {files: {/var/lib/kubelet/config.json: logins.json}}",
         "kubelet: {containerRuntimeEndpoint: 'unix:///var/run/containerd/containerd.sock'}",
@@ -45,6 +47,9 @@ final class CommonSettingsTest {
           apiServer: {service-node-port-range: 6000+500} | false | use: 6443
           host: {files: {/var/lib/kubelet/config.yaml: a}} | true | key `kubelet`
           host: {files: {/var/lib/kubelet/pki/a.pem: a}} | true | another path
+          network: {firewall: maybe} | true | true or false
+          network: {firewall: {allow: [203.0.113.7/24]}} | true | without host bits
+          network: {firewall: {allow: ["10.0.0.0/8 accept; flush ruleset"]}} | true | not an IP address
           ssh: {password: hunter2} | true | ssh-copy-id
           workers: {w1: {address: 192.0.2.2, password: hunter2}} | true | ssh-copy-id
           ssh: {sudoPassword: hunter2} | true | MAINSTAY_SUDO_PASSWORD

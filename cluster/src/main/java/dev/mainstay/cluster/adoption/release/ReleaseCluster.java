@@ -89,7 +89,7 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
   private static String describe(NodeSpec node, HostFacts host) {
     List<String> parts = new ArrayList<>();
     HostService.ALL.stream()
-        .filter(service -> host.installed().hasFile(service.unitFile()))
+        .filter(service -> service.isInstalled(host))
         .forEach(service -> parts.add(service.purpose()));
     if (node.isMaster()) {
       parts.addAll(List.of("the etcd backup timer", "the stored configuration"));

@@ -212,7 +212,7 @@ public record HostDrift(
     List<String> repaired = new ArrayList<>(phrases());
     Map<String, List<String>> byVerb = new LinkedHashMap<>();
     for (HostService service : HostService.ALL) {
-      boolean isInstalled = host.installed().hasFile(service.unitFile());
+      boolean isInstalled = service.isInstalled(host);
       if (files.stream()
           .anyMatch(
               file -> file.path().equals(service.unitFile()) && file.isAbsent() == isInstalled)) {
@@ -220,6 +220,7 @@ public record HostDrift(
             .computeIfAbsent(isInstalled ? "remove" : "install", _ -> new ArrayList<>())
             .add(service.purpose());
         repaired.removeAll(service.paths());
+        repaired.removeIf(path -> path.startsWith("/etc/mainstay/" + service.name()));
         repaired.removeIf(unit -> service.unitFile().endsWith("/" + unit));
       }
     }

@@ -116,7 +116,7 @@ public final class HostFiles {
     if (facts.settings().otherNetwork() && spec.network().plugin() == NetworkSpec.Plugin.FLANNEL) {
       files.add(podNetwork(spec.network()));
     }
-    files.addAll(UnmanagedInterfaces.of(facts));
+    files.addAll(UnmanagedInterfaces.of(spec.network(), facts));
     if (facts.bindings().cloudInit()) {
       files.add(
           new HostFile(

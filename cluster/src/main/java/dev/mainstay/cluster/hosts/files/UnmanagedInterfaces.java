@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts.files;
 
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.NetworkSpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,12 +34,27 @@ final class UnmanagedInterfaces {
           managed=0
           """);
 
+  private static final HostFile FOREIGN_ROUTES =
+      new HostFile(
+          "/etc/systemd/networkd.conf.d/00-mainstay.conf",
+          "644",
+"""
+# Written by Mainstay: a restart of systemd-networkd must keep the routes of the pod network.
+[Network]
+ManageForeignRoutes=no
+ManageForeignRoutingPolicyRules=no
+""");
+
   private UnmanagedInterfaces() {}
 
-  static List<HostFile> of(HostFacts facts) {
+  static List<HostFile> of(NetworkSpec network, HostFacts facts) {
     List<HostFile> files = new ArrayList<>();
     if (facts.installed().isActive("systemd-networkd")) {
       files.add(NETWORKD);
+      // The routes of flannel's tunnel are on an unmanaged interface.
+      if (!network.usesFlannelVxlan()) {
+        files.add(FOREIGN_ROUTES);
+      }
     }
     if (facts.installed().isActive("NetworkManager")) {
       files.add(NETWORK_MANAGER);

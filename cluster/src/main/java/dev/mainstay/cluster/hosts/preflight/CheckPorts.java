@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.hosts.preflight;
 
 import dev.mainstay.cluster.hosts.Bindings;
+import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Scripts;
@@ -76,7 +77,12 @@ public record CheckPorts(Hosts hosts) {
     }
     Map<NodeName, Listener> listeners = new TreeMap<>();
     List<Problem> problems = new ArrayList<>();
-    for (Said said : onAll(fresh, node -> listen(spec, node, reached))) {
+    // The firewall from an interrupted run would refuse hosts that it does not know yet.
+    List<NodeSpec> open =
+        fresh.stream()
+            .filter(node -> !facts.hostMatches(node, HostService.FIREWALL::isInstalled))
+            .toList();
+    for (Said said : onAll(open, node -> listen(spec, node, reached))) {
       List<String> words = List.of(said.text().strip().split(" ", -1));
       if (words.size() > 1 && words.getFirst().equals("listener")) {
         listeners.put(
@@ -259,6 +265,11 @@ public record CheckPorts(Hosts hosts) {
 
   private static Problem closed(
       ClusterSpec spec, NodeSpec target, String ports, List<String> sources) {
+    String tunnel =
+        ports.startsWith("UDP")
+            ? " VMware NSX drops VXLAN on this port regardless of firewalls. There, create the"
+                + " cluster with `network.backend: host-gw`."
+            : "";
     // pods of a master reach its own apiserver from their own addresses
     String pods =
         target.isMaster()
@@ -269,7 +280,9 @@ public record CheckPorts(Hosts hosts) {
         ProvisionError.PORT_BLOCKED,
         target.name() + " (" + target.address() + ")",
         "%s cannot reach %s on this host".formatted(String.join(", ", sources), ports),
-        "Allow this traffic in the host's firewall and in any firewall of your provider." + pods);
+        "Allow this traffic in the host's firewall and in any firewall of your provider."
+            + pods
+            + tunnel);
   }
 
   private static String ports(Set<Integer> tcp, Set<Integer> udp) {

@@ -126,6 +126,14 @@ record HostHazards(ClusterSpec spec, HostFacts seen, HostProblems problems) {
               "the memory cgroup is disabled in the kernel, but the kubelet needs it",
               "Add `cgroup_enable=memory` to the kernel command line (on a Raspberry Pi,"
                   + " in /boot/firmware/cmdline.txt), then reboot the host.");
+      case "apparmor-signals" ->
+          problems.warning(
+              ProvisionError.APPARMOR_BLOCKS_SIGNALS,
+              "on this kernel, containerd's AppArmor profile denies signals to the processes of"
+                  + " `kubectl exec` and of exec probes",
+              "Commands such as `timeout` can fail there (containerd/containerd#12886). Use HTTP or"
+                  + " TCP probes, or set another `securityContext.appArmorProfile` for the affected"
+                  + " pods.");
       case "no-kmsg" ->
           problems.error(
               ProvisionError.KMSG_MISSING,
@@ -274,6 +282,9 @@ record HostHazards(ClusterSpec spec, HostFacts seen, HostProblems problems) {
                   mainstay("apply --reboot NAME")));
       case "dpkg-interrupted" -> {
         // A node does not need dpkg to join. Its status reports this.
+      }
+      case "firewall-rules", "release-locked" -> {
+        // These matter only once the host is a node.
       }
       case "etcd-corrupt" -> {
         // HostOwner reports the data of another cluster.

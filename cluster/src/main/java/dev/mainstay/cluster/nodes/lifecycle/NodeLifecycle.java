@@ -16,6 +16,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.NEW_HOSTS_PREPARED;
 import static dev.mainstay.cluster.pipeline.Milestone.NODES_REMOVED;
 import static dev.mainstay.cluster.pipeline.Milestone.NODES_RETURNED;
 import static dev.mainstay.cluster.pipeline.Milestone.NODES_UPDATED;
+import static dev.mainstay.cluster.pipeline.Milestone.PEERS_ADMITTED;
 import static dev.mainstay.cluster.pipeline.Milestone.RUNNING_HOSTS_PREPARED;
 import static dev.mainstay.cluster.pipeline.Milestone.SECOND_NODE_JOINED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
@@ -146,7 +147,11 @@ public final class NodeLifecycle {
       spec.workers().forEach(worker -> prepare(worker, FORGET, drained, Set.of()));
     }
     draft.addAll(PlanRemovals.REMOVE, removals.removals(draft.ids(FORGET)));
-    draft.addAll(PlanRemovals.REMOVE, removals.endings());
+    Set<String> admitted = new HashSet<>();
+    facts
+        .removals()
+        .forEach(removal -> admitted.addAll(plan.after(removal.node(), PEERS_ADMITTED)));
+    removals.endings().forEach(step -> draft.add(PlanRemovals.REMOVE, step.alsoAfter(admitted)));
     plan.reach(MASTERS_STABLE, removals.membersGone());
     plan.reach(NODES_REMOVED, removals.all());
   }
@@ -191,6 +196,7 @@ public final class NodeLifecycle {
       after.addAll(departures);
     }
     after.addAll(stepsOf(node, PlanRemovals.RETURN));
+    after.addAll(plan.after(node, PEERS_ADMITTED));
     hosts.prepare(node, phase, plan.after(node, NEW_HOSTS_PREPARED), after);
   }
 

@@ -20,6 +20,7 @@ import dev.mainstay.cluster.nodes.reconfigure.PlanReconfiguration;
 import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.nodes.upgrade.FindRemovedApis;
+import dev.mainstay.cluster.nodes.upgrade.LockedReleases;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
@@ -53,7 +54,8 @@ public final class NodesFeature implements Feature {
   @Override
   public List<Problem> warnings(PlanInput input) {
     ClusterFacts facts = input.facts();
-    List<Problem> warnings = new ArrayList<>();
+    List<Problem> warnings =
+        new ArrayList<>(LockedReleases.warnings(facts, input.get(NodeRequests.class).osUpdated()));
     for (NodeSpec node : input.spec().nodes()) {
       facts.host(node.name()).ifPresent(host -> warnings.addAll(host.changedByHand(input.spec())));
     }

@@ -1,11 +1,13 @@
 # Stops managing this node. Everything that the cluster needs to run stays. $1: its role.
-# Needs: adoption/plain certificates/recovery-token clients failover/remove hosts/delivery/archives leftovers ownership proxy step-lock units
+# Needs: adoption/plain certificates/recovery-token clients failover/remove hosts/delivery/archives leftovers network/firewall/table ownership proxy step-lock units
 one_at_a_time
 [ "$1" != master ] || kubectl_here --request-timeout 20s -n kube-system delete configmap mainstay --ignore-not-found > /dev/null
 for name in etcd-backup renewal defrag metrics repair shutdown; do
   stop_units "mainstay-$name".{timer,service}
   rm -f /etc/systemd/system/{,*.wants/}"mainstay-$name".{timer,service} "/etc/mainstay/$name.sh"
 done
+# It would block the nodes that the owner adds.
+remove_firewall
 remove_failover
 remove_node_controller
 # A controller that still runs creates these again, so the last master's deletion counts.
@@ -26,6 +28,6 @@ rm -f $recovery_token_file /etc/mainstay/etcd-bucket.conf
 # A later adoption makes its own copy.
 [ ! -d $originals ] || mv -T $originals "$originals-$(date -u -r $originals +%Y%m%dT%H%M%SZ)"
 echo released > $unmanaged
-sync $unmanaged /etc/mainstay
+sync -d $unmanaged /etc/mainstay
 rm -rf /var/lib/mainstay/autopilot
 rm -f /etc/mainstay/stage /var/lib/mainstay/runs

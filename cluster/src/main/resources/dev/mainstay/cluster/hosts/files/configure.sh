@@ -1,7 +1,7 @@
 # Writes files and brings the units up. Standard input: MODE PATH BASE64 a line. /etc/hosts is rewritten in
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy or -.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
-# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins nodes/shutdown/logind proxy step-lock
+# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/table node nodes/shutdown/logind proxy step-lock
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay
@@ -27,6 +27,17 @@ keep_theirs() {
   mkdir -p "$(dirname "$kept$1")"
   cp -pL "$1" "$kept$1.mainstay-new"
   replace_file "$kept$1"
+}
+# If another program has replaced /etc/hosts, etcd still mounts the old file. If this fails, the next plan restarts etcd.
+update_hosts_of_etcd() {
+  local pid mounted remount
+  pid=$(static_process etcd)
+  mounted=/proc/$pid/root/etc/hosts
+  [ -n "$pid" ] && [ -f "$mounted" ] && [ ! "$mounted" -ef /etc/hosts ] || return 0
+  remount=("$tools/bin/mount" --namespace "$pid" --no-mtab --no-canonicalize none /etc/hosts -o)
+  "${remount[@]}" remount,bind,rw || return
+  write_hosts /var/lib/mainstay/hosts "$mounted"
+  "${remount[@]}" remount,bind,ro
 }
 # The owner has reset a released node, which now joins as a new one.
 [ -e /etc/kubernetes/kubelet.conf ] || rm -f $unmanaged
@@ -60,6 +71,7 @@ while read -r mode path data; do
     # the local proxy is not root
     chmod a+r /etc/hosts
     write_hosts /var/lib/mainstay/hosts
+    [ ! -f /etc/kubernetes/manifests/etcd.yaml ] || update_hosts_of_etcd || true
     close_stale
     continue
   fi
@@ -75,6 +87,11 @@ while read -r mode path data; do
       ;;
     esac
     case $path in */mainstay-shutdown.service) systemctl disable -q --now mainstay-shutdown.service ;; esac
+    case $path in */mainstay-firewall.service | /etc/mainstay/firewall.sh)
+      echo /etc/systemd/system/mainstay-firewall.service >> $unsettled
+      remove_firewall
+      ;;
+    esac
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     case $path in */mainstay-*-failover.service) systemctl disable -q --now "${path##*/}" && forget_failover ;; esac
@@ -112,7 +129,7 @@ has_changed() { grep -qxF "$1" $unsettled; }
 if grep -q "^/etc/systemd/system/" $unsettled; then systemctl daemon-reload; fi
 if has_changed /etc/systemd/network/00-mainstay.network; then
   # it takes up whatever else was written since: when that counts is for its owner to say
-  since=$(systemctl show -p ActiveEnterTimestamp --value systemd-networkd.service)
+  since=$(TZ=UTC systemctl show -p ActiveEnterTimestamp --value systemd-networkd.service)
   if [ -n "$(find -L /etc/systemd/network /run/systemd/network -type f -newermt "$since" ! -name 00-mainstay.network 2> /dev/null)" ]; then
     echo "the setting that makes systemd-networkd ignore pod interfaces takes effect at its next reload (networkctl reload)"
   else
@@ -140,8 +157,10 @@ if [ -f $parameters ]; then
     [ "$(cat "$file" 2>/dev/null)" = "$value" ] || printf '%s' "$value" > "$file" 2>/dev/null || die "cannot set $key to $value" 5
   done < $parameters
 fi
+firewall_failed=
+[ ! -f /etc/mainstay/firewall.sh ] || bash /etc/mainstay/firewall.sh load || firewall_failed=yes
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
-timers='etcd-backup renewal defrag metrics' services='repair api-failover node-failover shutdown mtu'
+timers='etcd-backup renewal defrag metrics' services='repair api-failover node-failover shutdown mtu firewall'
 for unit in $(printf 'mainstay-%s.timer ' $timers; printf 'mainstay-%s.service ' $services apiserver-watch etcd-watch); do
   [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
 done
@@ -195,4 +214,8 @@ for unit in containerd mainstay-proxy; do
     die "$unit.service is not running"
   }
 done
+# Rules that have loaded before must not prevent a repair if they fail now. The status reports that.
+if [ -n "$firewall_failed" ] && has_changed /etc/mainstay/firewall.nft; then
+  die "the firewall rules cannot be loaded; if the kernel does not support them, set network.firewall to false"
+fi
 rm -f $unsettled $stale

@@ -7,9 +7,12 @@ try() {
   IFS=/ read -r protocol address port listens <<< "$1"
   if [ "$protocol" = udp ]; then
     exec 7<> "/dev/udp/$address/$port" || return
+    # VMware NSX passes other datagrams on this port, but drops VXLAN. The headers: VXLAN, Ethernet, IPv4 and UDP.
+    local packet='\x08\0\0\0\0\0\x01\0''\x02\0\0\0\0\x02\x02\0\0\0\0\x01\x08\0'
+    packet+='\x45\0\0\x1c\0\0\0\0\x40\x11\xf6\xcd\xc0\0\x02\x01\xc0\0\x02\x02''\0\x09\0\x09\0\x08\0\0'
     # a lost packet is sent again by nobody else
     for round in 1 2 3; do
-      printf mainstay >&7
+      printf %b "$packet" >&7
       read -r -t 0.9 -N 1 said <&7 && echo "$1" && return
     done
     return

@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
+# Needs: digest files hosts-file input leftovers node ownership network/firewall/table network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -72,6 +72,7 @@ for folder in /var/lib/etcd /var/lib/kubelet /var/lib/containerd; do
   rmdir "$folder" 2>/dev/null || true
 done
 forget_pod_network
+remove_firewall
 # stopping it all took a while
 hosts_as_seen
 write_hosts "$input"
@@ -93,11 +94,11 @@ rm -f /etc/systemd/system/mainstay-mtu.service /etc/systemd/system/containerd.se
   /etc/systemd/system/containerd.service.d/mainstay-proxy.conf /etc/systemd/system/kubelet.service.d/50-mainstay-etcd.conf /etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg \
   /etc/systemd/system/kubelet.service.d/10-kubeadm.conf /etc/crictl.yaml \
   /etc/modules-load.d/mainstay.conf /etc/sysctl.d/90-mainstay.conf /etc/sysctl.d/99-zz-mainstay.conf \
-  /etc/systemd/network/00-mainstay.network /etc/NetworkManager/conf.d/99-mainstay.conf
+  /etc/systemd/network/00-mainstay.network /etc/systemd/networkd.conf.d/00-mainstay.conf /etc/NetworkManager/conf.d/99-mainstay.conf
 forget_metrics mainstay-etcd-backup
 forget_metrics mainstay-node
 rm -rf /run/mainstay/repair
-rmdir /etc/systemd/system/{containerd,kubelet}.service.d 2>/dev/null || true
+rmdir /etc/systemd/system/{containerd,kubelet}.service.d /etc/systemd/networkd.conf.d 2>/dev/null || true
 registry_mirrors | while read -r file; do
   rm -f "$file"
   rmdir "${file%/*}" /etc/containerd/certs.d /etc/containerd 2>/dev/null || true

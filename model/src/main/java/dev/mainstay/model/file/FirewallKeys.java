@@ -1,0 +1,77 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+
+import dev.mainstay.model.Address;
+import dev.mainstay.model.Cidr;
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.FirewallSpec;
+import java.util.List;
+import java.util.Optional;
+
+/** Declares and reads the {@code network.firewall} key. */
+public final class FirewallKeys {
+  private static final List<Key<FirewallSpec>> KEYS =
+      List.of(
+          key(
+                  "allow",
+                  Type.listOf("list of IP addresses and networks", Type.STRING),
+                  "Other sources that may use the protected ports and route into the pod network,"
+                      + " such as an external Prometheus.")
+              .storedAs(firewall -> firewall.allow().stream().map(Cidr::toString).toList()));
+
+  public static final FeatureKey<FirewallSpec> FIREWALL =
+      key(
+              "firewall",
+              Type.either(Type.BOOLEAN, Type.mapping(KEYS)),
+              "Whether etcd, the kubelets and the pod network [accept only the cluster's own"
+                  + " traffic](../tasks/firewall.md). A mapping also turns the firewall on.")
+          .defaultRule(
+              "`true` for new clusters, and `false` for clusters that were adopted or created"
+                  + " without this feature.")
+          .example("network:\n  firewall: {allow: [203.0.113.7/32]}")
+          .onChange(
+              "Mainstay changes the rules on each node. Pods keep running, and open TCP connections"
+                  + " stay open.")
+          .readAs(
+              FirewallSpec.DEFAULT,
+              FirewallKeys::read,
+              firewall ->
+                  firewall.allow().isEmpty() ? firewall.isEnabled() : Key.write(KEYS, firewall));
+
+  private FirewallKeys() {}
+
+  private static Optional<FirewallSpec> read(Section network, String name) {
+    return network
+        .get(name)
+        .map(value -> {
+          if (NetworkReader.isWord(value)) {
+            return new FirewallSpec(network.bool(name), List.of(), false);
+          }
+          Section firewall = network.section(name);
+          return new FirewallSpec(
+              Optional.of(true),
+              firewall.texts("allow").stream()
+                  .flatMap(text -> source(firewall, text).stream())
+                  .distinct()
+                  .toList(),
+              false);
+        });
+  }
+
+  private static Optional<Cidr> source(Section firewall, String text) {
+    Optional<Cidr> source =
+        Cidr.parse(text)
+            .or(() ->
+                Address.parse(text).map(address -> new Cidr(address, address.isIpv6() ? 128 : 32)));
+    if (source.isEmpty()) {
+      firewall.error(
+          ClusterFileError.INVALID_CIDR,
+          "allow",
+          "\"" + text + "\" is not an IP address or network",
+          "Use an address such as 203.0.113.7, or a network without host bits such as"
+              + " 203.0.113.0/24.");
+    }
+    return source;
+  }
+}
