@@ -212,7 +212,7 @@ patch service echo -p '{"spec": {"type": "NodePort", "ports": [{"port": 8080, "n
     String list = "sha256sum /etc/kubernetes/pki/{,etcd/}*.crt";
     String certificates = CLUSTER.on("m1", list);
     Address abandoned = new Address(address("m2"));
-    CLUSTER.moveAllHosts(address -> address.replaceFirst("\\d+$", "1$0"));
+    CLUSTER.moveAllHosts(address -> address.replaceFirst("[.](\\d\\d)$", ".1$1"));
     CLUSTER.applyTwice();
     assertThat(CLUSTER.on("m1", list)).isEqualTo(certificates);
     podsReachEachOther(4);
