@@ -138,6 +138,7 @@ nav:
       - bench/provision/RESULTS.md
       - bench/scale/RESULTS.md
       - bench/status/RESULTS.md
+      - bench/check/RESULTS.md
       - bench/start/RESULTS.md
       - bench/upgrade/RESULTS.md
       - bench/virtual-ip/RESULTS.md
