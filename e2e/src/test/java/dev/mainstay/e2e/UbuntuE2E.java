@@ -45,7 +45,7 @@ final class UbuntuE2E {
                     .withPackages(
                         "rust-coreutils",
                         "sudo-rs",
-                        "cloud-init-base",
+                        "cloud-init",
                         "systemd-resolved",
                         "ufw",
                         "unattended-upgrades",
