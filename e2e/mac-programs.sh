@@ -6,7 +6,7 @@ mkdir "$1"
 cd "$1"
 ln -s "${MAINSTAY_TEST_BASH:-$BASH}" bash
 for program in curl git mvn perl sh shasum unzip zip; do ln -s "$(type -P $program)" .; done
-printf '#!/bin/sh\ncase $1 in -m) echo arm64 ;; *) echo Darwin ;; esac\n' > uname
+printf '#!/bin/sh\ncase $1 in -m) echo arm64 ;; *) echo Darwin ;; esac\n' > ./uname
 
 # PROGRAM [PATTERN]: rejects long options, and arguments that match the pattern.
 restrict() {

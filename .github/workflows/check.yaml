@@ -37,4 +37,4 @@ jobs:
           distribution: temurin
           java-version: 25
       - run: /bin/bash ./package zip
-      - run: unzip -q dist/*.zip -d unpacked && ./unpacked/*/mainstay --version
+      - run: unzip -q dist/*.zip -d unpacked && sh unpacked/*/mainstay --version
