@@ -88,6 +88,7 @@ final class UbuntuE2E {
     CLUSTER.applyChangesNothing();
     CLUSTER.moveAllHosts(address -> address.replaceFirst("\\d+$", "1$0"));
     CLUSTER.applyTwice();
+    CLUSTER.isHealthy(Duration.ofMinutes(2));
   }
 
   @Test
