@@ -78,6 +78,8 @@ final class HostImagesE2E {
         "firewall-cmd", "--zone=trusted --add-source=10.244.0.0/16; firewall-cmd --reload");
     liveThrough(() -> {
       onAll("firewall-cmd --reload");
+      CLUSTER.kubectl("-n kube-system rollout restart daemonset kube-proxy");
+      CLUSTER.kubectl("-n kube-system rollout status daemonset kube-proxy --timeout 3m");
       assertThat(CLUSTER.on("w1", "nmcli -t -f DEVICE,STATE device"))
           .contains("cni0:unmanaged", "flannel.1:unmanaged");
     });

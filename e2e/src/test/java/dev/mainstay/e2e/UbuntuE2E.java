@@ -60,8 +60,6 @@ final class UbuntuE2E {
       CLUSTER.on(host, Files.readString(Path.of("like-ubuntu.sh")));
       CLUSTER.on(host, HostImagesE2E.documentedRules(CLUSTER, "ufw"));
     }
-    // The nft of these hosts is newer than kube-proxy's.
-    CLUSTER.set("kubeProxy", "{mode: nftables}");
     CLUSTER.applyTwice();
   }
 
@@ -70,6 +68,7 @@ final class UbuntuE2E {
     CLUSTER.down();
   }
 
+  /** The nft of these hosts is newer than kube-proxy's. */
   @Test
   @Order(1)
   void kubeProxyCanReadAllRules() {

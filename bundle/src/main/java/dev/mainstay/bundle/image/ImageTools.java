@@ -104,7 +104,12 @@ public final class ImageTools {
     for (String name : IPTABLES_NAMES) {
       layer.link("usr/sbin/" + name, "xtables-nft-multi");
     }
-    return layer;
+    // Without these names, nft lists numbers, and a restarted kube-proxy deletes its Services as
+    // unknown.
+    Path protocols =
+        Files.writeString(
+            work.resolve("protocols"), "icmp 1\ntcp 6\nudp 17\nipv6-icmp 58\nsctp 132\n");
+    return layer.file("etc/protocols", protocols, 0644);
   }
 
   /**
