@@ -11,8 +11,10 @@ probe_reach() {
 probe_connect() { : > "/dev/tcp/$1/$2"; }
 probe_dns() {
   local header flags
-  # base64 writes the query as one datagram. The fourth byte of the response ends with the response code.
-  { base64 -d <<< "$2" >&3 && read -r -N 4 -u 3 header; } 3<> "/dev/udp/$1/53" || return
+  # dd writes the query as one datagram, which the base64 of uutils does not.
+  # The fourth byte of the response ends with the response code.
+  { base64 -d <<< "$2" | dd bs=512 count=1 iflag=fullblock status=none >&3 && read -r -N 4 -u 3 header; } \
+    3<> "/dev/udp/$1/53" || return
   printf -v flags %d "'${header:3}"
   case $((flags & 15)) in 0) return 0 ;; 2) echo SERVFAIL ;; 3) echo NXDOMAIN ;; *) echo REFUSED ;; esac
   return 1
