@@ -48,6 +48,7 @@ final class AssembledScriptsTest {
           "authorities",
           "backends",
           "backup-keys",
+          "table",
           "certificates",
           "clients",
           "damage",

@@ -608,9 +608,9 @@ final class ObserveScriptIT extends ScriptSandbox {
         """
         mount -t tmpfs sandbox /sys/module && install -D <(echo Y) /sys/module/apparmor/parameters/enabled
         install <(echo 'echo "%s"') /usr/local/bin/uname
-        """;
-    assertThat(
-            observed(host.formatted(kernel)).settings().hazards().containsKey("apparmor-signals"))
+        """
+            .formatted(kernel);
+    assertThat(observed(host).settings().hazards().containsKey("apparmor-signals"))
         .isEqualTo(isAffected);
   }
 

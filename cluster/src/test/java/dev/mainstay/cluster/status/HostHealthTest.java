@@ -227,7 +227,12 @@ final class HostHealthTest {
   @Test
   void aStatusWaitsForNoStepAndAPlansObservationDoes() throws Exception {
     show(Duration.ofDays(300));
-    assertThat(hosts.ran.getFirst().arguments())
+    assertThat(
+            hosts.ran.stream()
+                .filter(ran -> ran.script().equals("observe/observe"))
+                .findFirst()
+                .orElseThrow()
+                .arguments())
         .startsWith("0", "pods=ipv4", "blocks=", HostPaths.ALL.getFirst());
     new Observe(hosts, Clock.systemUTC()).host(spec, Fixture.node(spec, "m1"));
     assertThat(hosts.ran.getLast().arguments()).startsWith("600");

@@ -1,5 +1,5 @@
 # Stops managing this node. Everything that the cluster needs to run stays. $1: its role.
-# Needs: adoption/plain certificates/recovery-token clients failover/remove hosts/delivery/archives leftovers network/firewall/table ownership proxy step-lock units
+# Needs: adoption/plain certificates/recovery-token clients failover/remove hosts/delivery/archives leftovers network/firewall/remove ownership proxy step-lock units
 one_at_a_time
 [ "$1" != master ] || kubectl_here --request-timeout 20s -n kube-system delete configmap mainstay --ignore-not-found > /dev/null
 for name in etcd-backup renewal defrag metrics repair shutdown; do

@@ -1,7 +1,7 @@
 # Writes files and brings the units up. Standard input: MODE PATH BASE64 a line. /etc/hosts is rewritten in
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy or -.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
-# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/table node nodes/shutdown/logind proxy step-lock
+# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/remove node nodes/shutdown/logind proxy step-lock
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay

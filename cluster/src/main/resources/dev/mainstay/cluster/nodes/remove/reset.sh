@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership network/firewall/table network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
+# Needs: digest files hosts-file input leftovers node ownership network/firewall/remove network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)

@@ -279,11 +279,11 @@ public final class RestoreScriptsIT extends ScriptSandbox {
     Result result =
         amongOthers(
             """
-            # Each of the 15 probes waits until all have started.
+            # Each of the 18 probes waits until all have started.
             cat > /usr/local/bin/timeout <<'EOF'
             #!/bin/bash
             echo >> /run/probes
-            until [ "$(wc -l < /run/probes)" -ge 15 ]; do sleep 0.1; done
+            until [ "$(wc -l < /run/probes)" -ge 18 ]; do sleep 0.1; done
             exec /usr/bin/timeout "$@"
             EOF
             chmod 755 /usr/local/bin/timeout
@@ -292,7 +292,7 @@ public final class RestoreScriptsIT extends ScriptSandbox {
                 + SILENT
                 + "; echo \"exit $?\"; wc -l < /run/probes");
     assertThat(result.err()).isEmpty();
-    assertThat(result.out()).isEqualTo("exit 0\n15\n");
+    assertThat(result.out()).isEqualTo("exit 0\n18\n");
   }
 
   @Test

@@ -51,7 +51,7 @@ final class FirewallIT extends ScriptSandbox {
                         script("hosts/preflight/listen"),
                         script("hosts/preflight/reach"),
                         script("network/firewall/peers"),
-                        installed(Scripts.assemble("# Needs: network/firewall/table\n\"$@\"\n")))
+                        installed(Scripts.assemble("# Needs: network/firewall/remove\n\"$@\"\n")))
                 + lines);
     assertThat(result.err()).isEmpty();
     return result.out().lines().toList();
