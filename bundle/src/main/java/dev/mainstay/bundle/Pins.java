@@ -43,6 +43,9 @@ public record Pins(
    */
   private static final String RECIPE = "7";
 
+  /** Like {@link #RECIPE}, for changes that affect only the images that Mainstay builds. */
+  private static final String IMAGE_RECIPE = "2";
+
   private static final String FOLDER = "pins/";
 
   public Pins {
@@ -215,6 +218,8 @@ public record Pins(
     }
     if (source == Source.FETCH) {
       all.append(new TreeMap<>(releases)).append('\n');
+    } else {
+      all.append("images " + IMAGE_RECIPE + "\n");
     }
     return Digests.of(all.toString().getBytes(StandardCharsets.UTF_8)).substring(0, 16);
   }
