@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the bundle's kubectl on this machine, as an administrator would. */
 final class Kubectl {
-  private static final Path BINARY =
+  static final Path BINARY =
       BundleCache.ofUser(System.getenv())
           .find(KubernetesVersion.DEFAULT, Architecture.here())
           .orElseThrow()

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The flags of {@code go build} that all components share. Go reuses a compiled package only if the
  * flags and the selected source files are the same. None of these flags disables an optimization.
  */
-final class CompilerFlags {
+public final class CompilerFlags {
   /**
    * With netgo and osusergo, the standard library is the same with and without C code. The other
    * two are the tags of Kubernetes that affect its libraries.
@@ -27,7 +27,8 @@ final class CompilerFlags {
   private CompilerFlags() {}
 
   /** The flags for the module in {@code directory}, which has the additional {@code tags}. */
-  static List<String> of(Path go, Path directory, Map<String, String> environment, String tags)
+  public static List<String> of(
+      Path go, Path directory, Map<String, String> environment, String tags)
       throws IOException, InterruptedException {
     // Go does not promise to keep the compiler's debug options.
     AtomicBoolean isSupported = new AtomicBoolean();

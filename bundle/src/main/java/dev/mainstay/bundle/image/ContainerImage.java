@@ -10,8 +10,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Builds the container image of Mainstay itself, for CI systems. {@code ./package} calls it. The
@@ -86,7 +84,7 @@ public final class ContainerImage {
       deb.unpack(root, environment);
     }
     Layer layer = new Layer().directory("tmp", 01777).directory(HOME, 01777);
-    take(root, "", layer, path -> !path.startsWith("usr/share/") || path.endsWith("/copyright"));
+    layer.tree(root, "", path -> !path.startsWith("usr/share/") || path.endsWith("/copyright"));
     for (String tool : TOOLS.split(" ", -1)) {
       layer.link("usr/bin/" + tool, "busybox");
     }
@@ -110,24 +108,7 @@ public final class ContainerImage {
   private static Layer program(Path installed) throws IOException {
     Instant made = Files.getLastModifiedTime(installed.resolve("lib")).toInstant();
     Layer layer = new Layer(made);
-    take(installed, "usr/lib/mainstay/", layer, _ -> true);
+    layer.tree(installed, "usr/lib/mainstay/", _ -> true);
     return layer.link("usr/bin/mainstay", "../lib/mainstay/bin/mainstay");
-  }
-
-  private static void take(Path folder, String to, Layer layer, Predicate<String> wanted)
-      throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted().toList()) {
-        String path = to + folder.relativize(file);
-        if (!wanted.test(path)) {
-          continue;
-        }
-        if (Files.isSymbolicLink(file)) {
-          layer.link(path, Files.readSymbolicLink(file).toString());
-        } else if (Files.isRegularFile(file)) {
-          layer.file(path, file, Files.isExecutable(file) ? 0755 : 0644);
-        }
-      }
-    }
   }
 }

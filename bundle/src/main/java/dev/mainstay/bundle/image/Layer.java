@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
@@ -55,8 +57,26 @@ public final class Layer {
   }
 
   /** A symbolic link at {@code path} to {@code target}, as it is to be written. */
-  Layer link(String path, String target) {
+  public Layer link(String path, String target) {
     put(path, new Entry.Link(target));
+    return this;
+  }
+
+  /** Adds the files and links below {@code folder} whose path in the image is {@code wanted}. */
+  public Layer tree(Path folder, String prefix, Predicate<String> wanted) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted().toList()) {
+        String path = prefix + folder.relativize(file);
+        if (!wanted.test(path)) {
+          continue;
+        }
+        if (Files.isSymbolicLink(file)) {
+          link(path, Files.readSymbolicLink(file).toString());
+        } else if (Files.isRegularFile(file)) {
+          file(path, file, Files.isExecutable(file) ? 0755 : 0644);
+        }
+      }
+    }
     return this;
   }
 
