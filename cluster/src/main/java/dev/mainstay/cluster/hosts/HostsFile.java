@@ -240,4 +240,11 @@ public record HostsFile(String frame, BlockLines block) {
     }
     return lines;
   }
+
+  /** Whether our block gives exactly the addresses of {@code wanted}. */
+  public boolean hasAddressesOf(HostsBlock wanted) {
+    Map<String, String> known = addresses();
+    // The usual case compares one digest, and a shared map with itself.
+    return known.equals(block.equals(wanted.lines()) ? block.addresses() : wanted.addresses());
+  }
 }

@@ -8,6 +8,9 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.FirewallSpec;
 import java.util.List;
 import java.util.Optional;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Declares and reads the {@code network.firewall} key. */
 public final class FirewallKeys {
@@ -48,6 +51,15 @@ public final class FirewallKeys {
           if (NetworkReader.isWord(value)) {
             return new FirewallSpec(network.bool(name), List.of(), false);
           }
+          if (!(value.node() instanceof MappingNode mapping)
+              || mapping.getValue().stream().anyMatch(FirewallKeys::isSwitch)) {
+            network.error(
+                ClusterFileError.INVALID_VALUE,
+                name,
+                "must be true, false or a mapping with the key allow",
+                "Write `firewall: false` or `firewall: {allow: [203.0.113.7/32]}`.");
+            return FirewallSpec.DEFAULT;
+          }
           Section firewall = network.section(name);
           return new FirewallSpec(
               Optional.of(true),
@@ -72,6 +84,17 @@ public final class FirewallKeys {
           "Use an address such as 203.0.113.7, or a network without host bits such as"
               + " 203.0.113.0/24.");
     }
+    if (source.filter(network -> network.prefix() == 0).isPresent()) {
+      firewall.warning(
+          ClusterFileError.INVALID_VALUE,
+          "allow",
+          text + " opens etcd, the kubelets and the pod network to everyone",
+          "List only the sources that need them. SSH, the API and node ports need no entry.");
+    }
     return source;
+  }
+
+  private static boolean isSwitch(NodeTuple entry) {
+    return entry.getKeyNode() instanceof ScalarNode key && key.getValue().startsWith("enable");
   }
 }

@@ -158,6 +158,11 @@ final class Section {
     yaml.error(code, get(name).orElseThrow(), what, advice);
   }
 
+  /** The same for a warning. */
+  void warning(ClusterFileError code, String name, String what, String advice) {
+    yaml.warning(code, get(name).orElseThrow(), what, advice);
+  }
+
   /** Reads every {@link FeatureKey}. Returns the values that are not defaults, by key. */
   Map<String, Object> features(Fields fields) {
     Map<String, Object> values = new LinkedHashMap<>();

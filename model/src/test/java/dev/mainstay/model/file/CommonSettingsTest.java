@@ -47,6 +47,9 @@ final class CommonSettingsTest {
           apiServer: {service-node-port-range: 6000+500} | false | use: 6443
           host: {files: {/var/lib/kubelet/config.yaml: a}} | true | key `kubelet`
           host: {files: {/var/lib/kubelet/pki/a.pem: a}} | true | another path
+          network: {firewall: [203.0.113.7]} | true | {allow: [
+          network: {firewall: {enabled: false}} | true | `firewall: false`
+          network: {firewall: {allow: [0.0.0.0/0]}} | false | to everyone
           network: {firewall: maybe} | true | true or false
           network: {firewall: {allow: [203.0.113.7/24]}} | true | without host bits
           network: {firewall: {allow: ["10.0.0.0/8 accept; flush ruleset"]}} | true | not an IP address

@@ -5,6 +5,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.hosts.HostsBlock;
+import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
@@ -13,7 +15,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -40,7 +41,6 @@ record FirewallHealth(ClusterSpec spec, ClusterFacts facts) {
    * close a host's public interface.
    */
   List<Problem> exposure() {
-
     List<String> exposed =
         facts
             .hostsOf(spec.nodes())
@@ -75,7 +75,7 @@ record FirewallHealth(ClusterSpec spec, ClusterFacts facts) {
 
   /** Missing files and a stopped service are reported as drift of the host. */
   List<Problem> problems() {
-    Map<String, String> wanted = facts.hostsBlock(spec).addresses();
+    HostsBlock wanted = facts.hostsBlock(spec);
     return facts
         .hostsOf(spec.nodes())
         .filter(HostFacts::isNode)
@@ -84,7 +84,7 @@ record FirewallHealth(ClusterSpec spec, ClusterFacts facts) {
         .toList();
   }
 
-  private static Optional<Problem> problem(HostFacts host, Map<String, String> wanted) {
+  private static Optional<Problem> problem(HostFacts host, HostsBlock wanted) {
     String difference = host.settings().hazards().get("firewall-rules");
     if (difference != null) {
       String state =
@@ -103,9 +103,10 @@ record FirewallHealth(ClusterSpec spec, ClusterFacts facts) {
                       + " check `journalctl -u mainstay-firewall` on the node.",
                   mainstay("apply"))));
     }
-    Map<String, String> known = host.network().hostsFile().addresses();
+    HostsFile known = host.network().hostsFile();
     // Without a block in /etc/hosts, the firewall still has the saved copy.
-    if (host.installed().hasFile(PlanPeers.FILE) || (!known.isEmpty() && !known.equals(wanted))) {
+    if (host.installed().hasFile(PlanPeers.FILE)
+        || (!known.hasAddressesOf(wanted) && !known.addresses().isEmpty())) {
       return Optional.of(
           Problem.warning(
               FirewallError.FIREWALL_RULES_STALE,

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.network.firewall;
 import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.Planning;
@@ -28,7 +29,8 @@ record PlanPeers(Planning plan) {
 
   /** These steps wait for nothing and need no API, so all nodes can move at the same time. */
   void admit() {
-    Map<String, String> wanted = plan.facts().hostsBlock(plan.spec()).addresses();
+    HostsBlock block = plan.facts().hostsBlock(plan.spec());
+    Map<String, String> wanted = block.addresses();
     Set<String> former = formerAddresses();
     List<NodeRemoval> leaving =
         plan.facts().removals().stream()
@@ -43,7 +45,9 @@ record PlanPeers(Planning plan) {
       HostFacts host = plan.facts().host(node.name()).orElseThrow();
       Set<String> addresses = new TreeSet<>(former);
       // A join alone needs no step, because /etc/hosts is then written in time.
-      if (host.isNode() && (!former.isEmpty() || missesMove(host, wanted))) {
+      if (host.isNode()
+          && !host.network().hostsFile().hasAddressesOf(block)
+          && (!former.isEmpty() || missesMove(host, wanted))) {
         addresses.addAll(unknownTo(host, wanted));
       }
       admit(node, addresses);
@@ -114,8 +118,8 @@ record PlanPeers(Planning plan) {
   /** Those that have a firewall before or after the plan. */
   private List<NodeSpec> remainingNodes() {
     boolean isEnabled = plan.spec().get(FirewallKeys.FIREWALL).isEnabled();
-    return plan.spec().nodes().stream()
-        .filter(node -> plan.facts().host(node.name()).isPresent() && !plan.facts().isLeaving(node))
+    return plan.facts().reachable(plan.spec().nodes()).stream()
+        .filter(node -> !plan.facts().isLeaving(node))
         .filter(
             node -> isEnabled || plan.facts().hostMatches(node, HostService.FIREWALL::isInstalled))
         .toList();

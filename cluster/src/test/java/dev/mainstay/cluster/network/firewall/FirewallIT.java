@@ -116,4 +116,27 @@ final class FirewallIT extends ScriptSandbox {
                     + " echo failed; kubelet"))
         .containsExactly("failed", "closed");
   }
+
+  @Test
+  void aRemovalFailsIfTheTableCannotBeRead() throws Exception {
+    assertThat(
+            run(
+                "mount --bind /bin/false $(command -v nft); table remove_firewall 2>&1 || ls"
+                    + " /etc/mainstay"))
+        .contains("firewall.nft")
+        .anyMatch(line -> line.contains("cannot be deleted"));
+  }
+
+  @Test
+  void thePortCheckFindsAFilterThatDropsOnlyVxlan() throws Exception {
+    assertThat(
+            run(
+                """
+                nft 'add table ip nsx; add chain ip nsx in { type filter hook input priority 0; }'
+                nft 'add rule ip nsx in udp dport 8472 @th,64,8 8 @th,96,24 1 drop'
+                closed udp/192.0.2.1/8472
+                """,
+                "192.0.2.9/32"))
+        .containsExactly("closed 8472");
+  }
 }
