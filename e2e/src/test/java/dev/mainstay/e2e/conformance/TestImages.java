@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 public final class TestImages {
   private static final List<String> PACKAGES =
       List.of(
+          "base-files",
           "bash",
           "bind9-dnsutils",
           "busybox",
@@ -131,9 +132,6 @@ public final class TestImages {
             .packages()
             .values()) {
       deb.unpack(root, System.getenv());
-    }
-    for (String directory : List.of("bin", "sbin", "lib", "lib64")) {
-      Files.createSymbolicLink(root.resolve(directory), Path.of("usr", directory));
     }
     for (Map.Entry<String, String> file : CONFIGURATION.entrySet()) {
       Files.writeString(root.resolve(file.getKey()), file.getValue());
