@@ -91,7 +91,8 @@ public final class TestImages {
   }
 
   private Map<String, Image> images() throws IOException {
-    Image shell = new Image(List.of(), List.of("sh"), new Layer());
+    // Unlike upstream's, Debian's busybox shell drops variables with names such as data-1.
+    Image shell = new Image(List.of(), List.of("sh"), new Layer().link("usr/bin/sh", "bash"));
     return Map.of(
         "busybox",
         shell,
