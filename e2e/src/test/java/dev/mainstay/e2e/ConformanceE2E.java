@@ -12,6 +12,7 @@ import dev.mainstay.playground.PlaygroundSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +44,20 @@ final class ConformanceE2E {
     new TestImages(programs, work).build(this::importOnWorkers);
     Files.writeString(kubeconfig, cluster.succeeds("kubeconfig").out());
 
-    assertThat(run.finish()).as("the tests that did not pass").isEmpty();
+    // Two tests pull an image, and the hosts have no internet access.
+    try (TestRegistry registry = new TestRegistry(cluster, work)) {
+      Map.of("w1", "kitten", "m1", "etcd")
+          .forEach((host, name) ->
+              cluster.on(
+                  host,
+                  "image=$(ctr -n k8s.io images ls -q | grep /%s:); ctr -n k8s.io images push --plain-http %s/${image#*/} $image"
+                      .formatted(name, registry.plain())));
+      cluster.set(
+          "containerd",
+          "{registryMirrors: {registry.k8s.io: ['http://%s']}}".formatted(registry.plain()));
+      cluster.applyTwice();
+      assertThat(run.finish()).as("the tests that did not pass").isEmpty();
+    }
 
     cluster.isHealthy(Duration.ofMinutes(2));
     cluster.applyChangesNothing();

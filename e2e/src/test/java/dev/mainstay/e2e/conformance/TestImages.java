@@ -48,6 +48,9 @@ public final class TestImages {
           group-defined-in-image:x:50000:user-defined-in-image
           nogroup:x:65534:
           """,
+          // The test of image volumes looks for the name of upstream's base image.
+          "etc/os-release",
+          "NAME=\"Debian in place of Alpine Linux\"\n",
           "etc/nsswitch.conf",
           "hosts: files dns\n",
           "etc/nginx/nginx.conf",
@@ -64,7 +67,7 @@ public final class TestImages {
     this.work = work;
   }
 
-  /** Passes the archive of each image to {@code importer}. Nodes already have pause and etcd. */
+  /** Passes the archive of each image to {@code importer}. The bundle has pause and etcd. */
   public void build(Consumer<Path> importer) throws IOException, InterruptedException {
     Layer system = system();
     Map<String, Image> images = images();
@@ -92,7 +95,9 @@ public final class TestImages {
 
   private Map<String, Image> images() throws IOException {
     // Unlike upstream's, Debian's busybox shell drops variables with names such as data-1.
-    Image shell = new Image(List.of(), List.of("sh"), new Layer().link("usr/bin/sh", "bash"));
+    // The tests of those run "sh", and the test of its messages runs "/bin/sh".
+    Image shell =
+        new Image(List.of(), List.of("sh"), new Layer().link("usr/local/bin/sh", "/bin/bash"));
     return Map.of(
         "busybox",
         shell,
@@ -135,6 +140,7 @@ public final class TestImages {
       deb.unpack(root, System.getenv());
     }
     for (Map.Entry<String, String> file : CONFIGURATION.entrySet()) {
+      Files.deleteIfExists(root.resolve(file.getKey()));
       Files.writeString(root.resolve(file.getKey()), file.getValue());
     }
     Layer layer =
