@@ -14,6 +14,11 @@
       <a class="button primary" href="/add-cluster/create">Create a cluster</a>
     </section>
     <section class="card">
+      <h2>Start with a provider</h2>
+      <p class="muted">Enter its credentials. Mainstay creates the servers and installs Kubernetes.</p>
+      <a class="button plain" href="/add-cluster/provider">Use a provider</a>
+    </section>
+    <section class="card">
       <h2>Start with a kubeadm cluster</h2>
       <p class="muted">Enter the address of a master. Your workloads keep running.</p>
       <a class="button plain" href="/add-cluster/adopt">Adopt a cluster</a>

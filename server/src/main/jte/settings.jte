@@ -59,5 +59,10 @@
       <p class="muted">A reset deletes the cluster and everything on it from its hosts. You review the plan first.</p>
       @template.parts.start(frame = frame, kind = RunKind.RESET, button = "Plan the reset")
     </section>
+    <section class="card">
+      <h2>Delete the servers</h2>
+      <p class="muted">If the cluster has a provider, this deletes everything that Mainstay created there. You may want a <a href="${frame.base()}/backups">last backup</a> first.</p>
+      @template.parts.start(frame = frame, kind = RunKind.DESTROY, button = "Plan the deletion")
+    </section>
   </div>
 `)

@@ -7,6 +7,7 @@ import dev.mainstay.cli.commands.CertsCommand;
 import dev.mainstay.cli.commands.CheckCommand;
 import dev.mainstay.cli.commands.CompletionCommand;
 import dev.mainstay.cli.commands.ConnectCommand;
+import dev.mainstay.cli.commands.DestroyCommand;
 import dev.mainstay.cli.commands.DrillCommand;
 import dev.mainstay.cli.commands.FenceCommand;
 import dev.mainstay.cli.commands.InitCommand;
@@ -244,6 +245,7 @@ public final class Main {
     all.put("runs", () -> RunsCommand.commands(session));
     all.put("release", () -> new ReleaseCommand(session));
     all.put("reset", () -> new ResetCommand(session));
+    all.put("destroy", () -> new DestroyCommand(session));
     all.put("serve", () -> ServeCommand.commands(session));
     all.put("bundle", () -> BundleCommand.commands(session));
     all.put("playground", () -> PlaygroundCommand.commands(session));

@@ -23,6 +23,7 @@ import dev.mainstay.cluster.outcomes.OutcomesFeature;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.cluster.spares.SparesFeature;
 import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.cluster.upkeep.UpkeepFeature;
@@ -59,7 +60,8 @@ public final class Features {
           new UpkeepFeature(),
           new OutcomesFeature(),
           new VerifyFeature(),
-          new SparesFeature());
+          new SparesFeature(),
+          new ServersFeature());
 
   private Features() {}
 

@@ -58,6 +58,11 @@ public record ClusterHome(Path directory) {
     return directory.resolve("autopilot.json");
   }
 
+  /** The last known servers, for when their provider is down. */
+  public Path servers() {
+    return directory.resolve("servers.json");
+  }
+
   /** Backups of etcd, unless another folder is named; they are not remade when they are lost. */
   public Path etcdBackups() {
     return directory.resolve("etcd");

@@ -69,9 +69,17 @@ public record NodeSpec(
     return !address.equals(UNKNOWN);
   }
 
+  /** False for a node of a group, until its server is known. */
+  public boolean hasMachine() {
+    return hasKnownAddress() || ssh.destination().isPresent();
+  }
+
   /** How messages name the host: {@code m2 (10.77.0.12)}. */
   public String label() {
-    return name + " (" + (hasKnownAddress() ? address : ssh.destination().orElse("")) + ")";
+    return name
+        + " ("
+        + (hasKnownAddress() ? address : ssh.destination().orElse("no server"))
+        + ")";
   }
 
   /** The node's line for the cluster file, with another address and the same login. */

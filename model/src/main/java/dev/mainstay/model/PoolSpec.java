@@ -5,7 +5,12 @@ package dev.mainstay.model;
  *
  * @param replace whether a spare may replace its nodes
  */
-public record PoolSpec(NodeMarks marks, NodeSettings settings, boolean replace) {
+public record PoolSpec(
+    NodeMarks marks, NodeSettings settings, boolean replace, MachineSpec machine) {
+  public PoolSpec(NodeMarks marks, NodeSettings settings, boolean replace) {
+    this(marks, settings, replace, MachineSpec.NONE);
+  }
+
   public PoolSpec(NodeMarks marks, NodeSettings settings) {
     this(marks, settings, true);
   }

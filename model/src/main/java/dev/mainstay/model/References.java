@@ -7,6 +7,11 @@ public interface References {
   /** A file or a directory whose content is not secret, such as a chart or a script. */
   Path file(String path);
 
+  /** A program that runs on the control machine. */
+  default Path program(String path) {
+    return file(path);
+  }
+
   /** The value of {@code ssh.key}. */
   Path sshKey(String path);
 

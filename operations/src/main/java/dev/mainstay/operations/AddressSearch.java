@@ -49,7 +49,9 @@ public record AddressSearch(ManagedCluster cluster, List<Change> moves, List<Mes
     }
     ClusterSpec spec = cluster.spec();
     List<NodeSpec> machines =
-        spec.machines().stream().filter(node -> !replaced.contains(node.name())).toList();
+        spec.machines().stream()
+            .filter(node -> node.hasMachine() && !replaced.contains(node.name()))
+            .toList();
     try (Hosts hosts = cluster.connect()) {
       FindNodes find = new FindNodes(hosts);
       Set<NodeName> names = find.check(spec, machines).missing();
@@ -84,11 +86,7 @@ public record AddressSearch(ManagedCluster cluster, List<Change> moves, List<Mes
     }
     ClusterSpec moved = Change.apply(moves, cluster.spec());
     refuse(conflicts(moved));
-    return new AddressSearch(
-        new ManagedCluster(
-            cluster.file(), moved, cluster.transport(), cluster.bundles(), cluster.clock()),
-        List.copyOf(moves),
-        List.copyOf(notes));
+    return new AddressSearch(cluster.with(moved), List.copyOf(moves), List.copyOf(notes));
   }
 
   /** A machine may have taken the address of one that was not found. */
@@ -97,7 +95,7 @@ public record AddressSearch(ManagedCluster cluster, List<Change> moves, List<Mes
     List<Problem> problems = new ArrayList<>();
     for (NodeSpec node : spec.machines()) {
       NodeName other = owners.putIfAbsent(node.address(), node.name());
-      if (other != null) {
+      if (other != null && node.hasMachine()) {
         problems.add(
             Problem.error(
                 DiscoveryError.SEARCH_AMBIGUOUS,

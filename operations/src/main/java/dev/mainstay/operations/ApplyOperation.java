@@ -6,6 +6,8 @@ import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.etcd.bucket.CheckBucket;
+import dev.mainstay.cluster.servers.ServerPlan;
+import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
@@ -24,6 +26,7 @@ import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunError;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,10 +63,7 @@ public final class ApplyOperation implements Operation {
 
   @Override
   public Proposal plan() throws InterruptedException {
-    request.options().ensureKnown(cluster.spec());
-    try (Hosts hosts = cluster.connect(request.options().replaced())) {
-      return proposal(changes(cluster, hosts, request), request, List.of());
-    }
+    return plan(false).proposal();
   }
 
   /**
@@ -89,12 +89,27 @@ public final class ApplyOperation implements Operation {
    * Plans as {@link #plan} does, and also reads the files that the plan writes from their hosts.
    */
   public PlanWithDiff planWithDiff() throws InterruptedException {
+    return plan(true);
+  }
+
+  private PlanWithDiff plan(boolean withDiff) throws InterruptedException {
+    Optional<ProvidedApply> provided = withProvider();
+    return provided.isPresent() ? provided.get().plan(withDiff) : planNodes(withDiff);
+  }
+
+  private Optional<ProvidedApply> withProvider() {
+    return ProvidedCluster.of(cluster)
+        .map(provided -> new ProvidedApply(provided, request, command));
+  }
+
+  /** Plans for the nodes as they are given, without asking a provider. */
+  PlanWithDiff planNodes(boolean withDiff) throws InterruptedException {
     request.options().ensureKnown(cluster.spec());
     try (Hosts hosts = cluster.connect(request.options().replaced())) {
       Changes changes = changes(cluster, hosts, request);
       return new PlanWithDiff(
           proposal(changes, request, List.of()),
-          changes.fileDiffs(hosts),
+          withDiff ? changes.fileDiffs(hosts) : List.of(),
           Stream.concat(
                   changes.removed().stream().map(NodeName::value), changes.removedAddons().stream())
               .distinct()
@@ -107,7 +122,12 @@ public final class ApplyOperation implements Operation {
   public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
       throws InterruptedException {
     PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
-    run(runner);
+    Optional<ProvidedApply> provided = withProvider();
+    if (provided.isPresent()) {
+      provided.get().run(runner);
+    } else {
+      run(runner);
+    }
     return runner.result();
   }
 
@@ -176,6 +196,9 @@ public final class ApplyOperation implements Operation {
               : Optional.empty();
       List<Message> notes =
           run.unknown().stream()
+              .filter(name ->
+                  changes.plan().steps().stream()
+                      .noneMatch(step -> step.node().equals(name.value())))
               .map(
                   name -> Message.of("%s is neither in the cluster file nor in the cluster.", name))
               .toList();
@@ -229,7 +252,15 @@ public final class ApplyOperation implements Operation {
             changes.plan(),
             warnings,
             List.copyOf(new TreeMap<>(changes.unreachable()).values()),
-            notes,
+            Stream.concat(
+                    notes.stream(),
+                    changes
+                        .spec()
+                        .get(ServersFeature.FINDINGS)
+                        .summary()
+                        .map(ServerPlan.Summary::text)
+                        .stream())
+                .toList(),
             Optional.empty(),
             new Proposal.Wording(
                 nothingToDo(changes, request.only()),

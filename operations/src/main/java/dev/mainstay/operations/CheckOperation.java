@@ -1,13 +1,22 @@
 package dev.mainstay.operations;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.changes.CheckHosts;
+import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -38,7 +47,9 @@ public final class CheckOperation {
                     "no node will accept pods, because there are no workers and masters are tainted"
                         + " by default",
                     "Add workers, or set `taints: []` on the masters that should run pods.")));
-    return new Result(problems, file.spec().isPresent() ? 0 : INVALID_FILE);
+    Optional<Problem> provider = file.spec().flatMap(ProviderTypes::problem);
+    provider.ifPresent(problems::add);
+    return new Result(problems, file.spec().isPresent() && provider.isEmpty() ? 0 : INVALID_FILE);
   }
 
   /**
@@ -48,10 +59,38 @@ public final class CheckOperation {
       ClusterFile.Decoded file, Function<ClusterSpec, ManagedCluster> cluster)
       throws InterruptedException {
     Result result = file(file);
-    if (file.spec().isEmpty()) {
+    if (result.exitCode() != 0) {
       return result;
     }
-    ManagedCluster managed = cluster.apply(file.spec().get());
+    ManagedCluster managed = cluster.apply(file.spec().orElseThrow());
+    Optional<ProvidedCluster> provided = ProvidedCluster.of(managed);
+    if (provided.isPresent()) {
+      Inventory inventory =
+          ServerChanges.observe(provided.get(), ApplyRequest.PLAIN, true).inventory();
+      if (!inventory.doubt().isEmpty()) {
+        result =
+            new Result(
+                Stream.concat(
+                        result.problems().stream(),
+                        Stream.of(inventory.refusal().asProblem().asWarning()))
+                    .toList(),
+                0);
+      }
+    }
+    if (!managed.spec().nodes().stream().allMatch(NodeSpec::hasMachine)) {
+      return new Result(
+          Stream.concat(
+                  result.problems().stream(),
+                  Stream.of(
+                      Problem.warning(
+                          ServerError.SERVER_MISSING,
+                          "provider",
+                          "the servers can be ordered, but they do not exist yet, so no host was"
+                              + " checked",
+                          Message.of("Run %s to see their price.", mainstay("plan")))))
+              .toList(),
+          0);
+    }
     try (Hosts hosts = managed.connect()) {
       List<Problem> found = new CheckHosts(hosts, managed.clock()).check(managed.spec());
       return new Result(

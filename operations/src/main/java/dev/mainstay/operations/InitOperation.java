@@ -8,11 +8,14 @@ import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.file.ClusterFileText;
+import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.operations.servers.ProviderTemplate;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.io.IOException;
@@ -48,6 +51,22 @@ public final class InitOperation {
    * @param missingFiles files that it refers to and that the cluster has no copy of
    */
   public record Recovered(ClusterSpec spec, List<String> missingFiles) {}
+
+  /** Writes a file for {@code provider}, and asks it which types are on sale. */
+  public void writeForProvider(String provider, Map<String, String> settings, Path userHome)
+      throws InterruptedException {
+    ProviderTemplate template = new ProviderTemplate("demo", provider, settings, 3, 2);
+    ClusterFile.Decoded draft = ClusterFile.decode(template.draft(), file, userHome);
+    target.write(
+        template.complete(
+            draft
+                .spec()
+                .orElseThrow(() ->
+                    new Failure.Usage(
+                        GeneralError.USAGE,
+                        draft.problems().getFirst().what(),
+                        "Correct the value of `--set`."))));
+  }
 
   public void writeTemplate() {
     try (InputStream template =
@@ -95,7 +114,7 @@ public final class InitOperation {
           "# Written from the running cluster at "
               + address
               + ".\n"
-              + ClusterFileText.of(spec, ssh.key(), ssh.jump()));
+              + ClusterFileText.of(NodeGroups.withoutServers(spec), ssh.key(), ssh.jump()));
       return new Recovered(
           spec,
           ClusterFileText.filesOf(spec).stream()

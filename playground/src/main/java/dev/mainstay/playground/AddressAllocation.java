@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Chooses and checks the subnet of a playground and the addresses of its hosts. */
 record AddressAllocation(PlaygroundState state) {
   /** Returns the record of the playground, and creates it first if it is missing. */
-  PlaygroundRecord provideRecord(PlaygroundSpec spec) {
+  PlaygroundRecord provideRecord(PlaygroundSpec spec, Map<NodeName, Role> hosts) {
     Optional<PlaygroundRecord> present = PlaygroundRecord.read(state.recordFile());
     if (present.isPresent()) {
       return present.get();
@@ -44,7 +44,7 @@ record AddressAllocation(PlaygroundState state) {
         PlaygroundLock.take("-subnets", "the subnet allocation", PlaygroundLock.TIMEOUT)) {
       Cidr subnet = Subnets.choose(state.name(), takenSubnets());
       PlaygroundRecord record = new PlaygroundRecord(subnet, List.of());
-      for (Map.Entry<NodeName, Role> host : spec.hosts().entrySet()) {
+      for (Map.Entry<NodeName, Role> host : hosts.entrySet()) {
         record =
             record.with(
                 newHost(record, host.getValue(), host.getKey(), spec.options(host.getKey())));

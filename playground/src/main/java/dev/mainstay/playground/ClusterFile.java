@@ -3,6 +3,7 @@ package dev.mainstay.playground;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,7 +79,7 @@ final class ClusterFile {
   }
 
   /** Plain where YAML takes it as it is, else in double quotes. */
-  private static String scalar(String text) {
+  static String scalar(String text) {
     return text.matches("[A-Za-z0-9/._~+-]+")
         ? text
         : '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
@@ -133,7 +134,9 @@ final class ClusterFile {
       dev.mainstay.model.ClusterFile.validate(file, file.resolveSibling(""), (_, _) -> Map.of())
           .spec()
           .ifPresent(spec ->
-              spec.nodes().forEach(node -> nodes.putIfAbsent(node.name().value(), node.address())));
+              spec.nodes().stream()
+                  .filter(NodeSpec::hasMachine)
+                  .forEach(node -> nodes.putIfAbsent(node.name().value(), node.address())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (YamlEngineException e) {

@@ -24,20 +24,25 @@ record HostBoot(PlaygroundState state, Optional<Path> prepared) {
       awaitSsh(host, process);
       return;
     }
+    start(record, host);
+    awaitSsh(host, process);
+    progress.done(
+        host.name() + " at " + host.address() + " is ready",
+        Duration.ofNanos(System.nanoTime() - start));
+  }
+
+  /** Powers a stopped host on, and does not wait for it. */
+  void start(PlaygroundRecord record, PlaygroundRecord.Host host) {
     HostDisk disk = state.disk(host.name());
     mount(host, disk);
     writeNetwork(record, host);
-    process.start(state.bridge().name(), host.options());
+    state.process(host.name()).start(state.bridge().name(), host.options());
     String cable = state.cable(host.name());
     if (Files.exists(disk.cut())) {
       Cable.down(cable);
     } else {
       Cable.up(cable);
     }
-    awaitSsh(host, process);
-    progress.done(
-        host.name() + " at " + host.address() + " is ready",
-        Duration.ofNanos(System.nanoTime() - start));
   }
 
   Path provideRootFileSystem(PlaygroundRecord.Host host, PlaygroundProgress progress) {
@@ -75,7 +80,11 @@ record HostBoot(PlaygroundState state, Optional<Path> prepared) {
         prepared,
         host.options(),
         new HostDisk.Identity(
-            host.name(), hostKey.privateKey(), hostKey.publicKey(), state.loginKey().publicKey()));
+            host.name(),
+            hostKey.privateKey(),
+            hostKey.publicKey(),
+            state.loginKey().publicKey(),
+            Optional.of(state.order(host.name(), "user-data")).filter(Files::exists)));
   }
 
   /** The disk of the host {@code PLAYGROUND/HOST}, from which other disks are copied. */

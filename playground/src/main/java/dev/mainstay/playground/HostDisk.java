@@ -224,8 +224,10 @@ final class HostDisk {
    * @param key the private SSH host key, in OpenSSH format
    * @param publicKey the matching public key
    * @param authorized the public key that may log in
+   * @param userData for a host that gets its accounts and keys from cloud-init instead
    */
-  record Identity(NodeName name, String key, String publicKey, String authorized) {}
+  record Identity(
+      NodeName name, String key, String publicKey, String authorized, Optional<Path> userData) {}
 
   /** What stands in for the hypervisor, in this version's form at every start. */
   private void furnish() throws IOException {
@@ -273,6 +275,24 @@ final class HostDisk {
         "Port %d%nPermitRootLogin %s%n"
             .formatted(options.sshPort(), options.rootLogin() ? "prohibit-password" : "no"),
         "rw-r--r--");
+    if (identity.userData().isPresent()) {
+      // cloud-init must not search for a metadata service.
+      write(
+          "etc/cloud/cloud.cfg.d/99-playground.cfg",
+          "datasource_list: [NoCloud]\n"
+              + "network: {config: disabled}\n"
+              + "preserve_hostname: true\n"
+              + "growpart: {mode: 'off'}\n"
+              + "resize_rootfs: false\n"
+              + "cloud_config_modules: [runcmd]\n",
+          "rw-r--r--");
+      write("var/lib/cloud/seed/nocloud/meta-data", "instance-id: first\n", "rw-------");
+      write(
+          "var/lib/cloud/seed/nocloud/user-data",
+          Files.readString(identity.userData().get()),
+          "rw-------");
+      return;
+    }
     if (Files.isDirectory(root().resolve("etc/cloud"))) {
       write(
           "etc/cloud/cloud.cfg.d/99-playground.cfg", Resources.text("cloud-init.cfg"), "rw-r--r--");

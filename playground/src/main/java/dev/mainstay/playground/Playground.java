@@ -133,7 +133,7 @@ public final class Playground {
     Preflight.machine(spec, one);
     try (PlaygroundLock _ = lock()) {
       state.bridge().requireOwn();
-      PlaygroundRecord record = new AddressAllocation(state).provideRecord(spec);
+      PlaygroundRecord record = new AddressAllocation(state).provideRecord(spec, spec.hosts());
       List<PlaygroundRecord.Host> hosts = hostsToRun(record, one);
       Preflight.room(directory, hosts.size(), one);
       for (PlaygroundRecord.Host host : hosts) {
@@ -155,7 +155,9 @@ public final class Playground {
     Set<NodeName> nodes = nodes().stream().map(PlaygroundHost::name).collect(Collectors.toSet());
     List<PlaygroundRecord.Host> hosts = new ArrayList<>();
     for (PlaygroundRecord.Host host : record.hosts()) {
-      if (nodes.contains(host.name()) || state.process(host.name()).supervisor().isPresent()) {
+      if (nodes.contains(host.name())
+          || Files.exists(state.order(host.name(), "json"))
+          || state.process(host.name()).supervisor().isPresent()) {
         hosts.add(host);
       } else {
         progress.note(
@@ -359,6 +361,8 @@ public final class Playground {
       state.disk(host).delete();
       try {
         state.hostKey(host).delete();
+        Files.deleteIfExists(state.order(host, "json"));
+        Files.deleteIfExists(state.order(host, "user-data"));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

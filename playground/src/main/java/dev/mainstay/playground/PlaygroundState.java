@@ -34,6 +34,11 @@ record PlaygroundState(PlaygroundHome home, String name) {
     return directory().resolve("playground.json");
   }
 
+  /** A file of a host that {@link PlaygroundProvider} has created. */
+  Path order(NodeName host, String suffix) {
+    return directory().resolve("orders").resolve(host + "." + suffix);
+  }
+
   KeyPair loginKey() {
     return KeyPair.provide(keyFile(), "mainstay playground " + name);
   }

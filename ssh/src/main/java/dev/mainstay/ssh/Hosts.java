@@ -5,6 +5,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Logs in to hosts, and keeps the connections open until it is closed. */
@@ -34,6 +35,14 @@ public interface Hosts extends AutoCloseable {
             false);
     return new KeyMatches(
         Map.of(), nodes.stream().collect(Collectors.toMap(NodeSpec::name, _ -> unsupported)));
+  }
+
+  /**
+   * The public key that a login to {@code node} offers first, as in authorized_keys. It contacts no
+   * host.
+   */
+  default Optional<String> loginKey(NodeSpec node) {
+    return Optional.empty();
   }
 
   @Override

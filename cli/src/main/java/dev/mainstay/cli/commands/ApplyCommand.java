@@ -34,7 +34,7 @@ public final class ApplyCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(remove);
     AddressSearch found =
-        search.run(session, options.cluster(session, options.spec(session)), request);
+        search.run(session, options.withoutServers(session, options.spec(session)), request);
     return options.run(session, found.cluster(), found.apply(request));
   }
 }

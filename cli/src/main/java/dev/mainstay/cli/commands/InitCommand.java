@@ -16,6 +16,8 @@ import dev.mainstay.operations.InitOperation;
 import dev.mainstay.operations.json.InitJson;
 import dev.mainstay.operations.json.Json;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +37,20 @@ public final class InitCommand extends ClusterCommand {
               + " ADDRESS is the address of one of its masters.")
   @Nullable String fromCluster;
 
+  @Option(
+      names = "--provider",
+      paramLabel = "NAME",
+      description =
+          "Write a file that creates its own servers at this provider, such as hetzner, with types"
+              + " that are on sale.")
+  @Nullable String provider;
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "With --provider: one of its settings, or the image. Can be repeated.")
+  Map<String, String> settings = new TreeMap<>();
+
   @Mixin SshOptions ssh = new SshOptions();
 
   public InitCommand(Session session) {
@@ -45,6 +61,12 @@ public final class InitCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     Path file = options.clusterFile(session);
     InitOperation init = new InitOperation(file);
+    if (provider != null && fromCluster != null) {
+      throw Usage.conflict("--provider", "--from-cluster");
+    }
+    if (provider == null && !settings.isEmpty()) {
+      throw Usage.error("--set requires --provider", "Name the provider that the setting is for.");
+    }
     if (fromCluster != null) {
       SshOptions.requireHost("--from-cluster", fromCluster);
       show(
@@ -58,15 +80,25 @@ public final class InitCommand extends ClusterCommand {
           "the --ssh-* options require --from-cluster",
           "For a new cluster, set `ssh` in the cluster file instead.");
     }
-    init.writeTemplate();
+    if (provider == null) {
+      init.writeTemplate();
+    } else {
+      init.writeForProvider(provider, settings, session.home());
+    }
     session
         .terminal()
         .show(
             options.json()
                 ? Json.text(InitJson.of(file))
                 : Message.of(
-                    "Wrote %s.\n    Enter the addresses of your hosts. Then run %s, %s and %s.",
-                    file, mainstay("check"), mainstay("plan"), mainstay("apply")));
+                    "Wrote %s.\n    %s. Then run %s, %s and %s.",
+                    file,
+                    provider == null
+                        ? "Enter the addresses of your hosts"
+                        : "Choose a name that no other cluster in this account has",
+                    mainstay("check"),
+                    mainstay("plan"),
+                    mainstay("apply")));
     return ExitCode.DONE;
   }
 

@@ -43,7 +43,9 @@ public final class PlanCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(List.of());
     ManagedCluster cluster =
-        search.run(session, options.cluster(session, options.spec(session)), request).cluster();
+        search
+            .run(session, options.withoutServers(session, options.spec(session)), request)
+            .cluster();
     ApplyOperation operation = new ApplyOperation(cluster, request);
     ApplyOperation.PlanWithDiff planned =
         diff ? operation.planWithDiff() : new ApplyOperation.PlanWithDiff(operation.plan());

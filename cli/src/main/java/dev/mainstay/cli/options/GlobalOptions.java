@@ -17,6 +17,7 @@ import dev.mainstay.operations.BundleSupply;
 import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundError;
 import dev.mainstay.playground.PlaygroundHome;
@@ -28,6 +29,7 @@ import dev.mainstay.ssh.mina.SshUser;
 import dev.mainstay.ssh.names.NodeNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -186,6 +188,11 @@ public final class GlobalOptions {
   }
 
   public ManagedCluster cluster(Session session, ClusterSpec spec) {
+    return ProvidedCluster.locate(withoutServers(session, spec), Duration.ZERO);
+  }
+
+  /** The cluster before the servers of its groups are known. */
+  public ManagedCluster withoutServers(Session session, ClusterSpec spec) {
     return new ManagedCluster(
         clusterFile(session),
         spec,

@@ -24,6 +24,7 @@ public record SuggestedCommands(String program, String file) {
           "certs",
           "check",
           "connect",
+          "destroy",
           "drill",
           "fence",
           "etcd",

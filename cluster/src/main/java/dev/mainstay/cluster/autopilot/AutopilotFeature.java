@@ -33,6 +33,7 @@ import dev.mainstay.model.Setting;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ public final class AutopilotFeature implements Feature {
               "has no effect, because no node can be declared dead",
               spec.masters().size() < 2 ? "Use three masters." : "Set `failover.fast` to true."));
     }
-    return spec.spares().isEmpty()
+    return spec.spares().isEmpty() && spec.get(NodeGroups.KEY).groups().isEmpty()
         ? List.of(
             Problem.warning(
                 ReplacementError.AUTOPILOT_CANNOT_REPLACE,

@@ -9,6 +9,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KeyMatches;
 import dev.mainstay.ssh.SshError;
@@ -90,14 +91,19 @@ public record FindNodes(Hosts hosts) {
       throws InterruptedException {
     List<Address> addresses = SearchRanges.addresses(spec, ranges);
     List<NodeSpec> wanted =
-        missing.stream().filter(node -> node.ssh().address().isEmpty()).toList();
+        missing.stream()
+            .filter(node -> node.ssh().address().isEmpty() || isInGroup(spec, node))
+            .toList();
     Map<NodeName, Address> found = new TreeMap<>();
     Map<NodeName, Failure> failed = new TreeMap<>();
     Logins.onEach(wanted, failed, node -> byName(spec, node, resolved))
         .forEach((name, address) -> address.ifPresent(it -> found.put(name, it)));
     List<NodeSpec> rest =
         wanted.stream()
-            .filter(node -> !found.containsKey(node.name()) && !failed.containsKey(node.name()))
+            .filter(node ->
+                !found.containsKey(node.name())
+                    && !failed.containsKey(node.name())
+                    && !isInGroup(spec, node))
             .toList();
     if (!rest.isEmpty() && !addresses.isEmpty()) {
       // Behind NAT, only a response at the old address shows that a host still has it.
@@ -122,14 +128,19 @@ public record FindNodes(Hosts hosts) {
     return new Found(found, inconclusive);
   }
 
+  /** The listing of its provider takes the place of DNS. */
+  private static boolean isInGroup(ClusterSpec spec, NodeSpec node) {
+    return NodeGroups.groupOf(spec, node.name()).isPresent();
+  }
+
   private Optional<Address> byName(ClusterSpec spec, NodeSpec node, List<NodeSpec> resolved)
       throws InterruptedException {
     NodeSpec candidate =
         resolved.stream()
             .filter(it ->
                 it.name().equals(node.name())
-                    && it.ssh().name().isPresent()
-                    && it.ssh().address().isEmpty())
+                    && (isInGroup(spec, it)
+                        || (it.ssh().name().isPresent() && it.ssh().address().isEmpty())))
             .filter(it -> it.hasKnownAddress() && !it.address().equals(node.address()))
             .map(it ->
                 it.at(

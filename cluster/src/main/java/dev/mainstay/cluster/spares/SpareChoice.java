@@ -4,6 +4,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.provider.NodeGroups;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ public final class SpareChoice {
   public static Optional<NodeName> of(ClusterSpec spec, NodeSpec dead, List<NodeName> ready) {
     return spec.spares().stream()
         .filter(spare -> ready.contains(spare.name()) && spare.replacement().accepts(dead))
+        .filter(spare ->
+            NodeGroups.groupOf(spec, spare.name()).equals(NodeGroups.groupOf(spec, dead.name())))
         .sorted(
             Comparator.comparing((NodeSpec spare) -> !shareZone(spare, dead))
                 .thenComparingLong(spare -> dead.isMaster() ? mastersBeside(spec, spare, dead) : 0)

@@ -47,7 +47,8 @@ public final class RecallDescription {
    *     machine
    * @param files the files that it refers to, by relative path
    */
-  public record Recalled(String cluster, String node, String file, Map<String, String> files) {}
+  public record Recalled(
+      String cluster, String node, String file, Map<String, String> files, String clusterId) {}
 
   /**
    * Asks the master at {@code host}.
@@ -105,7 +106,8 @@ public final class RecallDescription {
             files.put(name.group(1) + "/" + name.group(2), entry.getValue().asString(""));
           }
         });
-    return new Recalled(identity.get().cluster(), identity.get().node(), file, files);
+    return new Recalled(
+        identity.get().cluster(), identity.get().node(), file, files, identity.get().clusterId());
   }
 
   /** The nodes in the host's /etc/hosts, as in {@code m1 (192.0.2.11), m2 (192.0.2.12)}. */

@@ -60,7 +60,11 @@ final class RecallDescriptionTest {
     assertThat(recall(NODE + HOSTS + DESCRIPTION + "end\n"))
         .isEqualTo(
             new Recalled(
-                "demo", "m1", "name: demo\n", Map.of("network/1.yaml", "kind: DaemonSet\n")));
+                "demo",
+                "m1",
+                "name: demo\n",
+                Map.of("network/1.yaml", "kind: DaemonSet\n"),
+                Fixture.ID));
   }
 
   @Test

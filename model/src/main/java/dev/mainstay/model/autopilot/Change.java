@@ -7,6 +7,7 @@ import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroups;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,12 @@ public record Change(Kind kind, String node, String from, String to) {
     UPGRADE,
     /** A spare gets the artifacts of the version {@code to}. */
     PREPARE,
-    UPDATE_OS
+    UPDATE_OS,
+    /**
+     * A server is created as the spare for a dead node of a group. The logbook has no entry for
+     * this.
+     */
+    CREATE
   }
 
   public static Change move(NodeSpec machine, Address to) {
@@ -84,12 +90,19 @@ public record Change(Kind kind, String node, String from, String to) {
           spec.spare(new NodeName(to))
               .filter(_ -> spec.node(nodeName()).isPresent())
               .map(spare ->
-                  spec.withNodes(with(spec.nodes(), dead -> successor(dead, spare)))
+                  spec.withNodes(
+                          with(
+                              spec.nodes(),
+                              dead ->
+                                  NodeGroups.groupOf(spec, spare.name())
+                                      .map(group ->
+                                          group.node(spare.name()).at(spare.address(), spare.ssh()))
+                                      .orElseGet(() -> successor(dead, spare))))
                       .withSpares(
                           spec.spares().stream().filter(other -> !other.equals(spare)).toList()))
               .orElse(spec);
       case UPGRADE -> spec.with(KubernetesVersion.parse(to).orElseThrow());
-      case CATCH_UP, PREPARE, UPDATE_OS -> spec;
+      case CATCH_UP, PREPARE, UPDATE_OS, CREATE -> spec;
     };
   }
 
@@ -126,6 +139,7 @@ public record Change(Kind kind, String node, String from, String to) {
       case REPLACE -> "replace %s with the spare %s".formatted(node, to);
       case UPGRADE -> "upgrade Kubernetes from %s to %s".formatted(from, to);
       case PREPARE -> "prepare the spare %s for Kubernetes %s".formatted(node, to);
+      case CREATE -> "create a server to replace " + node;
       case UPDATE_OS -> "install operating system updates on " + node;
     };
   }

@@ -57,12 +57,15 @@ public final class ClusterFileEdits {
     if (YamlEdits.flow(text, List.of("masters")).isEmpty()) {
       return new Manual("the cluster file is invalid");
     }
+    if (isInGroup(text, change.node())) {
+      return new Edited(text);
+    }
     return switch (change.kind()) {
       case MOVE -> move(text, change);
       case REPLACE -> replace(text, change);
       case UPGRADE ->
           outcome(YamlEdits.put(text, List.of("kubernetes"), YamlEdits.quoted(change.to())));
-      case CATCH_UP, PREPARE, UPDATE_OS -> new Edited(text);
+      case CATCH_UP, PREPARE, UPDATE_OS, CREATE -> new Edited(text);
     };
   }
 
@@ -197,5 +200,17 @@ public final class ClusterFileEdits {
 
   private static List<String> below(List<String> path, String... keys) {
     return Stream.concat(path.stream(), Stream.of(keys)).toList();
+  }
+
+  /** The file has only the count of a group, which autopilot never changes. */
+  private static boolean isInGroup(String text, String node) {
+    String group = node.replaceFirst("\\d+$", "");
+    return NODES.stream()
+        .anyMatch(role ->
+            YamlEdits.scalar(text, List.of(role, group, "count")).isPresent()
+                || (role.substring(0, 1).equals(group)
+                    && YamlEdits.scalar(text, List.of(role))
+                        .filter(count -> count.matches("\\d+"))
+                        .isPresent()));
   }
 }

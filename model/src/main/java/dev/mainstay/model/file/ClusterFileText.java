@@ -3,6 +3,7 @@ package dev.mainstay.model.file;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.components.ApiServerFlags;
+import dev.mainstay.model.provider.ProviderAccess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,6 +54,10 @@ public final class ClusterFileText {
         });
     files.addAll(StoredFiles.of(spec));
     spec.get(FailoverKeys.FAILOVER).fence().map(FailoverKeys::storedScript).ifPresent(files::add);
+    spec.get(ProviderAccess.KEY)
+        .flatMap(ProviderAccess::program)
+        .map(ProviderKeys::storedProgram)
+        .ifPresent(files::add);
     spec.addons().forEach(addon -> files.addAll(StoredAddons.files(addon)));
     return files;
   }

@@ -176,6 +176,7 @@ final class ClusterKeys {
           CloudKeys.PROVIDER.key(),
           FailoverKeys.FAILOVER.key(),
           AutopilotKeys.AUTOPILOT.key(),
+          ProviderKeys.PROVIDER,
           NodeKeys.SPARES,
           PoolKeys.POOLS,
           HostKeys.HOST,

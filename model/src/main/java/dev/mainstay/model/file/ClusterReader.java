@@ -29,6 +29,7 @@ import dev.mainstay.model.References;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.UpgradeSpec;
 import dev.mainstay.model.components.ManagedSettings;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import dev.mainstay.model.yaml.FileLimits;
@@ -250,7 +251,19 @@ public final class ClusterReader {
     domain
         .filter(_ -> naming == NodeNaming.FULL)
         .ifPresent(its -> nodesReader.refuseLongNames(all, its));
-    boolean hasMaster = nodes.stream().anyMatch(NodeSpec::isMaster);
+    GroupsReader groups = nodesReader.groups();
+    NodeGroups provided =
+        new ProviderReader(yaml, fields, source.references())
+            .read(entries, groups.among(nodes), features);
+    List<NodeSpec> members = nodes.stream().filter(node -> !groups.isGroup(node)).toList();
+    // A stored configuration has an ID, and lists the members of its groups.
+    if (source.isOnDisk() || provided.id().isEmpty()) {
+      groups.refuseListedMembers(all);
+      if (yaml.problems().stream().noneMatch(Problem::isError)) {
+        members = NodeGroups.mastersFirst(members, provided.placeholders());
+      }
+    }
+    boolean hasMaster = members.stream().anyMatch(NodeSpec::isMaster);
     if (name.isEmpty() || domain.isEmpty() || version.isEmpty() || !hasMaster) {
       return Optional.empty();
     }
@@ -259,7 +272,7 @@ public final class ClusterReader {
                 name.get(),
                 domain.get(),
                 version.get(),
-                nodes,
+                members,
                 network,
                 settings,
                 certificates,

@@ -61,14 +61,26 @@ public final class FirewallKeys {
             return FirewallSpec.DEFAULT;
           }
           Section firewall = network.section(name);
-          return new FirewallSpec(
-              Optional.of(true),
-              firewall.texts("allow").stream()
-                  .flatMap(text -> source(firewall, text).stream())
-                  .distinct()
-                  .toList(),
-              false);
+          List<Cidr> allow = sources(firewall);
+          allow.stream()
+              .filter(source -> source.prefix() == 0)
+              .forEach(source ->
+                  firewall.warning(
+                      ClusterFileError.INVALID_VALUE,
+                      "allow",
+                      source + " opens etcd, the kubelets and the pod network to everyone",
+                      "List only the sources that need them. SSH, the API and node ports need no"
+                          + " entry."));
+          return new FirewallSpec(Optional.of(true), allow, false);
         });
+  }
+
+  /** The key {@code allow} of {@code section}. */
+  static List<Cidr> sources(Section section) {
+    return section.texts("allow").stream()
+        .flatMap(text -> source(section, text).stream())
+        .distinct()
+        .toList();
   }
 
   private static Optional<Cidr> source(Section firewall, String text) {
@@ -83,13 +95,6 @@ public final class FirewallKeys {
           "\"" + text + "\" is not an IP address or network",
           "Use an address such as 203.0.113.7, or a network without host bits such as"
               + " 203.0.113.0/24.");
-    }
-    if (source.filter(network -> network.prefix() == 0).isPresent()) {
-      firewall.warning(
-          ClusterFileError.INVALID_VALUE,
-          "allow",
-          text + " opens etcd, the kubelets and the pod network to everyone",
-          "List only the sources that need them. SSH, the API and node ports need no entry.");
     }
     return source;
   }

@@ -9,6 +9,8 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.RuntimeSpec;
+import dev.mainstay.model.provider.NodeGroup;
+import dev.mainstay.model.provider.NodeGroups;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -219,6 +221,21 @@ final class NodeKeys {
                   .stream())
           .toList();
 
+  private static final Type COUNT = Type.integer(0, 1000);
+
+  /** {@link #writeWithGroups} stores the two numbers. */
+  static final List<Key<Member>> GROUP =
+      Stream.concat(
+              Stream.<Key<Member>>of(
+                  key("count", COUNT, "The number of nodes.").required().notStored(),
+                  key("last", Type.integer(0, 900_000), "New nodes get higher numbers than this.")
+                      .notStored()),
+              BASIC.stream()
+                  .filter(key ->
+                      List.of("labels", "annotations", "taints", "pool", "replace")
+                          .contains(key.name())))
+          .toList();
+
   /** The stored configuration contains the nodes themselves, so these keys are only read. */
   static final List<Key<String>> FILE =
       List.of(
@@ -239,13 +256,16 @@ final class NodeKeys {
       "\n\n"
           + "To [read the nodes from a file](../tasks/terraform.md), such as the output of"
           + " `terraform output -json`, write `{from: FILE}` or `{from: FILE, output: NAME}`"
-          + " instead. You can list more nodes next to `from`.";
+          + " instead. You can list more nodes next to `from`.\n\n"
+          + "With a [provider](#provider), `NAME: {count: N}` is a [group of"
+          + " nodes](../tasks/providers.md#groups). A number instead of the whole mapping is short"
+          + " for one group named `m` or `w`.";
 
   private static final Type NODES =
       Type.mapOf(
           "mapping of node names to an address, or to a mapping",
           Type.DNS_LABEL,
-          Type.either(Type.HOST, Type.mapping(NODE)));
+          Type.either(Type.either(Type.HOST, Type.mapping(GROUP)), Type.mapping(NODE)));
 
   static final Key<ClusterSpec> MASTERS =
       key(
@@ -266,14 +286,14 @@ final class NodeKeys {
               "nodes")
           .example("masters: {m1: 192.0.2.11}")
           .onChange(JOIN_OR_LEAVE)
-          .storedAs(spec -> write(NODE, spec.masters(), spec));
+          .storedAs(spec -> writeWithGroups(Role.MASTER, spec));
 
   static final Key<ClusterSpec> WORKERS =
       key("workers", orFile(NODES), "The worker nodes." + FROM_FILE)
           .elsewhereCalled("agents", "staticworkers", "workernodes", "kubenode")
           .example("workers:\n  w1: 192.0.2.21\n  w2: {address: 192.0.2.22, labels: {zone: a}}")
           .onChange(JOIN_OR_LEAVE)
-          .storedAs(spec -> write(NODE, spec.workers(), spec));
+          .storedAs(spec -> writeWithGroups(Role.WORKER, spec));
 
   static final List<Key<Member>> SPARE =
       Stream.concat(
@@ -324,9 +344,14 @@ final class NodeKeys {
   }
 
   private static Type orFile(Type nodes) {
-    Type either = Type.either(Type.mapping(FILE).with("additionalProperties", true), nodes);
+    Type either =
+        Type.either(
+            Type.either(COUNT, Type.mapping(FILE).with("additionalProperties", true)), nodes);
     return new Type(
-        nodes.words() + "; or `{from: FILE}`", either.schema(), either.keys(), either.pathToKeys());
+        nodes.words() + "; or `{from: FILE}`; or a number",
+        either.schema(),
+        either.keys(),
+        either.pathToKeys());
   }
 
   private static Map<String, Object> write(
@@ -335,6 +360,24 @@ final class NodeKeys {
     for (NodeSpec node : nodes) {
       Map<String, Object> entry = Key.write(keys, new Member(node, cluster));
       entries.put(node.name().value(), entry.size() == 1 ? node.address().value() : entry);
+    }
+    return entries;
+  }
+
+  /** The nodes that have a machine, followed by the groups. */
+  private static Map<String, Object> writeWithGroups(Role role, ClusterSpec spec) {
+    Map<String, Object> entries =
+        write(
+            NODE,
+            spec.nodes().stream().filter(node -> node.role() == role && node.hasMachine()).toList(),
+            spec);
+    for (NodeGroup group : spec.get(NodeGroups.KEY).groups()) {
+      if (group.template().role() == role) {
+        Map<String, Object> entry =
+            new TreeMap<>(Map.of("count", group.count(), "last", group.lastIn(spec)));
+        entry.putAll(Key.write(GROUP, new Member(group.template(), spec)));
+        entries.put(group.name(), entry);
+      }
     }
     return entries;
   }

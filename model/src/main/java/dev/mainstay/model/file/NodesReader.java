@@ -30,6 +30,7 @@ final class NodesReader {
 
   private final YamlFile yaml;
   private final SshReader sshReader;
+  private final GroupsReader groups;
   private final NamedAddresses named;
   private final Map<NodeName, Value> values;
   private final Map<NodeName, Section> sections = new HashMap<>();
@@ -43,11 +44,16 @@ final class NodesReader {
       YamlFile yaml, References references, NamedAddresses named, Map<NodeName, Value> values) {
     this.yaml = yaml;
     this.sshReader = new SshReader(yaml, references::sshKey);
+    this.groups = new GroupsReader(yaml);
     this.named = named;
     this.values = values;
   }
 
-  /** The machines of a cluster file. */
+  GroupsReader groups() {
+    return groups;
+  }
+
+  /** The machines of a cluster file. Each group is among the nodes, as one without an address. */
   record Machines(List<NodeSpec> nodes, List<NodeSpec> spares) {}
 
   /** Reads the file whose top level is {@code entries}. */
@@ -69,7 +75,9 @@ final class NodesReader {
         refuseList(group.get());
         continue;
       }
-      Map<String, Value> members = yaml.entries(group.get());
+      boolean isNumber = !isSpare && GroupsReader.isNumber(group.get());
+      Map<String, Value> members =
+          isNumber ? Map.of(key.substring(0, 1), group.get()) : yaml.entries(group.get());
       members.forEach((name, value) -> {
         if (!acceptsName(name, value)) {
           return;
@@ -83,34 +91,46 @@ final class NodesReader {
               "Give every node a unique name.");
           return;
         }
-        node(node, role, isSpare, value, ssh, ipv6)
-            .ifPresent(spec -> {
-              NodeName other = addresses.putIfAbsent(spec.address(), node);
-              if (other != null) {
-                yaml.error(
-                    ClusterFileError.DUPLICATE_NODE,
-                    value,
-                    spec.address() + " is already the address of " + other,
-                    "Use a separate machine for every node.");
-              }
-              if (!nodes.isEmpty()
-                  && nodes.getFirst().address().isIpv6() != spec.address().isIpv6()) {
-                yaml.error(
-                    ClusterFileError.IP_FAMILY_MISMATCH,
-                    value,
-                    "%s has a different IP family than %s, the address of %s"
-                        .formatted(
-                            spec.address(), nodes.getFirst().address(), nodes.getFirst().name()),
-                    "Use IPv4 addresses for all nodes, or IPv6 addresses for all nodes.");
-              }
-              nodes.add(spec);
-            });
+        boolean isGroup = isNumber || (!isSpare && yaml.entry(value, "count").isPresent());
+        Optional<NodeSpec> read =
+            isGroup
+                ? Optional.of(template(node, role, groups.read(node, value, entries), ssh))
+                : node(node, role, isSpare, value, ssh, ipv6);
+        read.ifPresent(spec -> {
+          NodeName other = addresses.putIfAbsent(spec.address(), node);
+          if (other != null && !isGroup) {
+            yaml.error(
+                ClusterFileError.DUPLICATE_NODE,
+                value,
+                spec.address() + " is already the address of " + other,
+                "Use a separate machine for every node.");
+          }
+          if (!nodes.isEmpty() && nodes.getFirst().address().isIpv6() != spec.address().isIpv6()) {
+            yaml.error(
+                ClusterFileError.IP_FAMILY_MISMATCH,
+                value,
+                "%s has a different IP family than %s, the address of %s"
+                    .formatted(spec.address(), nodes.getFirst().address(), nodes.getFirst().name()),
+                "Use IPv4 addresses for all nodes, or IPv6 addresses for all nodes.");
+          }
+          nodes.add(spec);
+        });
       });
       if (role == Role.MASTER) {
-        checkMasterCount(group.get(), members.size());
+        checkMasterCount(group.get(), members.keySet().stream().mapToInt(groups::count).sum());
       }
     }
     return new Machines(nodes.subList(0, nodeCount), nodes.subList(nodeCount, nodes.size()));
+  }
+
+  private NodeSpec template(NodeName name, Role role, Section entries, SshSpec ssh) {
+    sections.put(name, entries);
+    return new NodeSpec(
+        name,
+        role,
+        NodeSpec.withUnknownAddress(name, role, ssh).address(),
+        ssh,
+        new MarksReader(yaml).read(entries));
   }
 
   private void checkMasterCount(Value masters, int count) {
@@ -245,7 +265,7 @@ final class NodesReader {
 
   void refuseLongNames(List<NodeSpec> nodes, Domain domain) {
     for (NodeSpec node : nodes) {
-      String full = node.name().in(domain);
+      String full = node.name() + (groups.isGroup(node) ? "NNNN." : ".") + domain;
       if (full.length() > NodeName.MAX_FULL_LENGTH) {
         yaml.error(
             ClusterFileError.INVALID_NAME,

@@ -35,7 +35,15 @@ final class PoolKeys {
                       .byDefault(true)
                       .example(POOL_EXAMPLE.formatted("replace: false"))
                       .onChange(NodeKeys.CHANGES_AUTOPILOT)
-                      .storedAs(PoolSpec::replace)),
+                      .storedAs(PoolSpec::replace),
+                  key(
+                          "machine",
+                          Type.mapping(ProviderKeys.MACHINE).describedElsewhere(),
+                          "Overrides keys of [`provider.machine`](#providermachine) for the groups"
+                              + " in this pool.")
+                      .example(POOL_EXAMPLE.formatted("machine: {type: ccx33}"))
+                      .onChange(ProviderKeys.REPLACES)
+                      .storedAs(pool -> Key.write(ProviderKeys.MACHINE, pool.machine()))),
               OverrideKeys.of(POOL_EXAMPLE, PoolSpec::settings).stream())
           .toList();
 

@@ -71,7 +71,8 @@ final class PoolsReader {
           return new PoolSpec(
               new MarksReader(yaml).read(entries),
               settings(entries),
-              entries.bool("replace").orElse(true));
+              entries.bool("replace").orElse(true),
+              ProviderReader.machine(yaml, entries));
         });
   }
 

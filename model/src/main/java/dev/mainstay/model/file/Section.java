@@ -69,6 +69,11 @@ final class Section {
     return new Section(yaml, keys, changed);
   }
 
+  /** The same entries, for a reader that asks for {@code others}. */
+  Section declaring(List<? extends Key<?>> others) {
+    return new Section(yaml, others, all());
+  }
+
   boolean isEmpty() {
     return entries.isEmpty();
   }

@@ -10,12 +10,14 @@ import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -32,7 +34,10 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
   public Proposal plan() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
       TaskPlans plans = plans(hosts);
-      return plans.proposal(plans.next(_ -> {}));
+      Optional<CreateSuccessor> creation = creation(plans);
+      return creation.isPresent()
+          ? creation.get().prepare().proposal()
+          : plans.proposal(plans.next(_ -> {}));
     }
   }
 
@@ -43,11 +48,22 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
       TaskPlans plans = plans(hosts);
       try (ClusterLock lock = plans.target().lock(plans.hosts())) {
         lock.requireMajority();
-        RunResult result = new TaskRun(plans, lock, observer, stop).run(approval);
+        TaskRun run = new TaskRun(plans, lock, observer, stop);
+        Optional<CreateSuccessor> creation = creation(plans);
+        RunResult result =
+            creation.isPresent() ? run.create(creation.get(), approval) : run.run(approval);
+        ProvidedCluster.of(cluster).ifPresent(ProvidedCluster::expire);
         new LogbookCache(cluster.home()).refresh(plans.hosts(), plans.target().spec());
         return result;
       }
     }
+  }
+
+  private Optional<CreateSuccessor> creation(TaskPlans plans) {
+    return Change.find(task.changes(), Change.Kind.CREATE)
+        .map(change ->
+            new CreateSuccessor(
+                ProvidedCluster.of(cluster).orElseThrow(), plans, change.nodeName()));
   }
 
   private TaskPlans plans(Hosts hosts) {
@@ -61,7 +77,10 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
             hosts, task.absent().stream().map(NodeName::new).collect(Collectors.toSet()));
     ClusterSpec target =
         applied
-            .toPlan(task.changes())
+            .toPlan(
+                Change.find(task.changes(), Change.Kind.CREATE).isPresent()
+                    ? logbook.pending()
+                    : task.changes())
             .with(AutopilotFeature.OWN_CHANGES, Optional.of(task.changes()));
     return new TaskPlans(
         new ManagedCluster(

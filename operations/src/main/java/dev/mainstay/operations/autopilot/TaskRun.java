@@ -91,6 +91,27 @@ final class TaskRun {
     return runner.result();
   }
 
+  /** A failure is thrown, so that the next attempt is delayed. */
+  RunResult create(CreateSuccessor creation, Approval approval) throws InterruptedException {
+    requireCurrent();
+    PlanRunner runner = new PlanRunner(plans.target(), approval, observer, stop);
+    Optional<Failure> failure =
+        runner
+            .run(
+                "autopilot",
+                Set.of(),
+                _ -> new LockedPlan(creation.prepare(), new StopSignal(lock::lost), () -> {}))
+            .steps()
+            .values()
+            .stream()
+            .flatMap(step -> step.failure().stream())
+            .findFirst();
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    return runner.result();
+  }
+
   private void requireCurrent() throws InterruptedException {
     LogbookStore.Reading reading =
         new LogbookStore(plans.hosts()).read(spec.masters()).requireMajorityOf(spec);

@@ -3,12 +3,14 @@ package dev.mainstay.operations.json;
 import dev.mainstay.cluster.changes.ProveCertificates;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.Proposal;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,43 @@ public record PlanJson(
     List<PhaseJson> phases,
     @Nullable List<ProblemJson> problems,
     @Nullable Certificates certificates,
-    @Nullable List<FileJson> files) {
+    @Nullable List<FileJson> files,
+    @Nullable ServersJson servers) {
+  /** A document without servers. */
+  public PlanJson(
+      int changes,
+      List<PhaseJson> phases,
+      @Nullable List<ProblemJson> problems,
+      @Nullable Certificates certificates,
+      @Nullable List<FileJson> files) {
+    this(changes, phases, problems, certificates, files, null);
+  }
+
+  /**
+   * The nodes whose servers all plans of the run create and delete, and the list price of all
+   * servers.
+   */
+  public record ServersJson(
+      List<String> create,
+      List<String> delete,
+      @Nullable Double monthlyBefore,
+      @Nullable Double monthlyAfter,
+      String currency) {}
+
+  private static @Nullable ServersJson serversOf(Proposal proposal) {
+    return proposal
+        .spec()
+        .get(ServersFeature.FINDINGS)
+        .summary()
+        .map(summary ->
+            new ServersJson(
+                summary.create(),
+                summary.delete(),
+                summary.before().map(BigDecimal::doubleValue).orElse(null),
+                summary.after().map(BigDecimal::doubleValue).orElse(null),
+                summary.currency()))
+        .orElse(null);
+  }
 
   /** A document without the changes of files. */
   public PlanJson(
@@ -59,7 +97,8 @@ public record PlanJson(
                     diff.modeAfter().isEmpty() ? null : diff.modeAfter(),
                     diff.content().word(),
                     diff.lines()))
-            .toList());
+            .toList(),
+        servers);
   }
 
   /** A phase of the plan. */
@@ -96,7 +135,9 @@ public record PlanJson(
         proposal.plan().steps().size(),
         phases(proposal.plan(), usual, Map.of()),
         ProblemJson.of(proposal.warnings(), proposal.unreachable()),
-        null);
+        null,
+        null,
+        serversOf(proposal));
   }
 
   /** The steps of all plans of a run, and its certificates before and after all of them. */
@@ -113,7 +154,13 @@ public record PlanJson(
       changes += result.proposal().plan().steps().size();
       phases.addAll(phases(result.proposal().plan(), Map.of(), result.steps()));
     }
-    return new PlanJson(changes, phases, null, certificates);
+    return new PlanJson(
+        changes,
+        phases,
+        null,
+        certificates,
+        null,
+        results.isEmpty() ? null : serversOf(results.getFirst().proposal()));
   }
 
   private static List<PhaseJson> phases(

@@ -24,6 +24,11 @@ public record LockedPlan(PreparedPlan prepared, StopSignal stop, Runnable unlock
     PreparedPlan prepare() throws InterruptedException;
   }
 
+  /** For a plan that has no master to hold a lock, or whose steps take the lock themselves. */
+  public static LockedPlan withoutLock(PreparedPlan prepared) {
+    return new LockedPlan(prepared, new StopSignal(), () -> {});
+  }
+
   /** Takes the lock, and releases it again if {@code planning} fails. */
   public static LockedPlan take(ManagedCluster cluster, Hosts hosts, Planning planning)
       throws InterruptedException {

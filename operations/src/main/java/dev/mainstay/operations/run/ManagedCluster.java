@@ -29,6 +29,11 @@ public record ManagedCluster(
     Function<KnownHosts, Hosts> transport,
     PlanChanges.BundleSource bundles,
     Clock clock) {
+  /** The same cluster with another desired state. */
+  public ManagedCluster with(ClusterSpec other) {
+    return new ManagedCluster(file, other, transport, bundles, clock);
+  }
+
   public ClusterHome home() {
     return ClusterHome.beside(file, spec.name());
   }

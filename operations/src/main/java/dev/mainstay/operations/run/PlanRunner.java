@@ -33,7 +33,7 @@ public final class PlanRunner {
   public static final String RESUME = "goOn";
   public static final String OWNER = "owner";
 
-  private final ManagedCluster cluster;
+  private ManagedCluster cluster;
   private final RunObserver observer;
   private final StopSignal stop;
   private final List<PlanResult> results = new ArrayList<>();
@@ -55,6 +55,11 @@ public final class PlanRunner {
   /** Runs all later plans without asking, because the approved plan announced them. */
   public void approveRemainingPlans() {
     approval = Approval.AUTOMATIC;
+  }
+
+  /** Later plans are for the same cluster with other nodes. */
+  public void switchTo(ManagedCluster other) {
+    cluster = other;
   }
 
   /** The results of all plans so far. */

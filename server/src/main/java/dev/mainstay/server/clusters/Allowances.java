@@ -1,10 +1,12 @@
 package dev.mainstay.server.clusters;
 
+import dev.mainstay.cluster.servers.ProviderTypes;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.ProviderAccess;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KeyMatches;
@@ -26,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Allowances {
   private final Set<String> mirrors = ConcurrentHashMap.newKeySet();
+  private final Set<String> providers = ConcurrentHashMap.newKeySet();
   private final Set<String> ownHostKeys;
 
   /**
@@ -59,6 +62,28 @@ public final class Allowances {
   /** Allows the mirrors of a cluster file that the owner has imported. */
   void allowMirrorsOf(ClusterSpec spec) {
     mirrors.addAll(mirrorsOf(spec));
+  }
+
+  /** Allows provider programs by their absolute paths, and provider APIs by their URLs. */
+  public Allowances allowProviders(List<String> targets) {
+    providers.addAll(targets);
+    return this;
+  }
+
+  /** A program runs as the server, and a URL receives a token before anyone has approved a plan. */
+  Optional<Problem> providerProblem(ClusterSpec spec) {
+    return ProviderTypes.problem(spec)
+        .or(() ->
+            spec.get(ProviderAccess.KEY)
+                .flatMap(ProviderAccess::target)
+                .filter(target -> !providers.contains(target) || !target.matches("(/|https?://).*"))
+                .map(target ->
+                    Problem.error(
+                        RevisionError.PROVIDER_NOT_ALLOWED,
+                        FileSet.CLUSTER_FILE,
+                        "provider: the server may not use " + target,
+                        "Ask the owner of the server to pass it to `--allow-provider`. A program"
+                            + " needs an absolute path.")));
   }
 
   /** An error for each mirror of {@code spec} that is not allowed. */
@@ -104,6 +129,11 @@ public final class Allowances {
       public KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
           throws InterruptedException {
         return hosts.findKeys(nodes, addresses);
+      }
+
+      @Override
+      public Optional<String> loginKey(NodeSpec node) {
+        return hosts.loginKey(node);
       }
 
       @Override

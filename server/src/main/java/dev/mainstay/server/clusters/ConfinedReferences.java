@@ -42,6 +42,12 @@ final class ConfinedReferences implements References, StoredKeys {
     return FileNames.locate(root, path);
   }
 
+  /** A program is never a file of a revision. {@link Allowances} decides whether it may run. */
+  @Override
+  public Path program(String path) {
+    return path.startsWith("/") && path.indexOf(0) < 0 ? Path.of(path) : asPath(path);
+  }
+
   /** The path is only a name. {@link #find} supplies the key, and no file is opened. */
   @Override
   public Path sshKey(String path) {

@@ -8,6 +8,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.provider.ProviderAccess;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import dev.mainstay.server.audit.AuditLog;
@@ -87,6 +88,10 @@ public final class ImportCluster {
       return new Result(name, Optional.empty(), List.of(), warnings);
     }
     workspaces.allowances().allowMirrorsOf(spec);
+    workspaces
+        .allowances()
+        .allowProviders(
+            spec.get(ProviderAccess.KEY).flatMap(ProviderAccess::target).stream().toList());
     findImpliedSecrets(spec);
     try {
       Optional<Long> revision = store(name, readFiles());
@@ -133,6 +138,11 @@ public final class ImportCluster {
       public Path file(String path) {
         files.put(FileNames.normalize(path), local.file(path));
         return local.file(path);
+      }
+
+      @Override
+      public Path program(String path) {
+        return local.program(path);
       }
 
       @Override

@@ -30,11 +30,11 @@ public record Secrets(Database database, Vault vault, Clock clock) {
     return SSH_KEY + ":" + FileNames.normalize(path);
   }
 
-  static String ofFile(String path) {
+  public static String ofFile(String path) {
     return "file:" + FileNames.normalize(path);
   }
 
-  static String ofVariable(String variable) {
+  public static String ofVariable(String variable) {
     return "env:" + variable;
   }
 

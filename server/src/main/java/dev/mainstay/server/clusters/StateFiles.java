@@ -27,13 +27,15 @@ public record StateFiles(Database database, Clusters clusters) {
     LOGINS,
     ADDRESSES,
     ARTIFACT_LOCK,
-    AUTOPILOT;
+    AUTOPILOT,
+    SERVERS;
 
     Path beside(Path clusterFile, String cluster) {
       ClusterHome home = ClusterHome.beside(clusterFile, new ClusterName(cluster));
       return switch (this) {
         case KNOWN_HOSTS -> home.knownHosts();
         case AUTOPILOT -> home.autopilot();
+        case SERVERS -> home.servers();
         case LOGINS -> home.logins();
         case ADDRESSES -> home.addresses();
         case ARTIFACT_LOCK -> clusterFile.resolveSibling(clusterFile.getFileName() + ".lock");

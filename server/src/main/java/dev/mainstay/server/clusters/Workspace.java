@@ -19,6 +19,7 @@ import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.operations.BundleSupply;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.SharedHistory;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.server.storage.Documents;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
@@ -86,7 +87,13 @@ public final class Workspace implements AutoCloseable {
   /** Validates the files. It contacts no host and resolves no name. */
   ClusterFile.Decoded validate() {
     ClusterFile.Decoded decoded = ClusterFile.validate(file, references, (_, _) -> Map.of());
-    List<Problem> refused = decoded.spec().map(owner.allowances()::problems).orElse(List.of());
+    List<Problem> refused =
+        decoded.spec().stream()
+            .flatMap(spec ->
+                Stream.concat(
+                    owner.allowances().problems(spec).stream(),
+                    owner.allowances().providerProblem(spec).stream()))
+            .toList();
     if (!refused.isEmpty()) {
       return new ClusterFile.Decoded(Optional.empty(), refused);
     }
@@ -129,7 +136,15 @@ public final class Workspace implements AutoCloseable {
         decoded
             .spec()
             .orElseThrow(() -> invalid(decoded.problems().stream().map(this::shown).toList()));
-    return new ManagedCluster(file, spec, transport, bundles(spec, notes), owner.clock());
+    owner
+        .allowances()
+        .providerProblem(spec)
+        .ifPresent(problem -> {
+          throw invalid(List.of(problem));
+        });
+    return ProvidedCluster.locate(
+        new ManagedCluster(file, spec, transport, bundles(spec, notes), owner.clock()),
+        ProvidedCluster.WHILE_WATCHING);
   }
 
   /** A mirror that is no longer allowed blocks only the operations that may download from it. */
@@ -180,9 +195,13 @@ public final class Workspace implements AutoCloseable {
     saved.keySet().forEach(this::save);
   }
 
-  /** Stores only the addresses of named nodes, which are used when DNS is unavailable. */
+  /**
+   * Stores only the addresses of named nodes and of servers, which are used when DNS or the
+   * provider is unavailable.
+   */
   public synchronized void saveAddresses() {
     save(StateFiles.Name.ADDRESSES);
+    save(StateFiles.Name.SERVERS);
   }
 
   /** Stores only the copy of autopilot's logbook. */

@@ -74,6 +74,7 @@ record Control(String label, String choice, Place place) {
       case "certs renew" -> control("Plan a renewal", RUNS);
       case "certs renew --all" -> control("Plan a renewal", " for all certificates", RUNS);
       case "runs list" -> control("Timeline", TIMELINE);
+      case "destroy" -> control("Plan the deletion", SETTINGS);
       case "reset" -> control("Plan the reset", SETTINGS);
       default -> Optional.empty();
     };

@@ -1,5 +1,7 @@
 package dev.mainstay.server.pages;
 
+import dev.mainstay.cluster.providers.ProviderType;
+import dev.mainstay.cluster.servers.ProviderTypes;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Reply;
@@ -13,6 +15,14 @@ import dev.mainstay.server.storage.Words;
 /** The steps of the guide that creates or adopts a cluster. */
 public record SetupPages(Templates templates, Setups setups) {
   public void addTo(Routes routes) {
+    routes.page(
+        "/add-cluster/provider",
+        Access.SERVER_ADMIN,
+        call ->
+            templates.page(
+                "setup/provider",
+                call,
+                ProviderTypes.ALL.stream().map(ProviderType::name).toList()));
     routes.page(
         "/add-cluster/create",
         Access.SERVER_ADMIN,

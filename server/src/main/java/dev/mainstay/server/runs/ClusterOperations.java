@@ -15,6 +15,7 @@ import dev.mainstay.operations.autopilot.AutopilotOperation;
 import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.servers.DestroyOperation;
 import dev.mainstay.server.clusters.Workspace;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,7 @@ public record ClusterOperations(Backups backups) implements RunOperations {
       case RECOVER -> new RecoverOperation(cluster, names(request.lost()));
       case UNDO -> new UndoOperation(cluster, names(request.lost()));
       case RESET -> new ResetOperation(cluster);
+      case DESTROY -> new DestroyOperation(cluster);
       case BACKUP, DRILL, AUTOPILOT ->
           throw new IllegalStateException(request.kind() + " has no plan");
     };

@@ -13,6 +13,7 @@ public enum RunKind {
   RECOVER("Recover etcd", Role.ADMIN),
   UNDO("Undo a restore", Role.ADMIN),
   RESET("Reset the cluster", Role.ADMIN),
+  DESTROY("Delete the servers", Role.ADMIN),
   AUTOPILOT("Autopilot", Role.OPERATOR);
 
   private final String title;

@@ -3,6 +3,7 @@ package dev.mainstay.server.setup;
 import dev.mainstay.server.clusters.Secrets;
 import dev.mainstay.server.storage.RandomText;
 import dev.mainstay.server.storage.Words;
+import dev.mainstay.ssh.GeneratedKey;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -27,6 +27,7 @@ public record SetupForms(
   public void addTo(Routes routes) {
     String one = Setup.PATH + "/{setup}";
     routes.form(Setup.PATH, Access.SERVER_ADMIN, this::start);
+    routes.form("/add-cluster/provider", Access.SERVER_ADMIN, this::startWithProvider);
     routes.form(one + "/hosts", Access.SERVER_ADMIN, this::changeHosts);
     routes.form(one + "/host-keys", Access.SERVER_ADMIN, this::confirmHostKeys);
     routes.form(one + "/checks", Access.SERVER_ADMIN, this::check);
@@ -39,6 +40,20 @@ public record SetupForms(
     setups.add(setup);
     audit.record(call, setup.hosts().name(), "setup.start", setup.publicKey());
     return resume(setup);
+  }
+
+  private Reply startWithProvider(Call call) throws InterruptedException {
+    ProviderForm form = ProviderForm.of(call.input());
+    String name = form.template().name();
+    validate(name, form.draft());
+    FileSet files = form.complete(workspaces);
+    setups
+        .database()
+        .transaction(() -> {
+          clusters.add(call, files, form.secrets(), "");
+          new FirstRuns(setups.database(), workspaces.clock()).expect(name);
+        });
+    return Reply.redirect(runs.requestApply(call.about(name), 1).path());
   }
 
   private Reply changeHosts(Call call) {

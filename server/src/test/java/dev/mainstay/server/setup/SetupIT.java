@@ -10,6 +10,7 @@ import dev.mainstay.server.clusters.Allowances;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Vault;
 import dev.mainstay.server.work.Jobs;
+import dev.mainstay.ssh.GeneratedKey;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -1,8 +1,11 @@
 package dev.mainstay.ssh.mina;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
@@ -14,6 +17,7 @@ import dev.mainstay.ssh.KeyMatches;
 import dev.mainstay.ssh.KnownHosts;
 import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.SshError;
 import dev.mainstay.ssh.config.Destination;
 import dev.mainstay.ssh.config.Destinations;
 import dev.mainstay.ssh.config.SshConfig;
@@ -28,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.apache.sshd.client.SshClient;
 import org.apache.sshd.client.session.ClientSession;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
 
 /**
  * Mutable: all SSH logins of one process, which share one MINA client.
@@ -118,6 +123,14 @@ public final class MinaHosts implements Hosts {
 
   @Override
   public Host login(NodeSpec node) throws InterruptedException {
+    if (!node.hasMachine()) {
+      throw new Failure.Unreachable(
+          SshError.NODE_WITHOUT_SERVER,
+          node.name().value(),
+          "no server is known for this node",
+          Message.of("Run %s to see which servers are missing.", mainstay("plan")),
+          false);
+    }
     MinaHost known = hosts.get(node);
     if (known != null) {
       known.session();
@@ -148,6 +161,15 @@ public final class MinaHosts implements Hosts {
                     .getOrDefault(node.name(), List.of())
                     .contains(node.address()));
     return matches;
+  }
+
+  @Override
+  public Optional<String> loginKey(NodeSpec node) {
+    return new PrivateKeys(user.passphrases(), user.storedKeys())
+        .load(user.destinations().of(node).identities(), true, node.name().value()).stream()
+            .flatMap(key -> key.publicKey().stream())
+            .map(PublicKeyEntry::toString)
+            .findFirst();
   }
 
   /** A host that is off takes the whole deadline to say so: not once for each who asks. */

@@ -11,6 +11,7 @@ import dev.mainstay.operations.autopilot.Round;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -80,6 +81,7 @@ public final class AutopilotCommand extends ClusterCommand {
       view.announce(round.task().get());
       PlanResult result =
           loop.run(cluster, round.task().get(), view, new StopSignal()).plans().getLast();
+      cluster = ProvidedCluster.locate(cluster, Duration.ZERO);
       round = loop.inspect(cluster);
       if (!result.isDone()) {
         view.result(round);
@@ -142,7 +144,9 @@ public final class AutopilotCommand extends ClusterCommand {
           .read(session)
           .spec()
           .filter(spec -> spec.name().equals(last.spec().name()))
-          .map(spec -> options.cluster(session, spec))
+          .map(spec ->
+              ProvidedCluster.locate(
+                  options.withoutServers(session, spec), ProvidedCluster.WHILE_WATCHING))
           .orElse(last);
     } catch (Failure unreadable) {
       return last;

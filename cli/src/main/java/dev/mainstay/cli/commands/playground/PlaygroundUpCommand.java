@@ -18,6 +18,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SuggestedCommand;
+import dev.mainstay.model.provider.ProviderAccess;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
 import dev.mainstay.operations.run.Approval;
@@ -29,6 +30,7 @@ import dev.mainstay.playground.MachinePreparation;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.playground.PlaygroundHost;
+import dev.mainstay.playground.PlaygroundProvider;
 import dev.mainstay.playground.PlaygroundSpec;
 import dev.mainstay.playground.PreparedDisks;
 import java.nio.file.Files;
@@ -91,6 +93,13 @@ final class PlaygroundUpCommand extends ClusterCommand {
               + " existing playground.")
   @Nullable String addons;
 
+  @Option(
+      names = "--provider",
+      description =
+          "Let the playground act as a provider. The cluster file has numbers of nodes, and apply"
+              + " creates the hosts.")
+  boolean provider;
+
   @Spec @Nullable CommandSpec command;
 
   PlaygroundUpCommand(Session session) {
@@ -102,6 +111,9 @@ final class PlaygroundUpCommand extends ClusterCommand {
     Playground playground = choice.playground(session, options);
     options.playground = choice.name;
     PlaygroundSpec asked = asked();
+    if (provider && asked.families() == IpFamilies.IPV6) {
+      throw Usage.conflict("--provider", "--ip-family ipv6");
+    }
     if (addons != null && !addons.equals("all")) {
       throw Usage.error(
           "--addons: \"" + addons + "\" is not supported",
@@ -125,10 +137,13 @@ final class PlaygroundUpCommand extends ClusterCommand {
         machine.await();
       }
     }
-    playground.up(
-        asked,
-        hostsOnly || playground.exists() ? Optional.empty() : preparedDisk(asked),
-        PlaygroundCommand.talk(session));
+    Optional<Path> disk = hostsOnly || playground.exists() ? Optional.empty() : preparedDisk(asked);
+    if (provider && !playground.exists()) {
+      new PlaygroundProvider(PlaygroundHome.ofUser(session.environment()), choice.name)
+          .up(asked, disk, PlaygroundCommand.talk(session));
+    } else {
+      playground.up(asked, disk, PlaygroundCommand.talk(session));
+    }
     if (addons != null) {
       playground.addBuiltInAddons(present.orElseGet(() -> options.spec(session)));
     }
@@ -146,8 +161,11 @@ final class PlaygroundUpCommand extends ClusterCommand {
           .show(
               hostsOnly
                   ? Message.of(
-                      "The hosts are running. Their cluster file is %s.\nNext, run %s.",
-                      playground.clusterFile(), mainstay("plan"))
+                      provider
+                          ? "The provider is ready. The cluster file is %s.\nNext, run %s."
+                          : "The hosts are running. Their cluster file is %s.\nNext, run %s.",
+                      playground.clusterFile(),
+                      mainstay("plan"))
                   : "The cluster file is %s.\nTry these commands:\n%s"
                       .formatted(playground.clusterFile(), suggestions(playground, present)));
     }
@@ -242,6 +260,9 @@ final class PlaygroundUpCommand extends ClusterCommand {
     if (isGiven("--ip-family") && reached != asked.families()) {
       ignored.add("--ip-family " + family);
     }
+    if (provider && present.flatMap(spec -> spec.get(ProviderAccess.KEY)).isEmpty()) {
+      ignored.add("--provider");
+    }
     if (ignored.isEmpty()) {
       return List.of();
     }
@@ -271,7 +292,8 @@ final class PlaygroundUpCommand extends ClusterCommand {
   }
 
   private String suggestions(Playground playground, Optional<ClusterSpec> present) {
-    ClusterSpec spec = present.orElseGet(() -> options.spec(session));
+    ClusterSpec spec =
+        options.cluster(session, present.orElseGet(() -> options.spec(session))).spec();
     return suggestions(spec, playground.hosts(), pauseImage(spec.kubernetes()));
   }
 

@@ -53,8 +53,9 @@ final class RunServer {
             oidc(options),
             Optional.ofNullable(options.backups),
             new Allowances(
-                options.mirrors.stream().map(RunServer::mirror).toList(),
-                Optional.of(Path.of("/etc/ssh")).filter(_ -> !options.allowsOwnMachine)),
+                    options.mirrors.stream().map(RunServer::mirror).toList(),
+                    Optional.of(Path.of("/etc/ssh")).filter(_ -> !options.allowsOwnMachine))
+                .allowProviders(options.providers),
             session.clock(),
             line -> terminal.err().println(session.clock().instant() + " " + line));
     List<Path> named = namedFiles(options);

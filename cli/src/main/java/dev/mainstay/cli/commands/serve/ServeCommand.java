@@ -121,6 +121,14 @@ public final class ServeCommand implements Callable<Integer> {
   List<String> mirrors = List.of();
 
   @Option(
+      names = "--allow-provider",
+      paramLabel = "PATH|URL",
+      description =
+          "Let cluster files use this provider program, or this URL of a provider's API. The"
+              + " program runs with the server's rights and environment. Can be repeated.")
+  List<String> providers = List.of();
+
+  @Option(
       names = "--allow-own-machine",
       description = "Let cluster files name the machine that the server runs on as a node.")
   boolean allowsOwnMachine;

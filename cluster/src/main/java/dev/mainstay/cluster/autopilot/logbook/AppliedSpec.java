@@ -10,6 +10,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.References;
+import dev.mainstay.model.Role;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.autopilot.Change;
@@ -36,6 +37,22 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
   /** What the logbook stores for {@code spec}. This reads the local files that it refers to. */
   public static Logbook.Applied of(ClusterSpec spec) {
     return new Logbook.Applied(ClusterFileText.of(spec), inputs(spec));
+  }
+
+  /** {@code logbook} with one more spare. The next apply by a person drops it. */
+  public static Logbook withSpare(Logbook logbook, NodeSpec spare) {
+    ClusterSpec spec = decode(logbook);
+    NodeSpec plain = new NodeSpec(spare.name(), Role.WORKER, spare.address(), spare.ssh());
+    return new Logbook(
+        logbook.sequence(),
+        new Logbook.Applied(
+            ClusterFileText.of(
+                spec.withSpares(Stream.concat(spec.spares().stream(), Stream.of(plain)).toList())),
+            logbook.applied().inputs()),
+        logbook.entries(),
+        logbook.retired(),
+        logbook.updated(),
+        logbook.halt());
   }
 
   private static String inputs(ClusterSpec spec) {

@@ -85,6 +85,17 @@ public final class Decide {
                     .noneMatch(name -> mayBeElsewhere(name, found))
             ? chosen
             : List.of();
+    Optional<Change> creation = Change.find(replacements, Kind.CREATE);
+    if (creation.isPresent()) {
+      // A provider that keeps failing must not hold up a repair that does not need the server.
+      boolean canResume =
+          !spec.node(creation.get().nodeName()).orElseThrow().isMaster()
+              && Change.find(logbook.pending(), Kind.MOVE, Kind.REPLACE).isPresent()
+              && logbook.pending().stream()
+                  .noneMatch(change -> change.to().equals(creation.get().node()));
+      List<Change> resumed = canResume ? resume(moves, List.of()) : List.of();
+      return resumed.isEmpty() ? replacements : resumed;
+    }
     if (!logbook.pending().isEmpty()) {
       return resume(moves, replacements);
     }

@@ -8,13 +8,17 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
+import java.util.Optional;
 
 /** What will become of one missing node. */
 public sealed interface Outlook {
   NodeSpec node();
 
-  /** It will be replaced after {@code remaining} if it stays absent. */
-  record Planned(NodeSpec node, Duration remaining, NodeName spare) implements Outlook {}
+  /**
+   * It will be replaced after {@code remaining} if it stays absent. Without a spare, a server is
+   * created first.
+   */
+  record Planned(NodeSpec node, Duration remaining, Optional<NodeName> spare) implements Outlook {}
 
   /** It has not been absent for long enough, and the other conditions were not checked. */
   record Waiting(NodeSpec node, Duration after) implements Outlook {}
@@ -27,12 +31,13 @@ public sealed interface Outlook {
 
   default Problem problem() {
     return switch (this) {
-      case Planned(NodeSpec node, Duration remaining, NodeName spare) ->
+      case Planned(NodeSpec node, Duration remaining, Optional<NodeName> spare) ->
           missing(
               node,
-              "will be replaced with the spare %s %s, if autopilot is running"
+              "will be replaced with %s %s, if autopilot is running"
                   .formatted(
-                      spare, remaining.isPositive() ? "in about " + roughly(remaining) : "now"));
+                      spare.map(name -> "the spare " + name).orElse("a new server"),
+                      remaining.isPositive() ? "in about " + roughly(remaining) : "now"));
       case Waiting(NodeSpec node, Duration after) ->
           missing(
               node,

@@ -19,6 +19,8 @@ import dev.mainstay.model.Role;
 import dev.mainstay.model.autopilot.AutopilotSpec;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.AutopilotKeys;
+import dev.mainstay.model.provider.NodeGroup;
+import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -111,9 +113,12 @@ public final class Replacements {
   public static List<Change> choose(List<Outlook> outlooks) {
     List<Change> changes = new ArrayList<>();
     for (Outlook outlook : outlooks) {
-      if (outlook instanceof Outlook.Planned(NodeSpec node, _, NodeName spare)
+      if (outlook instanceof Outlook.Planned(NodeSpec node, _, Optional<NodeName> spare)
           && (node.isMaster() || changes.isEmpty())) {
-        changes.add(Change.replace(node, spare));
+        if (spare.isEmpty()) {
+          return List.of(new Change(Change.Kind.CREATE, node.name().value(), "", ""));
+        }
+        changes.add(Change.replace(node, spare.get()));
       }
     }
     return changes;
@@ -278,12 +283,24 @@ public final class Replacements {
     if (isBusy && !spec.spares().isEmpty()) {
       return new Outlook.Busy(node);
     }
+    Optional<NodeGroup> group = NodeGroups.groupOf(spec, node.name());
+    // A new server gets its artifacts during the replacement.
     List<NodeName> ready =
-        seen.readySpares().stream().filter(spare -> !takenSpares.contains(spare)).toList();
+        (group.isPresent()
+                ? spec.spares().stream().map(NodeSpec::name).filter(group.get()::has)
+                : seen.readySpares().stream())
+            .filter(spare -> !takenSpares.contains(spare))
+            .toList();
+    if (group.isPresent() && ready.isEmpty()) {
+      return new Outlook.Planned(node, remaining, Optional.empty());
+    }
     Optional<NodeName> spare = SpareChoice.of(spec, node, ready);
+    if (group.isPresent() && spare.filter(seen.presence().missing()::contains).isPresent()) {
+      return blocked(node, "its new server " + spare.get() + " does not respond either");
+    }
     spare.ifPresent(takenSpares::add);
     return spare
-        .<Outlook>map(name -> new Outlook.Planned(node, remaining, name))
+        .<Outlook>map(name -> new Outlook.Planned(node, remaining, Optional.of(name)))
         .orElseGet(() ->
             blocked(
                 node,
@@ -351,13 +368,15 @@ public final class Replacements {
     return spec.node(new NodeName(name)).map(NodeSpec::role);
   }
 
-  private static Outlook blocked(NodeSpec node, String why) {
+  private Outlook blocked(NodeSpec node, String why) {
     return new Outlook.Blocked(
         node,
         why,
         Message.of(
-            "Bring the node back. Or give it the address of a new machine in the cluster file, and"
-                + " run %s.",
+            NodeGroups.groupOf(spec, node.name()).isPresent()
+                ? "Bring the node back, or run %s."
+                : "Bring the node back. Or give it the address of a new machine in the cluster"
+                    + " file, and run %s.",
             mainstay("apply --replace " + node.name())));
   }
 }

@@ -9,6 +9,8 @@ import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.servers.OwnServers;
+import dev.mainstay.cluster.servers.ProviderTypes;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.controller.report.Fencing;
@@ -24,6 +26,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.AutopilotSpec;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +71,11 @@ public record RetireDeadNode(
                 .formatted(
                     names(),
                     GoDuration.text(limits().after()),
-                    fences() ? "; then run the fence script if that frees stateful pods" : ""),
+                    nodes.stream().anyMatch(this::hasServer)
+                        ? "; then power the server off"
+                        : fences()
+                            ? "; then run the fence script if that frees stateful pods"
+                            : ""),
             Disruption.NODE,
             Set.of(),
             this);
@@ -113,7 +120,9 @@ public record RetireDeadNode(
     }
     if (reports.isPresent() && fences()) {
       for (NodeSpec node : nodes) {
-        fence(context, node, reports.get(), progress);
+        if (!hasServer(node)) {
+          fence(context, node, reports.get(), progress);
+        }
       }
     }
     // A node may have returned meanwhile.
@@ -121,12 +130,41 @@ public record RetireDeadNode(
       cancel.accept("the masters no longer report " + names() + " as dead");
       return false;
     }
+    for (NodeSpec node : nodes.stream().filter(this::hasServer).toList()) {
+      powerOff(context, node, progress);
+    }
     new LogbookStore(context.remote())
         .update(
             context.spec(),
             logbook -> logbook.retire(logbook.unfinished().orElseThrow().changes()),
             context.observe().clock().instant());
     return true;
+  }
+
+  private boolean hasServer(NodeSpec node) {
+    return NodeGroups.groupOf(applied, node.name()).isPresent();
+  }
+
+  /** A server that is not listed may still run, so its node is replaced without fencing. */
+  private void powerOff(StepContext context, NodeSpec node, Progress progress)
+      throws InterruptedException {
+    progress.at("powering off the server of " + node.name());
+    try {
+      if (new OwnServers(
+              ProviderTypes.of(context.spec()), applied, applied.get(NodeGroups.KEY).id())
+          .powerOff(node)) {
+        context
+            .remote()
+            .run(
+                context.controlPlane().readyMaster(),
+                "fencing " + node.name(),
+                "failover/confirm-off",
+                List.of(applied.kubernetesName(node).value(), "The provider"),
+                StepContext.API_DEADLINE);
+      }
+    } catch (Failure failed) {
+      progress.warn(node.name() + " is not fenced: " + failed.what());
+    }
   }
 
   private List<NodeSpec> responding(ControllerReports reports) {

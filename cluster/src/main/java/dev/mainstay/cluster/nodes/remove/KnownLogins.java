@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -44,9 +45,14 @@ public record KnownLogins(Path file) {
    * @param without nodes whose machine is about to be another one: what is known is of the old one
    */
   public void remember(ClusterSpec spec, Set<NodeName> without) {
+    remember(spec.nodes(), without);
+  }
+
+  /** The same for some nodes. */
+  public void remember(List<NodeSpec> nodes, Set<NodeName> without) {
     Map<String, SshSpec> known = read();
     Map<String, SshSpec> now = new TreeMap<>(known);
-    for (NodeSpec node : spec.nodes()) {
+    for (NodeSpec node : nodes) {
       if (!without.contains(node.name())) {
         // which key a host has, known_hosts remembers, and forgets at the right moment
         now.put(node.name().value(), node.ssh().withHostKey(Optional.empty()));

@@ -1,4 +1,4 @@
-package dev.mainstay.server.setup;
+package dev.mainstay.ssh;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,8 +9,8 @@ import org.bouncycastle.crypto.util.OpenSSHPrivateKeyUtil;
 import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 
 /** An Ed25519 key pair in the formats of OpenSSH. */
-record GeneratedKey(String privateKey, String publicKey) {
-  static GeneratedKey create() {
+public record GeneratedKey(String privateKey, String publicKey) {
+  public static GeneratedKey create() {
     Ed25519PrivateKeyParameters key = new Ed25519PrivateKeyParameters(new SecureRandom());
     try {
       return new GeneratedKey(

@@ -1,0 +1,57 @@
+package dev.mainstay.cluster.providers;
+
+import dev.mainstay.model.MachineSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One account at a provider. Its methods are called in parallel, and fail with a {@link
+ * ProviderError}. The caller proves that it owns whatever it changes.
+ */
+public interface Provider {
+  /** The label that has the name of the cluster. */
+  String CLUSTER = "mainstay-cluster";
+
+  /** The label that has the ID of the cluster. */
+  String ID = "mainstay-id";
+
+  /** What can be ordered, and what is sold out. An empty {@code machine} asks for suggestions. */
+  List<Offer> offers(MachineSpec machine) throws InterruptedException;
+
+  /** All servers whose label {@link #CLUSTER} is {@code cluster}. The result may lag. */
+  List<Server> servers(String cluster) throws InterruptedException;
+
+  /** The current state; empty only if the provider says that there is no such server. */
+  Optional<Server> get(String id) throws InterruptedException;
+
+  /**
+   * Creates a server together with its labels, and refuses a name that is taken. It sends the order
+   * only once.
+   */
+  Server create(ServerOrder order) throws InterruptedException;
+
+  /** Completes a creation, also one that another process has begun, and powers the server on. */
+  void start(Server server) throws InterruptedException;
+
+  /** Replaces all labels. */
+  void label(Server server, Map<String, String> labels) throws InterruptedException;
+
+  /** Cuts the power. */
+  void powerOff(Server server) throws InterruptedException;
+
+  void delete(Server server) throws InterruptedException;
+
+  /** Creates or updates what the servers share, and returns a phrase for each change. */
+  List<String> prepare(SharedSettings settings, boolean isDryRun) throws InterruptedException;
+
+  /** Everything else that Mainstay has created for clusters of this name. */
+  List<Resource> resources(String cluster) throws InterruptedException;
+
+  void deleteResource(Resource resource) throws InterruptedException;
+
+  /** Phrases for the things in the account that cost money and that Mainstay does not delete. */
+  default List<String> otherCosts() throws InterruptedException {
+    return List.of();
+  }
+}

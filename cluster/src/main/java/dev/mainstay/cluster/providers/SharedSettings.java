@@ -1,0 +1,15 @@
+package dev.mainstay.cluster.providers;
+
+import java.util.List;
+
+/**
+ * What all servers of a cluster need.
+ *
+ * @param allow the networks that may reach the TCP {@code ports}; empty for all
+ */
+public record SharedSettings(
+    String cluster,
+    String clusterId,
+    List<String> locations,
+    List<String> allow,
+    List<Integer> ports) {}

@@ -1,0 +1,140 @@
+package dev.mainstay.cluster.providers.command;
+
+import static dev.mainstay.cluster.providers.JsonApi.items;
+import static dev.mainstay.cluster.providers.JsonApi.text;
+
+import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.cluster.providers.Offer;
+import dev.mainstay.cluster.providers.Provider;
+import dev.mainstay.cluster.providers.ProviderFailures;
+import dev.mainstay.cluster.providers.ProviderSettings;
+import dev.mainstay.cluster.providers.ProviderType;
+import dev.mainstay.cluster.providers.Resource;
+import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.cluster.providers.ServerOrder;
+import dev.mainstay.cluster.providers.SharedSettings;
+import dev.mainstay.model.MachineSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/** Version 1 of the protocol in docs/reference/providers.md. */
+public final class CommandProvider implements Provider {
+  public static final ProviderType TYPE =
+      new ProviderType("command", Map.of(), "debian-12", CommandProvider::new);
+
+  private final ProviderProgram program;
+
+  private CommandProvider(ProviderSettings settings) {
+    program =
+        new ProviderProgram(
+            settings
+                .access()
+                .program()
+                .orElseThrow(() -> settings.invalid("", "must be the path of a program")));
+  }
+
+  @Override
+  public List<Offer> offers(MachineSpec machine) throws InterruptedException {
+    return items(program.read("offers", machine), "offers").stream()
+        .map(offer ->
+            new Offer(
+                text(offer, "type"),
+                text(offer, "location"),
+                JsonApi.price(offer, "monthly"),
+                text(offer, "currency"),
+                offer.path("available").asBoolean(true),
+                true))
+        .toList();
+  }
+
+  @Override
+  public List<Server> servers(String cluster) throws InterruptedException {
+    return items(program.read("list", Map.of("cluster", cluster)), "servers").stream()
+        .map(CommandProvider::server)
+        .toList();
+  }
+
+  @Override
+  public Optional<Server> get(String id) throws InterruptedException {
+    return Optional.of(program.read("get", Map.of("id", id)).path("server"))
+        .filter(server -> !server.isNull())
+        .map(CommandProvider::server);
+  }
+
+  @Override
+  public Server create(ServerOrder order) throws InterruptedException {
+    return server(program.change("create", order).path("server"));
+  }
+
+  @Override
+  public void start(Server server) throws InterruptedException {
+    if (!server.hasState("running")) {
+      program.change("start", Map.of("id", server.id()));
+    }
+  }
+
+  @Override
+  public void label(Server server, Map<String, String> labels) throws InterruptedException {
+    program.change("label", Map.of("id", server.id(), "labels", labels));
+  }
+
+  @Override
+  public void powerOff(Server server) throws InterruptedException {
+    program.change("power-off", Map.of("id", server.id()));
+  }
+
+  @Override
+  public void delete(Server server) throws InterruptedException {
+    program.change("delete", Map.of("id", server.id()));
+  }
+
+  @Override
+  public List<String> prepare(SharedSettings settings, boolean isDryRun)
+      throws InterruptedException {
+    return phrases(
+        (isDryRun ? program.read("plan", settings) : program.change("prepare", settings))
+            .path("changes"));
+  }
+
+  @Override
+  public List<Resource> resources(String cluster) throws InterruptedException {
+    return program
+        .read("resources", Map.of("cluster", cluster))
+        .path("resources")
+        .valueStream()
+        .map(resource ->
+            new Resource(text(resource, "id"), text(resource, "name"), text(resource, "clusterId")))
+        .toList();
+  }
+
+  @Override
+  public void deleteResource(Resource resource) throws InterruptedException {
+    program.change("delete-resource", Map.of("id", resource.id()));
+  }
+
+  @Override
+  public List<String> otherCosts() throws InterruptedException {
+    return phrases(program.read("costs", Map.of()).path("costs"));
+  }
+
+  private static List<String> phrases(JsonNode list) {
+    return list.valueStream().map(phrase -> phrase.asString("")).toList();
+  }
+
+  private static Server server(JsonNode server) {
+    if (text(server, "id").isEmpty() || !server.path("labels").isObject()) {
+      throw ProviderFailures.unavailable("its response has no server with an id and labels");
+    }
+    return new Server(
+        text(server, "id"),
+        text(server, "name"),
+        JsonApi.labels(server),
+        text(server, "type"),
+        text(server, "location"),
+        text(server, "address"),
+        text(server, "sshAddress"),
+        text(server, "state"));
+  }
+}

@@ -1,0 +1,137 @@
+package dev.mainstay.cluster.providers.proxmox;
+
+import static dev.mainstay.cluster.providers.JsonApi.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.mainstay.cluster.providers.Backoff;
+import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.cluster.providers.ProviderFailures;
+import dev.mainstay.model.Failure;
+import java.io.ByteArrayOutputStream;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** The errors, tasks and uploads of https://pve.proxmox.com/pve-docs/api-viewer. */
+record ProxmoxApi(JsonApi api) {
+  private static final String FORM = "application/x-www-form-urlencoded";
+
+  JsonNode get(String path) throws InterruptedException {
+    return send("GET", path, FORM, new byte[0]).path("data");
+  }
+
+  List<JsonNode> list(String path) throws InterruptedException {
+    return JsonApi.items(send("GET", path, FORM, new byte[0]), "data");
+  }
+
+  /**
+   * Whether no VM or container on any host has this ID, including those that the token cannot see.
+   */
+  boolean isFree(String id) throws InterruptedException {
+    String path = "/cluster/nextid?vmid=" + id;
+    JsonApi.Response response = api.send("GET", path, FORM, new byte[0]);
+    return response.status() != 400 && text(checked("GET " + path, response), "data").equals(id);
+  }
+
+  /** Sends a request, and waits for its task if it starts one. */
+  void change(String method, String path, Map<String, ?> fields) throws InterruptedException {
+    await(
+        send(
+            method,
+            path,
+            FORM,
+            fields.entrySet().stream()
+                .map(field -> field.getKey() + "=" + encode(String.valueOf(field.getValue())))
+                .collect(Collectors.joining("&"))
+                .getBytes(UTF_8)));
+  }
+
+  /** Proxmox's parser needs the fields and the headers in this order. */
+  void upload(String storagePath, String name, byte[] iso) throws InterruptedException {
+    String boundary = UUID.randomUUID().toString();
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    body.writeBytes(
+        """
+        --%1$s
+        Content-Disposition: form-data; name="content"
+
+        iso
+        --%1$s
+        Content-Disposition: form-data; name="filename"; filename="%2$s"
+        Content-Type: application/octet-stream
+
+        """
+            .formatted(boundary, name)
+            .replace("\n", "\r\n")
+            .getBytes(UTF_8));
+    body.writeBytes(iso);
+    body.writeBytes(("\r\n--" + boundary + "--\r\n").getBytes(UTF_8));
+    await(
+        send(
+            "POST",
+            storagePath + "/upload",
+            "multipart/form-data; boundary=" + boundary,
+            body.toByteArray()));
+  }
+
+  static String encode(String text) {
+    return URLEncoder.encode(text, UTF_8);
+  }
+
+  private JsonNode send(String method, String path, String type, byte[] body)
+      throws InterruptedException {
+    return checked(method + " " + path, api.send(method, path, type, body));
+  }
+
+  private static JsonNode checked(String request, JsonApi.Response response) {
+    if (!response.isSuccess()) {
+      throw failure(
+          "%s: HTTP status %d %s %s"
+              .formatted(
+                  request,
+                  response.status(),
+                  text(response.body(), "message").strip(),
+                  response.body().path("errors"))
+              .strip());
+    }
+    return response.body();
+  }
+
+  /** The API has no error codes. */
+  private static Failure failure(String message) {
+    return Pattern.compile("(?i)no space|out of space|free space").matcher(message).find()
+        ? ProviderFailures.soldOut(message)
+        : ProviderFailures.refused(message);
+  }
+
+  private void await(JsonNode response) throws InterruptedException {
+    String task = text(response, "data");
+    if (!task.startsWith("UPID:")) {
+      return;
+    }
+    Backoff backoff = new Backoff(Duration.ofMinutes(15));
+    do {
+      String result =
+          text(
+              get(
+                  "/nodes/"
+                      + encode(task.split(":", -1)[1])
+                      + "/tasks/"
+                      + encode(task)
+                      + "/status"),
+              "exitstatus");
+      if (result.equals("OK") || result.startsWith("WARNINGS")) {
+        return;
+      }
+      if (!result.isEmpty()) {
+        throw failure(result);
+      }
+    } while (backoff.pause());
+    throw ProviderFailures.unavailable("the task " + task + " is still running after 15 minutes");
+  }
+}

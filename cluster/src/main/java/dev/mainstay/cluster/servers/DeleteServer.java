@@ -1,0 +1,49 @@
+package dev.mainstay.cluster.servers;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Deletes a server if the cluster confirms that it is neither a Node nor a member of etcd. */
+record DeleteServer(OwnServers servers, Server server) implements RunnableAction {
+  @Override
+  public boolean run(StepContext context, Progress progress) throws InterruptedException {
+    ClusterSpec spec = context.spec();
+    Predicate<String> isItsNode =
+        name -> spec.nodeNameOf(name).equals(Optional.of(Labels.node(server)));
+    // Kubernetes is never installed on a server that still has its first key.
+    boolean isUnused =
+        !server.label(Labels.FIRST_KEY).isEmpty()
+            || Observe.askAny(
+                    context.facts().reachable(spec.masters()),
+                    Duration.ofSeconds(30),
+                    context.observe()::ask)
+                .filter(api ->
+                    Stream.concat(
+                            api.nodes().stream().map(ClusterApi.KubeNode::name),
+                            api.members().stream().map(ClusterApi.Member::name))
+                        .noneMatch(isItsNode))
+                .isPresent();
+    if (!isUnused) {
+      throw new Failure.Refused(
+          ServerError.SERVER_IN_USE,
+          server.name(),
+          "the server was not deleted, because the cluster does not confirm that its node has left",
+          Message.of(
+              "Run %s to find the cause, then run the same command again.", mainstay("status")));
+    }
+    return servers.delete(server);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.mainstay.cluster.servers;
+
+import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Role;
+import dev.mainstay.model.SshSpec;
+import dev.mainstay.model.provider.NodeGroups;
+import java.util.Optional;
+
+/** What a node of a group has of its own. {@code sshAddress} may be empty. */
+public record Member(NodeName name, Address address, String sshAddress, String hostKey) {
+  /** {@code server} must be ready. */
+  public static Member of(Server server) {
+    return of(server, Labels.key(server, Labels.HOST_KEY).orElseThrow());
+  }
+
+  static Member of(Server server, String hostKey) {
+    return new Member(
+        Labels.node(server),
+        new Address(server.address()),
+        Address.parse(server.sshAddress()).map(Address::value).orElse(""),
+        hostKey);
+  }
+
+  static Member of(NodeSpec node) {
+    return new Member(
+        node.name(),
+        node.address(),
+        node.ssh().address().orElse(""),
+        node.ssh().hostKey().orElse(""));
+  }
+
+  /** A name alone proves nothing. */
+  boolean runsOn(Server server) {
+    return Labels.node(server).equals(name)
+        && Labels.key(server, Labels.HOST_KEY).equals(Optional.of(hostKey));
+  }
+
+  /** A member whose group was deleted from {@code file} gets only a login. */
+  public NodeSpec in(ClusterSpec file) {
+    NodeSpec node =
+        NodeGroups.groupOf(file, name)
+            .map(group -> group.node(name))
+            .orElseGet(() ->
+                new NodeSpec(
+                    name, Role.WORKER, address, file.masters().getFirst().ssh().ofAnotherHost()));
+    // The user data has created this account, whatever ssh_config says.
+    return node.at(
+        address,
+        node.ssh()
+            .with(SshSpec.Defaults.NONE)
+            .withHostKey(Optional.of(hostKey))
+            .withAddress(Optional.of(sshAddress).filter(_ -> !sshAddress.isEmpty())));
+  }
+}

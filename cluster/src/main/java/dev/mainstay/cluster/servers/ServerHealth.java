@@ -1,0 +1,61 @@
+package dev.mainstay.cluster.servers;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.NodeGroups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The warnings about a cluster's servers. */
+public record ServerHealth(ClusterSpec file, Inventory inventory) {
+  /** The servers that cost money, but are not nodes. */
+  public List<Server> strays() {
+    return inventory.unused(file).stream()
+        .filter(server -> inventory.state() != Inventory.State.UNKNOWN)
+        .toList();
+  }
+
+  public List<Problem> problems(Prices prices) {
+    if (!inventory.doubt().isEmpty()) {
+      return List.of(inventory.refusal().asProblem().asWarning());
+    }
+    List<Problem> problems =
+        new ArrayList<>(strays().stream().map(server -> stray(server, prices)).toList());
+    for (Member member : inventory.members()) {
+      Optional<Server> server = inventory.serverOf(member);
+      if (server.isEmpty()) {
+        problems.add(
+            Problem.warning(
+                ServerError.SERVER_MISSING,
+                member.name().value(),
+                "the provider no longer has its server",
+                Message.of("Run %s to replace the node.", mainstay("apply"))));
+      } else if (NodeGroups.groupOf(file, member.name())
+          .filter(group -> Labels.isOutdated(server.get(), NodeGroups.machineOf(file, group)))
+          .isPresent()) {
+        problems.add(
+            Problem.warning(
+                ServerError.SERVER_OUTDATED,
+                member.name().value(),
+                "its server does not match `machine`",
+                Message.of("Run %s to replace the node.", mainstay("apply"))));
+      }
+    }
+    return problems;
+  }
+
+  public static Problem stray(Server server, Prices prices) {
+    return Problem.warning(
+        ServerError.SERVER_STRAY,
+        server.label(Labels.NODE),
+        prices.describe(server) + " is not a node of the cluster",
+        Message.of(
+            "If an apply was interrupted, run it again. To delete the server, run %s.",
+            mainstay("apply --remove " + Labels.node(server))));
+  }
+}

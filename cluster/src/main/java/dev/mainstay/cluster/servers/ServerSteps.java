@@ -1,0 +1,188 @@
+package dev.mainstay.cluster.servers;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.providers.Resource;
+import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.cluster.servers.ServerPlan.Creation;
+import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.RunListener;
+import dev.mainstay.engine.Step;
+import dev.mainstay.engine.StepResult;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The steps that change something at a provider. */
+public record ServerSteps(OwnServers servers, Prices prices) {
+  public static final String CREATE = "servers/create";
+  public static final String DELETE = "servers/delete";
+  public static final String REPLACE = "servers/replace";
+
+  /** A step that needs no cluster. */
+  public interface ServerAction extends Action {
+    boolean run(Progress progress, StopSignal stop) throws InterruptedException;
+  }
+
+  /** Runs a plan of {@link ServerAction}s. */
+  public static Map<Step<Action>, StepResult> run(
+      Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
+      throws InterruptedException {
+    return new Apply<Action>(
+            (step, progress) -> ((ServerAction) step.action()).run(progress, stop), listeners, stop)
+        .run(plan);
+  }
+
+  /**
+   * The plan for new servers.
+   *
+   * @param isFirst whether no server exists yet. The first order then decides between concurrent
+   *     runs, and the others wait for its acceptance.
+   */
+  public Plan<Action> creation(
+      List<String> shared, List<Creation> creations, boolean isFirst, Supplier<Hosts> connect) {
+    List<Step<Action>> steps = new ArrayList<>();
+    Set<String> after = Set.of();
+    if (!shared.isEmpty()) {
+      steps.add(
+          step(
+              CREATE,
+              "",
+              ServerReason.PROVIDER_DIFFERS,
+              String.join("; ", shared),
+              after,
+              (_, _) -> !servers.prepare(false).isEmpty()));
+      after = Set.of(CREATE);
+    }
+    for (Creation creation : creations) {
+      String node = creation.name().value();
+      String id = CREATE + "/" + node;
+      AtomicReference<Server> ordered = new AtomicReference<>();
+      steps.add(
+          step(
+              id,
+              node,
+              ServerReason.SERVER_MISSING,
+              (creation.begun().isPresent() ? "continue with " : "create ")
+                  + creation.describe(prices),
+              after,
+              (progress, _) -> {
+                ordered.set(order(creation, connect, progress));
+                return creation.begun().isEmpty();
+              }));
+      steps.add(
+          step(
+              id + "/boot",
+              node,
+              ServerReason.SERVER_MISSING,
+              "wait for cloud-init, and replace the first SSH host key",
+              Set.of(id),
+              (progress, stop) -> {
+                new FirstBoot(servers, connect, FirstBoot.TIMEOUT, stop)
+                    .finish(Objects.requireNonNull(ordered.get()), progress);
+                return true;
+              }));
+      after = isFirst && creation.equals(creations.getFirst()) ? Set.of(id) : after;
+    }
+    return new Plan<>(List.of(new Phase<>(CREATE, "create the servers", steps)));
+  }
+
+  /** Creates one server as part of a larger step. */
+  public Member create(
+      Creation creation, Supplier<Hosts> connect, Progress progress, StopSignal stop)
+      throws InterruptedException {
+    return Member.of(
+        new FirstBoot(servers, connect, FirstBoot.TIMEOUT, stop)
+            .finish(order(creation, connect, progress), progress));
+  }
+
+  private Server order(Creation creation, Supplier<Hosts> connect, Progress progress)
+      throws InterruptedException {
+    try (Hosts hosts = connect.get()) {
+      Server server = servers.order(creation, FirstBoot.loginKey(hosts, creation.group()));
+      if (creation.begun().isEmpty()
+          && !prices
+              .find(server.type(), server.location())
+              .equals(Optional.of(creation.offers().getFirst()))) {
+        progress.warn(
+            "the first choice was not available, so "
+                + creation.name()
+                + " has "
+                + prices.describe(server));
+      }
+      return server;
+    }
+  }
+
+  /** The step of an apply that deletes a server after its node has left. */
+  public Step<Action> deletion(Server server) {
+    return deletion(server, new DeleteServer(servers, server));
+  }
+
+  private Step<Action> deletion(Server server, Action action) {
+    String node = server.label(Labels.NODE);
+    // Two servers can have the label of one node.
+    return new Step<>(
+        DELETE + "/" + node + "/" + server.id(),
+        node,
+        ServerReason.SERVER_UNWANTED,
+        "delete " + prices.describe(server) + " with its disk",
+        Disruption.NODE,
+        Set.of(),
+        action);
+  }
+
+  /** The plan that deletes everything. */
+  public Plan<Action> destruction(List<Server> all, List<Resource> resources) {
+    List<Step<Action>> steps = new ArrayList<>();
+    all.forEach(
+        server -> steps.add(deletion(server, (ServerAction) (_, _) -> servers.delete(server))));
+    Set<String> deletions = ids(steps);
+    resources.forEach(resource ->
+        steps.add(
+            step(
+                DELETE + "/resource-" + (steps.size() - all.size() + 1),
+                "",
+                ServerReason.SERVER_UNWANTED,
+                "delete the " + resource.name(),
+                deletions,
+                (_, _) -> servers.delete(resource))));
+    steps.add(
+        step(
+            DELETE,
+            "",
+            ServerReason.SERVER_UNWANTED,
+            "check that the provider lists nothing of this cluster, and forget its nodes",
+            ids(steps),
+            (_, _) -> {
+              servers.verifyNothingIsLeft();
+              return false;
+            }));
+    return new Plan<>(List.of(new Phase<>(DELETE, "delete the servers", steps)));
+  }
+
+  private static Set<String> ids(List<Step<Action>> steps) {
+    return steps.stream().map(Step::id).collect(Collectors.toSet());
+  }
+
+  public static Step<Action> step(
+      String id,
+      String node,
+      ServerReason reason,
+      String what,
+      Set<String> after,
+      ServerAction action) {
+    return new Step<>(id, node, reason, what, Disruption.NONE, after, action);
+  }
+}

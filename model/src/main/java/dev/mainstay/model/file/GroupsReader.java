@@ -1,0 +1,90 @@
+package dev.mainstay.model.file;
+
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroup;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/** Mutable: reads the entries of {@code masters} and {@code workers} that have a count. */
+final class GroupsReader {
+  private record Numbers(int count, int last, Value at) {}
+
+  private final YamlFile yaml;
+  private final Map<NodeName, Numbers> groups = new LinkedHashMap<>();
+
+  GroupsReader(YamlFile yaml) {
+    this.yaml = yaml;
+  }
+
+  static boolean isNumber(Value value) {
+    return value.node() instanceof ScalarNode scalar && scalar.getValue().matches("-?\\d+");
+  }
+
+  /** The entries of the group {@code name}, in the form of a node's. */
+  Section read(NodeName name, Value value, Section top) {
+    if (!top.has("provider")) {
+      yaml.error(
+          ClusterFileError.WRONG_VALUE_TYPE,
+          value,
+          "a number of nodes needs the key `provider`",
+          "Add a provider, or list the nodes as `NAME: ADDRESS`.");
+    }
+    if (!name.value().matches(".{0,19}[a-z]")) {
+      yaml.error(
+          ClusterFileError.INVALID_NAME,
+          value,
+          "the name of a group must end with a letter, and have at most 20 characters",
+          "Rename it. Mainstay appends a number for each node.");
+    }
+    Section entries =
+        isNumber(value)
+            ? Section.shorthand(yaml, "count", value, NodeKeys.GROUP)
+            : Section.of(yaml, value, NodeKeys.GROUP);
+    groups.put(
+        name,
+        new Numbers(entries.number("count").orElse(1), entries.number("last").orElse(0), value));
+    return entries.declaring(NodeKeys.NODE);
+  }
+
+  /** The number of nodes that the entry {@code name} stands for. */
+  int count(String name) {
+    Numbers numbers = NodeName.isValid(name) ? groups.get(new NodeName(name)) : null;
+    return numbers == null ? 1 : numbers.count();
+  }
+
+  boolean isGroup(NodeSpec entry) {
+    return groups.containsKey(entry.name());
+  }
+
+  /** The groups among {@code entries}. */
+  List<NodeGroup> among(List<NodeSpec> entries) {
+    return entries.stream()
+        .flatMap(entry ->
+            Stream.ofNullable(groups.get(entry.name()))
+                .map(numbers -> new NodeGroup(entry, numbers.count(), numbers.last())))
+        .toList();
+  }
+
+  /** Only the stored configuration may list the members of a group. */
+  void refuseListedMembers(List<NodeSpec> entries) {
+    for (NodeGroup group : among(entries)) {
+      entries.stream()
+          .map(NodeSpec::name)
+          .filter(group::has)
+          .forEach(name ->
+              yaml.error(
+                  ClusterFileError.DUPLICATE_NODE,
+                  Objects.requireNonNull(groups.get(group.template().name())).at(),
+                  "this group needs the name " + name + ", which a listed machine has",
+                  "Give the group another name."));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+
+import dev.mainstay.model.Cidr;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.MachineSpec;
+import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.model.provider.ProviderAccess;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Declares {@code provider}. */
+final class ProviderKeys {
+  private static final String EXAMPLE =
+      """
+      provider:
+        hetzner: {token: {env: HCLOUD_TOKEN}}
+        machine: {type: [cpx22, cpx32], locations: [fsn1, nbg1, hel1], image: debian-12}
+      """;
+
+  static final String REPLACES =
+      "Nodes whose servers no longer match are outdated. An apply replaces them one at a time.";
+
+  static final List<Key<MachineSpec>> MACHINE =
+      List.of(
+          key(
+                  "type",
+                  Type.STRING.orList(),
+                  "The server types. Mainstay uses the first one that is available.")
+              .storedAs(MachineSpec::types),
+          key(
+                  "locations",
+                  Type.STRING.orList(),
+                  "The locations or hosts over which each group is spread.")
+              .storedAs(MachineSpec::locations),
+          key("image", Type.STRING, "The operating system image, which must have cloud-init.")
+              .storedAs(machine -> unlessEmpty(machine.image())));
+
+  static final List<Key<NodeGroups>> SHARED =
+      List.of(
+          key(
+                  "machine",
+                  Type.mapping(MACHINE),
+                  "The servers to create. All three keys are required here, and a pool can override"
+                      + " each of them.")
+              .required()
+              .onChange(REPLACES)
+              .storedAs(groups -> Key.write(MACHINE, groups.machine())),
+          key(
+                  "allow",
+                  Type.listOf("list of IP addresses and networks", Type.STRING),
+                  "The sources that may reach SSH and the API through the provider's firewall."
+                      + " Include the control machine.")
+              .defaultRule("All sources.")
+              .example(EXAMPLE + "  allow: [203.0.113.0/24]")
+              .onChange("Mainstay changes the provider's firewall.")
+              .storedAs(groups -> groups.allow().stream().map(Cidr::toString).toList()),
+          key(
+                  "sshKeys",
+                  Type.listOf("list of SSH public keys", Type.STRING),
+                  "The keys that may log in to new servers, in addition to the key of the Mainstay"
+                      + " that creates them. List those of your team and of autopilot.")
+              .example(
+                  EXAMPLE
+                      + "  sshKeys: [ssh-ed25519"
+                      + " AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample0]")
+              .onChange("Existing servers keep their keys.")
+              .storedAs(NodeGroups::sshKeys),
+          key(
+                  "maxMonthly",
+                  Type.integer(1, 100_000_000),
+                  "The highest monthly list price of all servers, in the provider's currency and"
+                      + " without tax.")
+              .defaultRule("No limit.")
+              .example(EXAMPLE + "  maxMonthly: 300")
+              .onChange("A lower limit deletes no server.")
+              .storedAs(NodeGroups::maxMonthly),
+          key(
+                  "id",
+                  Type.DNS_LABEL,
+                  "The label `mainstay-id` of the cluster's servers. `init` writes a new one, so"
+                      + " that its file cannot act on another cluster of the same name.")
+              .defaultRule("Mainstay generates the ID, and stores it in the cluster.")
+              .example(EXAMPLE + "  id: 0b6f4c1e-5d27-4a83-9c10-7e2f8a3b6d54")
+              .onChange("The ID that a running cluster has stored takes precedence.")
+              .storedAs(groups -> unlessEmpty(groups.id())));
+
+  static final Key<ClusterSpec> PROVIDER =
+      key(
+              "provider",
+              Type.mapping(SHARED)
+                  .with("additionalProperties", Type.json("", "object", "string").schema()),
+              "Lets Mainstay [create the servers](../tasks/providers.md). Besides the following"
+                  + " keys, it has the key of exactly one [provider](providers.md).")
+          .example(EXAMPLE)
+          .onChange("Removing the key deletes no server.")
+          .storedAs(spec -> spec.get(ProviderAccess.KEY).map(access -> write(access, spec)));
+
+  private ProviderKeys() {}
+
+  private static Optional<String> unlessEmpty(String text) {
+    return Optional.of(text).filter(_ -> !text.isEmpty());
+  }
+
+  private static Map<String, Object> write(ProviderAccess access, ClusterSpec spec) {
+    Map<String, Object> settings = new TreeMap<>(access.settings());
+    access
+        .secrets()
+        .forEach((name, source) -> settings.put(name, StoredFiles.secret("provider", source)));
+    Map<String, Object> entries = new LinkedHashMap<>();
+    entries.put(
+        access.kind(), access.program().<Object>map(ProviderKeys::storedProgram).orElse(settings));
+    entries.putAll(Key.write(SHARED, spec.get(NodeGroups.KEY)));
+    return entries;
+  }
+
+  static String storedProgram(Path program) {
+    return StoredFiles.name("provider", program);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.mainstay.model.provider;
+
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A number of equal nodes. Each is named after the group, followed by a number.
+ *
+ * @param template has the name of the group, and no address
+ * @param last the highest number that a node of the group has had
+ */
+public record NodeGroup(NodeSpec template, int count, int last) {
+  private static final Pattern MEMBER = Pattern.compile("(.*\\D)([1-9]\\d{0,5})");
+
+  public String name() {
+    return template.name().value();
+  }
+
+  public NodeName nodeName(int number) {
+    return new NodeName(name() + number);
+  }
+
+  /** The number of {@code node}; 0 if it does not belong to this group. */
+  public int numberOf(NodeName node) {
+    Matcher parts = MEMBER.matcher(node.value());
+    return parts.matches() && parts.group(1).equals(name()) ? Integer.parseInt(parts.group(2)) : 0;
+  }
+
+  public boolean has(NodeName node) {
+    return numberOf(node) > 0;
+  }
+
+  /** A node of this group whose server is not known. */
+  public NodeSpec node(NodeName name) {
+    return new NodeSpec(
+        name,
+        template.role(),
+        template.address(),
+        template.ssh(),
+        template.marks(),
+        template.pool(),
+        template.settings(),
+        template.replacement());
+  }
+
+  /** The same as {@link #last}, after the nodes of {@code spec} have joined. */
+  public int lastIn(ClusterSpec spec) {
+    return spec.nodes().stream()
+        .filter(NodeSpec::hasKnownAddress)
+        .mapToInt(node -> numberOf(node.name()))
+        .reduce(last, Math::max);
+  }
+}

@@ -1,0 +1,94 @@
+package dev.mainstay.model.provider;
+
+import dev.mainstay.model.Cidr;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.MachineSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.PoolSpec;
+import dev.mainstay.model.Setting;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The servers that a cluster file asks for. This is separate from {@link ProviderAccess} and refers
+ * to no local file, so that a pending edit does not block autopilot.
+ *
+ * @param id marks everything that belongs to the cluster at its provider; empty until it is known
+ * @param sshKeys the public keys that may log in to new servers, in addition to Mainstay's own
+ */
+public record NodeGroups(
+    String id,
+    MachineSpec machine,
+    List<Cidr> allow,
+    List<String> sshKeys,
+    Optional<Integer> maxMonthly,
+    List<NodeGroup> groups) {
+  private record Key(String name, NodeGroups absent) implements Setting<NodeGroups> {}
+
+  public static final Setting<NodeGroups> KEY =
+      new Key(
+          "node groups",
+          new NodeGroups("", MachineSpec.NONE, List.of(), List.of(), Optional.empty(), List.of()));
+
+  public NodeGroups {
+    allow = List.copyOf(allow);
+    sshKeys = List.copyOf(sshKeys);
+    groups = List.copyOf(groups);
+  }
+
+  /** The group of a node or spare; empty if the cluster file lists that machine. */
+  public static Optional<NodeGroup> groupOf(ClusterSpec spec, NodeName node) {
+    return spec.get(KEY).groups.stream().filter(group -> group.has(node)).findFirst();
+  }
+
+  /** The nodes that belong to no group. */
+  public static List<NodeSpec> listedNodes(ClusterSpec spec) {
+    return spec.nodes().stream().filter(node -> groupOf(spec, node.name()).isEmpty()).toList();
+  }
+
+  public static MachineSpec machineOf(ClusterSpec spec, NodeGroup group) {
+    return spec.get(KEY)
+        .machine
+        .overriddenBy(
+            group
+                .template()
+                .pool()
+                .map(spec.pools()::get)
+                .map(PoolSpec::machine)
+                .orElse(MachineSpec.NONE));
+  }
+
+  /** {@code spec} with its listed nodes and {@code members}. */
+  public static ClusterSpec withMembers(ClusterSpec spec, List<NodeSpec> members) {
+    return spec.withNodes(mastersFirst(listedNodes(spec), members));
+  }
+
+  /** {@code spec} as a cluster file gives it, before any server is known. */
+  public static ClusterSpec withoutServers(ClusterSpec spec) {
+    return withMembers(spec, spec.get(KEY).placeholders())
+        .withSpares(
+            spec.spares().stream().filter(spare -> groupOf(spec, spare.name()).isEmpty()).toList());
+  }
+
+  public static List<NodeSpec> mastersFirst(List<NodeSpec> listed, List<NodeSpec> members) {
+    return Stream.concat(listed.stream(), members.stream())
+        .sorted(Comparator.comparing(node -> !node.isMaster()))
+        .toList();
+  }
+
+  /** As many nodes without an address as the groups ask for. */
+  public List<NodeSpec> placeholders() {
+    return groups.stream()
+        .flatMap(group ->
+            IntStream.rangeClosed(1, group.count()).mapToObj(group::nodeName).map(group::node))
+        .toList();
+  }
+
+  public NodeGroups with(String otherId, List<NodeGroup> otherGroups) {
+    return new NodeGroups(otherId, machine, allow, sshKeys, maxMonthly, otherGroups);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.mainstay.operations.autopilot;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
+import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.servers.OwnServers;
+import dev.mainstay.cluster.servers.PlanServers;
+import dev.mainstay.cluster.servers.Prices;
+import dev.mainstay.cluster.servers.ServerPlan;
+import dev.mainstay.cluster.servers.ServerReason;
+import dev.mainstay.cluster.servers.ServerSteps;
+import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.SshSpec;
+import dev.mainstay.model.provider.NodeGroup;
+import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.operations.servers.ProvidedCluster;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Creates a server for a dead node of a group, and records it as a spare in the logbook. A later
+ * round checks all conditions again, and replaces the node with that spare.
+ */
+record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead) {
+  PreparedPlan prepare() throws InterruptedException {
+    Inventory inventory = provided.inventory(Set.of());
+    if (inventory.state() != Inventory.State.RUNNING || !inventory.doubt().isEmpty()) {
+      throw inventory.refusal();
+    }
+    ClusterSpec applied = withOwnLogin(plans.target().spec());
+    Prices prices = Prices.query(provided.provider(), applied);
+    ServerPlan servers =
+        new PlanServers(applied, inventory, prices)
+            .successorOf(
+                dead, applied.machines().stream().map(NodeSpec::name).collect(Collectors.toSet()))
+            .within(applied.get(NodeGroups.KEY).maxMonthly(), inventory, prices);
+    ServerPlan.Creation creation = servers.creations().getFirst();
+    ServerSteps steps =
+        new ServerSteps(new OwnServers(provided.provider(), applied, inventory.id()), prices);
+    Plan<Action> plan =
+        new Plan<>(
+            List.of(
+                new Phase<>(
+                    ServerSteps.CREATE,
+                    "create the servers",
+                    List.of(
+                        ServerSteps.step(
+                            ServerSteps.CREATE + "/" + creation.name(),
+                            creation.name().value(),
+                            ServerReason.SERVER_MISSING,
+                            "prepare " + creation.describe(prices) + " to replace " + dead,
+                            Set.of(),
+                            (progress, stop) -> {
+                              NodeSpec spare =
+                                  steps
+                                      .create(creation, provided.cluster()::connect, progress, stop)
+                                      .in(applied);
+                              new LogbookStore(new RemoteScripts(plans.hosts(), stop))
+                                  .update(
+                                      applied,
+                                      logbook -> AppliedSpec.withSpare(logbook, spare),
+                                      provided.cluster().clock().instant());
+                              return true;
+                            })))));
+    return PreparedPlan.of(
+        new Proposal(
+            applied,
+            plan,
+            List.of(),
+            List.of(),
+            List.of(servers.summary(inventory, prices).text()),
+            Optional.empty(),
+            new Proposal.Wording(
+                Message.from("The server is ready."), mainstay("autopilot resume"))),
+        (listeners, stop) -> ServerSteps.run(plan, listeners, stop));
+  }
+
+  /** The applied configuration has no key file. */
+  private ClusterSpec withOwnLogin(ClusterSpec applied) {
+    SshSpec login = applied.node(dead).orElseThrow().ssh().ofAnotherHost();
+    NodeGroups groups = applied.get(NodeGroups.KEY);
+    return applied.with(
+        NodeGroups.KEY,
+        groups.with(
+            groups.id(),
+            groups.groups().stream()
+                .map(group ->
+                    new NodeGroup(
+                        group.template().at(group.template().address(), login),
+                        group.count(),
+                        group.lastIn(applied)))
+                .toList()));
+  }
+}

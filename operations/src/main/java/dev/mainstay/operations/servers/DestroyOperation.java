@@ -1,0 +1,160 @@
+package dev.mainstay.operations.servers;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.providers.Resource;
+import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.servers.Prices;
+import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.cluster.servers.ServerPlan;
+import dev.mainstay.cluster.servers.ServerSteps;
+import dev.mainstay.cluster.servers.ServersFeature;
+import dev.mainstay.cluster.servers.ServersFeature.Findings;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.LockedPlan;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.PlanRunner;
+import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.operations.run.Proposal;
+import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.run.RunResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Deletes every server and other resource that Mainstay has created for a cluster. */
+public final class DestroyOperation implements Operation {
+  private final ProvidedCluster provided;
+
+  /** Throws {@link Failure.Usage} if the cluster has no provider. */
+  public DestroyOperation(ManagedCluster cluster) {
+    provided =
+        ProvidedCluster.of(cluster)
+            .orElseThrow(() ->
+                new Failure.Usage(
+                    ServerError.NO_PROVIDER,
+                    "the cluster file has no provider, so there are no servers to delete",
+                    Message.of(
+                        "To remove Kubernetes from your own hosts, run %s.", mainstay("reset"))));
+  }
+
+  @Override
+  public Proposal plan() throws InterruptedException {
+    return proposal(provided.inventory(Set.of()));
+  }
+
+  @Override
+  public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
+      throws InterruptedException {
+    ManagedCluster cluster = provided.cluster();
+    PlanRunner runner = new PlanRunner(cluster.with(provided.file()), approval, observer, stop);
+    PlanResult result =
+        runner.run(
+            "destroy",
+            Set.of(),
+            hosts -> {
+              Inventory inventory = provided.inventory(Set.of());
+              Proposal proposal = proposal(inventory);
+              if (inventory.state() == Inventory.State.RUNNING) {
+                // The lock dies with the masters, so it can only show that no other run is active.
+                cluster.with(inventory.current(provided.file())).lock(hosts).close();
+              }
+              return LockedPlan.withoutLock(
+                  PreparedPlan.of(
+                      proposal,
+                      (listeners, signal) -> ServerSteps.run(proposal.plan(), listeners, signal)));
+            });
+    if (result.isDone()) {
+      provided.forget();
+    }
+    return runner.result();
+  }
+
+  private Proposal proposal(Inventory inventory) throws InterruptedException {
+    ClusterSpec file = provided.file();
+    refuseUnsafe(file, inventory);
+    Prices prices = provided.pricesIfAvailable();
+    ServerSteps steps = provided.steps(inventory.id(), prices);
+    List<Resource> resources = steps.servers().resources();
+    // Forgetting a cluster needs a confirmation too, because the credentials may be those of
+    // another project.
+    Plan<Action> plan =
+        inventory.servers().isEmpty()
+                && resources.isEmpty()
+                && inventory.members().isEmpty()
+                && provided.unlistedLogins().isEmpty()
+            ? new Plan<>(List.of())
+            : steps.destruction(inventory.servers(), resources);
+    Optional<ServerPlan.Summary> summary =
+        Optional.of(
+                new ServerPlan(List.of(), List.of(), inventory.servers(), List.of())
+                    .summary(inventory, prices))
+            .filter(_ -> !plan.isEmpty());
+    List<String> costs = new ArrayList<>(provided.provider().otherCosts());
+    file.etcdBackup().bucket().ifPresent(_ -> costs.add("the bucket with the etcd backups"));
+    file.machines().stream()
+        .filter(NodeSpec::hasMachine)
+        .filter(node ->
+            inventory.servers().stream()
+                .noneMatch(server -> server.address().equals(node.address().value())))
+        .forEach(node -> costs.add("the listed host " + node.label()));
+    String rest =
+        costs.isEmpty()
+            ? ""
+            : "\nMainstay did not create these, and they may still cost money: "
+                + String.join(", ", costs)
+                + ".";
+    return new Proposal(
+        file.with(ServersFeature.FINDINGS, new Findings(List.of(), List.of(), summary)),
+        plan,
+        List.of(),
+        List.of(),
+        summary.map(ServerPlan.Summary::text).stream().toList(),
+        Optional.of(
+            "This deletes the servers of cluster %s with all their data, including the etcd backups on its masters."
+                .formatted(file.name())),
+        new Proposal.Wording(
+            Message.from("Nothing to delete. The provider lists nothing of this cluster." + rest),
+            Message.from("The cluster and its servers are deleted." + rest),
+            mainstay("destroy")));
+  }
+
+  private void refuseUnsafe(ClusterSpec file, Inventory inventory) throws InterruptedException {
+    // A cluster that is down may be destroyed, but not one whose listing is wrong.
+    if (inventory.members().stream()
+            .anyMatch(member ->
+                inventory.serverOf(member).isEmpty() && !inventory.silent().contains(member.name()))
+        || (inventory.servers().isEmpty() && !inventory.doubt().isEmpty())) {
+      throw inventory.refusal();
+    }
+    if (!inventory.isProven() && !inventory.servers().isEmpty()) {
+      throw new Failure.Refused(
+          ServerError.SERVERS_NOT_PROVEN,
+          "Mainstay cannot log in to any server of cluster %s, so they may belong to another cluster of that name"
+              .formatted(file.name()),
+          "Nothing was deleted. If they are yours, set `provider.id` to %s."
+              .formatted(inventory.id()));
+    }
+    if (inventory.state() == Inventory.State.RUNNING
+        && NodeGroups.listedNodes(file).stream().anyMatch(NodeSpec::isMaster)) {
+      throw new Failure.Refused(
+          ServerError.SERVER_IN_USE,
+          "the cluster would keep running on its listed masters",
+          Message.of(
+              "Nothing was deleted. To delete the whole cluster, run %s first. To delete only the"
+                  + " servers, set each count to 0.",
+              mainstay("reset")));
+    }
+  }
+}
