@@ -3,15 +3,7 @@
 # To read the site, run: python3 -m http.server -b 127.0.0.1 -d target/docs/site
 
 # Installs the generator into the cache.
-find_site_generator() {
-  local directory=$TOOLS/site-generator
-  ! cmp -s dev/docs-requirements.txt "$directory/installed" || return 0
-  python3 -c 'import ensurepip' 2> /dev/null || install_packages python3-venv || return 1
-  echo "mainstay: installing Zensical in $directory" >&2
-  python3 -m venv --clear "$directory" &&
-    "$directory/bin/pip" install -q --disable-pip-version-check --no-compile -r dev/docs-requirements.txt &&
-    cp dev/docs-requirements.txt "$directory/installed"
-}
+find_site_generator() { find_python_tools site-generator dev/docs-requirements.txt; }
 
 # The pages keep the layout of the repository, so the same relative links work in both places.
 build_site() {

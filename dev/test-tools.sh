@@ -9,6 +9,7 @@ DEBIAN_NEEDS='shellcheck shellcheck=shellcheck
 openssh ssh=openssh-client
 shells tcsh=tcsh fish=fish zsh=zsh dash=dash
 openssl openssl=openssl
+curl curl=curl
 apt apt-get=apt /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring
 qemu qemu-aarch64-static=qemu-user-static
 npm npm=npm
@@ -67,6 +68,17 @@ find_postgres() {
   has initdb
 }
 
+# Installs the Python packages in the file $2 into the directory $1 of the cache.
+find_python_tools() {
+  local directory=$TOOLS/$1
+  ! cmp -s "$2" "$directory/installed" || return 0
+  python3 -c 'import ensurepip' 2> /dev/null || install_packages python3-venv || return 1
+  echo "mainstay: installing $2 in $directory" >&2
+  python3 -m venv --clear "$directory" &&
+    "$directory/bin/pip" install -q --disable-pip-version-check --no-compile -r "$2" &&
+    cp "$2" "$directory/installed"
+}
+
 find_javascript_checks() {
   [ -x "$TOOLS/javascript-checks/node_modules/.bin/tsc" ] ||
     npm install --silent --prefix "$TOOLS/javascript-checks" --ignore-scripts eslint@9.39.1 @eslint/js@9.39.1 typescript@5.9.3
@@ -120,12 +132,13 @@ provide_e2e_tools() {
   has go || { echo "mainstay: the end-to-end tests need Go 1.26: https://go.dev/dl" >&2; return 1; }
   find_tool ssh openssh-client "to copy files to hosts" && find_tool openssl openssl "to create certificates" &&
     find_tool curl curl "to test servers" && find_tool jq jq "to read JSON in scripts" || return 1
-  ! runs 'Server|Guided' || find_tool chromium chromium "to test the pages of the server" || return 1
+  ! runs 'Server|Guided|CloudProviders' || find_tool chromium chromium "to test the pages of the server" || return 1
   ! runs Mac || { find_tool zip zip "to build the zip" && find_tool unzip unzip "to unpack it" && find_tool shasum perl "to verify a JDK"; } || return 1
   ! runs VirtualMachine || find_tool qemu-aarch64-static qemu-user-static "to run programs for arm64" || return 1
-  ! runs 'Package|ServerLife' || find_postgres || return 1
+  ! runs 'Package|ServerLife|CloudProviders' || find_postgres || return 1
+  ! runs OtherImplementations || { find_tool bsdtar libarchive-tools "to read a seed image" && find_python_tools provider-tools e2e/provider-tools.txt; } || return 1
   ! runs NodeController || [ -x "$TOOLS/ipmi/usr/bin/ipmi_sim" ] || unpack_packages ipmi openipmi libopenipmi0 libpopt0 || return 1
   ! runs 'Bucket|LostMasters' || find_s3_server || return 1
   # The second OCI runtime is Debian's runc, because Debian 12's crun is too old for containerd 2.
-  ! runs Pools || [ -x "$TOOLS/test-programs/usr/sbin/runc" ] || unpack_packages test-programs docker-registry runc
+  ! runs 'Pools|Conformance' || [ -x "$TOOLS/test-programs/usr/sbin/runc" ] || unpack_packages test-programs docker-registry runc
 }

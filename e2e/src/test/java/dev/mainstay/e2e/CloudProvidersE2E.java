@@ -1,0 +1,199 @@
+package dev.mainstay.e2e;
+
+import static dev.mainstay.e2e.Browser.button;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import dev.mainstay.e2e.providers.HetznerStandIn;
+import dev.mainstay.e2e.providers.Machines;
+import dev.mainstay.e2e.providers.ProxmoxStandIn;
+import dev.mainstay.e2e.providers.StandIn;
+import dev.mainstay.model.Address;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Role;
+import dev.mainstay.playground.HostOptions;
+import dev.mainstay.playground.PlaygroundHome;
+import dev.mainstay.playground.PlaygroundProgress;
+import dev.mainstay.playground.PlaygroundProvider;
+import dev.mainstay.playground.PlaygroundSpec;
+import dev.mainstay.server.Postgres;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Hetzner and Proxmox, with stand-ins whose servers are playground hosts. */
+final class CloudProvidersE2E implements Machines {
+  private static final String NAME = "rented";
+
+  private final Cluster cluster = new Cluster(NAME, Program.here());
+  private final PlaygroundProvider playground =
+      new PlaygroundProvider(PlaygroundHome.ofUser(System.getenv()), NAME);
+  private String subnet = "";
+  @TempDir Path directory;
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster.down();
+    playground.up(PlaygroundSpec.DEFAULT, Optional.empty(), PlaygroundProgress.SILENT);
+    subnet =
+        cluster
+            .playground
+            .add(Role.WORKER, new NodeName("foreign"), HostOptions.DEFAULT)
+            .address()
+            .value()
+            .replaceFirst("\\d+$", "");
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.down();
+  }
+
+  @Override
+  public String boot(String name, String userData, String address) throws IOException {
+    playground.handle(
+        JsonMapper.shared()
+            .valueToTree(
+                Map.of(
+                    "operation",
+                    "create",
+                    "name",
+                    name,
+                    "image",
+                    "debian-12",
+                    "userData",
+                    userData)));
+    if (!address.isEmpty()) {
+      cluster.playground.start(host(name));
+      cluster.playground.move(Map.of(host(name), new Address(address)), false);
+    }
+    return cluster.playground.host(host(name)).address().value();
+  }
+
+  @Override
+  public void stop(String name) {
+    cluster.playground.stop(host(name));
+  }
+
+  @Override
+  public void delete(String name) {
+    cluster.playground.remove(host(name));
+  }
+
+  private static NodeName host(String name) {
+    return new NodeName(name.split("\\.", 2)[0]);
+  }
+
+  @Test
+  void proxmoxReplacesAWorkerAndAResetDeletesNoServer() throws IOException {
+    try (ProxmoxStandIn account = new ProxmoxStandIn(this)) {
+      Path file = directory.resolve("cluster.yaml");
+      Program.Result init =
+          cluster.program.run(
+              "init",
+              "-f",
+              file.toString(),
+              "--provider",
+              "proxmox",
+              "--set",
+              "url=" + account.url(),
+              "--set",
+              "token=" + StandIn.TOKEN,
+              "--set",
+              "network=" + subnet + "0/24",
+              "--set",
+              "addresses=%1$s150-%1$s159".formatted(subnet));
+      assertThat(init.exit()).as(init.toString()).isZero();
+      Files.writeString(
+          cluster.playground.clusterFile(),
+          Files.readString(file)
+              .replace("masters: 3", "masters: 1")
+              .replace("count: 2", "count: 1"));
+      cluster.set("ssh", "{user: admin, key: id_ed25519}");
+      cluster.succeeds("check");
+      cluster.applyTwice();
+      cluster.succeeds("apply", "--yes", "--replace", "w1");
+      cluster.isHealthy();
+      cluster.succeeds("reset", "--yes");
+      assertThat(account.contents()).startsWith("m1", "w2").hasSize(4);
+      cluster.succeeds("destroy", "--yes");
+      assertThat(account.contents()).isEmpty();
+    }
+  }
+
+  @Test
+  void theGuideCreatesAndDestroysAClusterAtHetznerOnPostgres() throws Exception {
+    try (HetznerStandIn account = new HetznerStandIn(this);
+        ServerProcess server =
+            ServerProcess.start(
+                cluster.program,
+                directory.resolve("data"),
+                "--database",
+                Postgres.newDatabase(),
+                "--key-file",
+                directory.resolve("key").toString(),
+                "--backups",
+                directory.resolve("backups").toString(),
+                "--allow-provider",
+                account.url());
+        Browser browser = new Browser()) {
+      Page page = browser.open(server.link());
+      page.navigate(server.url() + "/add-cluster/provider");
+      browser.inspect(page, "guide-provider");
+      page.getByLabel("Name of the cluster").fill(NAME);
+      page.getByLabel("Masters").fill("1");
+      page.getByLabel("Workers").fill("0");
+      page.locator("[name=provider]").selectOption("command");
+      page.locator("[name=settings]").fill("path=/bin/true");
+      button(page, "Show the plan").click();
+      page.getByText("the server may not use /bin/true").waitFor();
+      page.locator("[name=provider]").selectOption("hetzner");
+      page.locator("[name=settings]")
+          .fill("url=%s\nnetwork=%s0/24".formatted(account.url(), subnet));
+      page.getByLabel("API token").fill(StandIn.TOKEN);
+      button(page, "Show the plan").click();
+      assertThat(approve(page))
+          .contains("0.00 EUR before, 5.50 EUR after")
+          .doesNotContain("sesame");
+      page.navigate(server.url() + "/clusters/rented/runs/2");
+      approve(page);
+      assertThat(cluster.kubectl("get nodes")).contains(" Ready ");
+      assertThat(cluster.kubectl("-n kube-system get configmap mainstay -o yaml"))
+          .contains("HCLOUD_TOKEN")
+          .doesNotContain("sesame");
+      page.navigate(server.url() + "/clusters/rented/settings");
+      button(page, "Plan the deletion").click();
+      assertThat(approve(page)).contains("delete the network");
+      assertThat(account.contents()).isEmpty();
+    }
+  }
+
+  /** Returns the page that was approved. */
+  private static String approve(Page page) {
+    String plan = awaitRun(page, "awaiting-approval", "");
+    page.locator("input[name=confirm]").all().forEach(field -> field.fill(NAME));
+    button(page, "Approve and run").click();
+    awaitRun(page, "succeeded", ":not([data-state=awaiting-approval])");
+    return plan;
+  }
+
+  private static String awaitRun(Page page, String state, String earlier) {
+    Locator settled =
+        page.locator(
+            "#progress:not([data-state=planning]):not([data-state=queued]):not([data-state=running])"
+                + earlier);
+    settled.waitFor(new Locator.WaitForOptions().setTimeout(180_000));
+    page.waitForLoadState();
+    String text = page.locator("main").textContent();
+    assertThat(settled.getAttribute("data-state")).as(text).isEqualTo(state);
+    return text;
+  }
+}

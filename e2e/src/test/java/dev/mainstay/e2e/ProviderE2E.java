@@ -1,0 +1,226 @@
+package dev.mainstay.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.mainstay.model.Address;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Role;
+import dev.mainstay.playground.HostOptions;
+import dev.mainstay.playground.HostState;
+import dev.mainstay.playground.PlaygroundHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import tools.jackson.databind.JsonNode;
+
+/** The life of a cluster whose servers the playground's provider program creates. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ProviderE2E {
+  private static final Cluster CLUSTER = new Cluster("counted", Program.here());
+  private static final NodeName LISTED = new NodeName("metal");
+
+  @BeforeAll
+  static void create() throws IOException {
+    CLUSTER.down();
+    Program.Result up =
+        new Program(Map.of())
+            .run(
+                CLUSTER.with(
+                    "playground",
+                    "up",
+                    "--provider",
+                    "--masters",
+                    "1",
+                    "--workers",
+                    "0",
+                    "--hosts-only"));
+    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.playground.add(Role.WORKER, LISTED, HostOptions.DEFAULT);
+    CLUSTER.set("workers", "{" + CLUSTER.playground.line(LISTED) + "}");
+    assertThat(CLUSTER.mainstay("plan").toString()).contains("0.00 EUR before, 5.00 EUR after");
+    CLUSTER.applyTwice();
+  }
+
+  @AfterAll
+  static void delete() {
+    CLUSTER.down();
+  }
+
+  private static List<String> servers() {
+    return CLUSTER.playground.hosts().stream()
+        .map(PlaygroundHost::name)
+        .filter(name -> !name.equals(LISTED))
+        .map(NodeName::value)
+        .toList();
+  }
+
+  private static void edit(String from, String to) throws IOException {
+    Path file = CLUSTER.playground.clusterFile();
+    Files.writeString(file, Files.readString(file).replace(from, to));
+  }
+
+  private static void hasHealthyMasters(String... names) {
+    JsonNode status = CLUSTER.isHealthy(Duration.ofMinutes(2));
+    assertThat(status.at("/etcd/healthy").asInt()).isEqualTo(names.length);
+    assertThat(
+            status
+                .path("nodes")
+                .valueStream()
+                .filter(node -> node.path("role").asString().equals("master"))
+                .map(node -> node.path("name").asString()))
+        .containsExactlyInAnyOrder(names);
+  }
+
+  @Test
+  @Order(1)
+  void theKeyFromTheUserDataIsNeverServedAgain() {
+    String first =
+        CLUSTER
+            .on(
+                "m1",
+                "sed -n 's/.*ed25519_public\":\"ssh-ed25519 \\([^ ]*\\).*/\\1/p'"
+                    + " /var/lib/cloud/seed/nocloud/user-data")
+            .strip();
+    CLUSTER.on("m1", "cloud-init single --name ssh --frequency always; systemctl restart ssh");
+    assertThat(CLUSTER.on("m1", "cat /etc/ssh/ssh_host_ed25519_key.pub")).contains(first);
+    assertThat(CLUSTER.on("m1", "ssh-keyscan 127.0.0.1"))
+        .contains("ssh-ed25519")
+        .doesNotContain(first);
+  }
+
+  @Test
+  @Order(2)
+  void mastersScaleWithoutLosingAWrite() throws IOException {
+    CLUSTER.on(
+        "metal",
+        "cat > /root/admin.conf <<'EOF'\n"
+            + CLUSTER.on("m1", "cat /etc/kubernetes/admin.conf")
+            + "EOF\n"
+            + "systemd-run -q --unit writes -E KUBECONFIG=/root/admin.conf bash -c 'while sleep 1;"
+            + " do kubectl create configmap w$(date +%s) -o name >> /root/acknowledged; done'");
+    for (String count : List.of("3", "5")) {
+      CLUSTER.set("masters", count);
+      CLUSTER.applyTwice();
+    }
+    CLUSTER.set("masters", "3");
+    assertThat(CLUSTER.mainstay("plan", "-o", "json").json().path("servers").toString())
+        .contains("\"delete\":[\"m4\",\"m5\"]", "\"monthlyAfter\":15");
+    assertThat(CLUSTER.mainstay("apply", "--yes").err()).contains("removal-not-confirmed");
+    hasHealthyMasters("m1", "m2", "m3", "m4", "m5");
+    CLUSTER.succeeds("apply", "--yes", "--remove", "m4", "--remove", "m5");
+    CLUSTER.applyChangesNothing();
+    assertThat(servers()).containsExactly("m1", "m2", "m3");
+    assertThat(CLUSTER.on("metal", "systemctl stop writes; cat /root/acknowledged").lines())
+        .hasSizeGreaterThan(20)
+        .isSubsetOf(CLUSTER.kubectl("get configmaps -o name").lines().toList());
+  }
+
+  @Test
+  @Order(3)
+  void neitherTheProviderNorLocalStateIsNeeded() throws IOException {
+    Path program = CLUSTER.playground.clusterFile().resolveSibling("provider");
+    Files.delete(program.resolveSibling(".mainstay/counted/servers.json"));
+    CLUSTER.applyChangesNothing();
+    String text = Files.readString(program);
+    try {
+      Files.writeString(program, "#!/bin/sh\nexit 1\n");
+      assertThat(CLUSTER.isHealthy().findValuesAsString("code")).contains("servers-unknown");
+      CLUSTER.set("autopilot", "{addresses: {}, replace: {after: 30s, mastersPerDay: 2}}");
+      CLUSTER.applyTwice();
+    } finally {
+      Files.writeString(program, text);
+    }
+  }
+
+  private static void autopilotDoes(String action) {
+    Program.Running autopilot = CLUSTER.program.start(CLUSTER.with("autopilot", "-v"));
+    Supplier<String> log =
+        () -> Program.local("cat", autopilot.out().toString(), autopilot.err().toString());
+    try {
+      await()
+          .atMost(Duration.ofMinutes(4))
+          .pollInterval(Duration.ofSeconds(1))
+          .untilAsserted(
+              () -> assertThat(log.get()).contains(action, "Autopilot has finished this action"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() ->
+              CLUSTER
+                  .succeeds("autopilot", "status", "-o", "json")
+                  .json()
+                  .path("state")
+                  .asString()
+                  .equals("watching"));
+    } finally {
+      System.out.println(log.get());
+      autopilot.kill();
+    }
+  }
+
+  @Test
+  @Order(4)
+  void autopilotReplacesADestroyedMaster() {
+    CLUSTER.playground.remove(new NodeName("m3"));
+    autopilotDoes("replace m3 with the spare m6");
+    hasHealthyMasters("m1", "m2", "m6");
+    CLUSTER.applyChangesNothing();
+  }
+
+  @Test
+  @Order(5)
+  void autopilotPowersAnIsolatedMasterOffAndLeavesItsDeletionToAPerson() {
+    CLUSTER.playground.cut(new NodeName("m6"));
+    autopilotDoes("replace m6 with the spare m7");
+    assertThat(CLUSTER.playground.host(new NodeName("m6")).state()).isEqualTo(HostState.STOPPED);
+    assertThat(CLUSTER.kubectl("get events -A --field-selector reason=NodeFenced"))
+        .contains("The provider");
+    assertThat(CLUSTER.status().path("problems").toString()).contains("server-stray", "5.00 EUR");
+    CLUSTER.succeeds("apply", "--yes", "--remove", "m6");
+    assertThat(servers()).containsExactly("m1", "m2", "m7");
+  }
+
+  @Test
+  @Order(6)
+  void autopilotFollowsAnAddressFromTheListing() {
+    NodeName moved = new NodeName("m2");
+    CLUSTER.playground.move(
+        Map.of(moved, new Address(CLUSTER.playground.host(moved).address() + "0")), false);
+    autopilotDoes("change the address of m2");
+    hasHealthyMasters("m1", "m2", "m7");
+  }
+
+  @Test
+  @Order(7)
+  void aNewImageRollsThroughAllNodesWithoutAFailedRequest() throws IOException {
+    edit("image: debian-12", "image: debian-13");
+    assertThat(CLUSTER.status().findValuesAsString("code")).contains("server-outdated");
+    Load load = Load.start(CLUSTER, "metal");
+    CLUSTER.applyTwice();
+    assertThat(load.stop().failures()).isEmpty();
+    assertThat(servers())
+        .containsExactlyInAnyOrder("m8", "m9", "m10")
+        .allMatch(host -> CLUSTER.on(host, "cat /etc/debian_version").startsWith("13"));
+    hasHealthyMasters("m8", "m9", "m10");
+  }
+
+  @Test
+  @Order(8)
+  void destroySavesABackupAndLeavesOnlyTheListedHost() {
+    assertThat(CLUSTER.mainstay("destroy").exit()).isNotZero();
+    assertThat(servers()).hasSize(3);
+    assertThat(CLUSTER.succeeds("destroy", "--yes", "--backup").err())
+        .contains("Saved ", "the listed host metal");
+    assertThat(CLUSTER.playground.hosts()).extracting(PlaygroundHost::name).containsExactly(LISTED);
+  }
+}

@@ -1,0 +1,101 @@
+package dev.mainstay.e2e.providers;
+
+import static dev.mainstay.cluster.providers.JsonApi.text;
+
+import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.model.storage.WholeFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** The protocol of provider programs. The program forwards each request with curl. */
+final class CommandStandIn extends StandIn {
+  CommandStandIn(Machines machines) throws IOException {
+    super(machines);
+  }
+
+  @Override
+  String key(Path directory) throws IOException {
+    Path program = directory.resolve("provider");
+    if (!Files.exists(program)) {
+      WholeFile.write(
+          program,
+          "#!/bin/sh\nexec curl -sS --noproxy '*' -H 'Authorization: %s' --data-binary @- %s\n"
+              .formatted(TOKEN, url()),
+          "rwx------");
+    }
+    return "command: ./provider";
+  }
+
+  @Override
+  Response answer(Request http) throws IOException {
+    JsonNode request = JSON.readTree(http.body());
+    Vm vm = vms.get(text(request, "id"));
+    switch (text(request, "operation")) {
+      case "offers" -> {
+        return ok(
+            "offers",
+            LOCATIONS.stream()
+                .map(location ->
+                    Map.of("type", type(), "location", location, "monthly", 5.5, "currency", "EUR"))
+                .toList());
+      }
+      case "list" -> {
+        return ok("servers", listed().stream().map(CommandStandIn::json).toList());
+      }
+      case "get" -> {
+        return ok("server", vm == null ? JSON.nullNode() : json(vm));
+      }
+      case "create" -> {
+        vm = new Vm();
+        vm.name = text(request, "name");
+        vm.type = text(request, "type");
+        vm.location = text(request, "location");
+        vm.userData = text(request, "userData");
+        vm.labels = JsonApi.labels(request);
+        return create(vm).map(this::refuse).orElse(ok("server", json(vm)));
+      }
+      case "label" -> vm.labels = JsonApi.labels(request);
+      case "start" -> start(vm);
+      case "power-off" -> stop(vm);
+      case "delete" -> delete(vm);
+      default -> {
+        return new Response(200, Map.of());
+      }
+    }
+    return failsTasks ? ok("error", Map.of("message", "task failed")) : new Response(200, Map.of());
+  }
+
+  @Override
+  Response refuse(Refusal refusal) {
+    return ok(
+        "error",
+        Map.of(
+            "code", refusal.name().toLowerCase(Locale.ROOT).replace('_', '-'), "message", refusal));
+  }
+
+  private static Response ok(String key, Object value) {
+    return new Response(200, Map.of(key, value));
+  }
+
+  private static Map<String, ?> json(Vm vm) {
+    return Map.of(
+        "id",
+        vm.id,
+        "name",
+        vm.name,
+        "labels",
+        vm.labels,
+        "type",
+        vm.type,
+        "location",
+        vm.location,
+        "address",
+        vm.address,
+        "state",
+        vm.isRunning ? "running" : "off");
+  }
+}

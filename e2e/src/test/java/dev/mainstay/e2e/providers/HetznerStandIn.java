@@ -1,0 +1,295 @@
+package dev.mainstay.e2e.providers;
+
+import static dev.mainstay.cluster.providers.JsonApi.text;
+
+import dev.mainstay.cluster.providers.JsonApi;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The part of Hetzner's API that Mainstay uses. Its pages are short, so most listings have several.
+ */
+public final class HetznerStandIn extends StandIn {
+  private static final int PAGE = 2;
+
+  public HetznerStandIn(Machines machines) throws IOException {
+    super(machines);
+  }
+
+  @Override
+  String key(Path directory) {
+    return "hetzner: {url: '%s', token: '%s'}".formatted(url(), TOKEN);
+  }
+
+  @Override
+  Response answer(Request request) throws IOException {
+    String[] path = request.path().split("/", -1);
+    JsonNode body = JSON.readTree(request.body());
+    if (path.length == 2) {
+      return request.method().equals("GET")
+          ? list(path[1], request.fields())
+          : create(path[1], (ObjectNode) body);
+    }
+    if (path[1].equals("actions")) {
+      return ok("action", action(path[2], true));
+    }
+    String key = path[1] + "/" + path[2];
+    Vm vm = vms.get(path[2]);
+    if (vm == null && !resources.containsKey(key)) {
+      return error(404, "not_found");
+    }
+    switch (path.length == 5 ? path[4] : request.method()) {
+      case "GET" -> {
+        return ok(singular(path[1]), vm == null ? withServers(resources.get(key)) : json(vm));
+      }
+      case "PUT" -> {
+        vm.labels = JsonApi.labels(body);
+        return ok("server", json(vm));
+      }
+      case "set_rules" -> {
+        ((ObjectNode) resources.get(key)).set("rules", body.path("rules"));
+        return ok("actions", List.of(newAction()));
+      }
+      case "poweron" -> start(vm);
+      case "poweroff" -> stop(vm);
+      case "DELETE" -> {
+        if (resources.remove(key) != null) {
+          return new Response(200, Map.of());
+        }
+        delete(vm);
+      }
+      default -> throw new IllegalArgumentException(request.path());
+    }
+    return ok("action", newAction());
+  }
+
+  private Response list(String collection, Map<String, String> query) {
+    if (collection.equals("pricing")) {
+      return ok(
+          "pricing",
+          Map.of(
+              "currency",
+              "EUR",
+              "primary_ips",
+              List.of(Map.of("type", "ipv4", "prices", prices("0.5000")))));
+    }
+    if (collection.equals("actions")) {
+      return ok(
+          "actions",
+          Stream.of(query.get("id").split(",", -1)).map(id -> action(id, true)).toList());
+    }
+    Stream<?> all =
+        switch (collection) {
+          case "servers" -> listed().stream().map(HetznerStandIn::json);
+          case "locations" ->
+              LOCATIONS.stream().map(name -> Map.of("name", name, "network_zone", "eu-central"));
+          case "server_types" ->
+              Stream.of(type("retired", "3.0000", false), type("small", "5.0000", true));
+          default ->
+              new TreeMap<>(resources)
+                  .entrySet().stream()
+                      .filter(entry -> entry.getKey().startsWith(collection))
+                      .map(entry -> withServers(entry.getValue()));
+        };
+    String[] selector = query.getOrDefault("label_selector", "=").split("=", 2);
+    List<JsonNode> items =
+        all.<JsonNode>map(JSON::valueToTree)
+            .filter(item -> text(item, "labels/" + selector[0]).equals(selector[1]))
+            .toList();
+    int page = Integer.parseInt(query.getOrDefault("page", "1"));
+    return new Response(
+        200,
+        Map.of(
+            collection,
+            items.stream().skip((page - 1L) * PAGE).limit(PAGE).toList(),
+            "meta",
+            Map.of(
+                "pagination",
+                Map.of(
+                    "page",
+                    page,
+                    "per_page",
+                    PAGE,
+                    "next_page",
+                    items.size() > page * PAGE ? page + 1 : JSON.nullNode()))));
+  }
+
+  private Response create(String collection, ObjectNode body) throws IOException {
+    if (!JsonApi.labels(body).values().stream().allMatch(value -> value.matches("[\\w.-]{0,63}"))) {
+      return error(400, "invalid_input");
+    }
+    if (!collection.equals("servers")) {
+      if (resources.entrySet().stream()
+          .anyMatch(entry ->
+              entry.getKey().startsWith(collection)
+                  && entry.getValue().path("name").equals(body.path("name")))) {
+        return refuse(Refusal.NAME_TAKEN);
+      }
+      resources.put(collection + "/" + nextId, body.put("id", nextId++));
+      return ok(singular(collection), body);
+    }
+    if (withServers(resources.get("placement_groups/" + text(body, "placement_group")))
+            .path("servers")
+            .size()
+        >= 10) {
+      return error(400, "invalid_input");
+    }
+    Vm vm = new Vm();
+    vm.request = body;
+    vm.name = text(body, "name");
+    vm.type = text(body, "server_type");
+    vm.location = text(body, "location");
+    vm.userData = text(body, "user_data");
+    vm.labels = JsonApi.labels(body);
+    // The private network is attached later.
+    return create(vm)
+        .map(this::refuse)
+        .orElseGet(() ->
+            new Response(
+                201,
+                Map.of(
+                    "server",
+                    json(vm)
+                        .put("status", "initializing")
+                        .set("private_net", JSON.createArrayNode()),
+                    "action",
+                    newAction(),
+                    "next_actions",
+                    List.of(newAction()),
+                    "root_password",
+                    JSON.nullNode())));
+  }
+
+  private JsonNode withServers(JsonNode resource) {
+    return ((ObjectNode) resource.deepCopy())
+        .set(
+            "servers",
+            JSON.valueToTree(
+                vms.values().stream()
+                    .filter(vm ->
+                        List.of(text(vm.request, "networks/0"), text(vm.request, "placement_group"))
+                            .contains(text(resource, "id")))
+                    .map(vm -> Long.valueOf(vm.id))
+                    .toList()));
+  }
+
+  private Map<String, ?> newAction() {
+    return action(String.valueOf(nextId++), false);
+  }
+
+  private Map<String, ?> action(String id, boolean isFinished) {
+    return Map.of(
+        "id",
+        Long.valueOf(id),
+        "command",
+        "work",
+        "status",
+        !isFinished ? "running" : failsTasks ? "error" : "success",
+        "error",
+        failsTasks ? Map.of("code", "action_failed", "message", "task failed") : JSON.nullNode());
+  }
+
+  private static Map<String, ?> type(String name, String price, boolean isAvailable) {
+    return Map.of(
+        "name",
+        name,
+        "cores",
+        2,
+        "memory",
+        4.0,
+        "architecture",
+        "x86",
+        "prices",
+        prices(price),
+        "locations",
+        LOCATIONS.stream()
+            .map(location ->
+                Map.of(
+                    "id",
+                    1,
+                    "name",
+                    location,
+                    "available",
+                    isAvailable,
+                    "recommended",
+                    false,
+                    "deprecation",
+                    JSON.nullNode()))
+            .toList());
+  }
+
+  private static List<?> prices(String net) {
+    return LOCATIONS.stream()
+        .map(location ->
+            Map.of("location", location, "price_monthly", Map.of("net", net, "gross", "99")))
+        .toList();
+  }
+
+  private static ObjectNode json(Vm vm) {
+    return JSON.valueToTree(
+        Map.of(
+            "id",
+            Long.valueOf(vm.id),
+            "name",
+            vm.name,
+            "labels",
+            vm.labels,
+            "status",
+            vm.isRunning ? "running" : "off",
+            "server_type",
+            Map.of("name", vm.type),
+            "location",
+            Map.of("name", vm.location),
+            "public_net",
+            Map.of(
+                "ipv4",
+                Map.of("id", 1, "ip", vm.address, "blocked", false, "dns_ptr", ""),
+                "ipv6",
+                JSON.nullNode(),
+                "floating_ips",
+                List.of()),
+            "private_net",
+            List.of(
+                Map.of(
+                    "network",
+                    vm.request.at("/networks/0").asLong(1),
+                    "ip",
+                    vm.address,
+                    "alias_ips",
+                    List.of(),
+                    "mac_address",
+                    ""))));
+  }
+
+  @Override
+  Response refuse(Refusal refusal) {
+    return switch (refusal) {
+      case UNAUTHORIZED -> error(401, "unauthorized");
+      case UNAVAILABLE -> error(502, "bad_gateway");
+      case RATE_LIMITED -> error(429, "rate_limit_exceeded");
+      case NAME_TAKEN -> error(409, "uniqueness_error");
+      case SOLD_OUT -> error(412, "resource_unavailable");
+      case QUOTA -> error(403, "resource_limit_exceeded");
+    };
+  }
+
+  private static String singular(String collection) {
+    return collection.replaceFirst("s$", "");
+  }
+
+  private static Response ok(String key, Object value) {
+    return new Response(200, Map.of(key, value));
+  }
+
+  private static Response error(int status, String code) {
+    return new Response(
+        status,
+        Map.of("error", Map.of("code", code, "message", "for " + TOKEN, "details", Map.of())));
+  }
+}

@@ -1,0 +1,207 @@
+package dev.mainstay.e2e.providers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Mutable: an account behind an HTTP API on loopback. A subclass has the format of one provider.
+ */
+public abstract class StandIn implements AutoCloseable {
+  public static final String TOKEN = "root@pam!test=sesame-4711";
+  static final JsonMapper JSON = JsonMapper.shared();
+  static final List<String> LOCATIONS = List.of("a", "b", "c");
+
+  /** A server of the account. */
+  static final class Vm {
+    String id = "";
+    String name = "";
+    String type = "";
+    String location = "a";
+    String address = "";
+    String userData = "";
+    Map<String, String> labels = Map.of();
+    JsonNode request = JSON.createObjectNode();
+    boolean isRunning;
+  }
+
+  record Request(String method, String path, String query, String body) {
+    Map<String, String> fields() {
+      return Stream.of((query + "&" + body).split("&", -1))
+          .filter(field -> field.contains("="))
+          .map(field -> field.split("=", 2))
+          .collect(
+              Collectors.toMap(
+                  field -> field[0],
+                  field -> URLDecoder.decode(field[1], UTF_8),
+                  (one, other) -> one + "," + other));
+    }
+  }
+
+  record Response(int status, Object body) {}
+
+  enum Refusal {
+    UNAUTHORIZED,
+    UNAVAILABLE,
+    RATE_LIMITED,
+    NAME_TAKEN,
+    SOLD_OUT,
+    QUOTA
+  }
+
+  final Map<String, Vm> vms = new ConcurrentHashMap<>();
+  final Map<String, JsonNode> resources = new ConcurrentHashMap<>();
+  final List<Request> requests = new CopyOnWriteArrayList<>();
+  final Machines machines;
+  volatile Predicate<Vm> isListed = _ -> true;
+  volatile Function<Vm, Optional<Refusal>> refusesOrder = _ -> Optional.empty();
+  volatile Supplier<Optional<Refusal>> refusesRequest = Optional::empty;
+
+  /** The request with this number has its effect, but the client learns nothing from then on. */
+  volatile int killAt = Integer.MAX_VALUE;
+
+  volatile boolean losesAnswersToOrders;
+  volatile boolean failsTasks;
+  int nextId = 100;
+
+  private final HttpServer http;
+
+  StandIn(Machines machines) throws IOException {
+    this.machines = machines;
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+    http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    http.createContext("/", this::serve);
+    http.start();
+  }
+
+  abstract Response answer(Request request) throws IOException;
+
+  abstract Response refuse(Refusal refusal);
+
+  /** The provider's line in a cluster file in {@code directory}. */
+  abstract String key(Path directory) throws IOException;
+
+  String type() {
+    return "small";
+  }
+
+  public String url() {
+    return "http://127.0.0.1:" + http.getAddress().getPort();
+  }
+
+  /** The names of all servers and other resources, sorted. */
+  public List<String> contents() {
+    return Stream.concat(names().stream(), resources.keySet().stream().sorted()).toList();
+  }
+
+  List<String> names() {
+    return vms.values().stream().map(vm -> vm.name.replaceFirst("\\..*", "")).sorted().toList();
+  }
+
+  Vm vm(String node) {
+    return vms.values().stream()
+        .filter(vm -> vm.name.startsWith(node + "."))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  List<Vm> listed() {
+    return vms.values().stream()
+        .filter(isListed)
+        .sorted(Comparator.comparing(vm -> vm.id))
+        .toList();
+  }
+
+  /** Creates and boots a server at a provider whose names are unique. */
+  Optional<Refusal> create(Vm vm) throws IOException {
+    Optional<Refusal> refusal =
+        vms.values().stream().anyMatch(other -> other.name.equals(vm.name))
+            ? Optional.of(Refusal.NAME_TAKEN)
+            : refusesOrder.apply(vm);
+    if (refusal.isEmpty()) {
+      vm.id = String.valueOf(nextId++);
+      vms.put(vm.id, vm);
+      start(vm);
+    }
+    return refusal;
+  }
+
+  void start(Vm vm) throws IOException {
+    if (!failsTasks) {
+      vm.address = machines.boot(vm.name, vm.userData, vm.address);
+      vm.isRunning = true;
+    }
+  }
+
+  void stop(Vm vm) {
+    if (!failsTasks) {
+      machines.stop(vm.name);
+      vm.isRunning = false;
+    }
+  }
+
+  void delete(Vm vm) {
+    if (!failsTasks) {
+      machines.delete(vm.name);
+      vms.remove(vm.id);
+    }
+  }
+
+  private void serve(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      URI uri = exchange.getRequestURI();
+      Request request =
+          new Request(
+              exchange.getRequestMethod(),
+              uri.getPath(),
+              Objects.requireNonNullElse(uri.getRawQuery(), ""),
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.ISO_8859_1));
+      requests.add(request);
+      int before = vms.size();
+      Optional<Refusal> refusal =
+          requests.size() > killAt
+                  || !exchange.getRequestHeaders().getFirst("Authorization").endsWith(TOKEN)
+              ? Optional.of(Refusal.UNAUTHORIZED)
+              : refusesRequest.get();
+      Response response = refusal.isPresent() ? refuse(refusal.get()) : answer(request);
+      if (requests.size() == killAt) {
+        response = refuse(Refusal.UNAUTHORIZED);
+      }
+      if (!losesAnswersToOrders || vms.size() <= before) {
+        byte[] body = JSON.writeValueAsBytes(response.body());
+        exchange.getResponseHeaders().set("Content-Type", "application/json");
+        exchange.sendResponseHeaders(response.status(), body.length);
+        exchange.getResponseBody().write(body);
+      }
+    } catch (RuntimeException bug) {
+      System.out.println("e2e: the stand-in failed: " + bug);
+      throw bug;
+    }
+  }
+
+  @Override
+  public void close() {
+    http.stop(0);
+  }
+}

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Tries a real provider: creates five servers, replaces a master, and deletes everything. This costs money, so each plan asks first.
+#   HCLOUD_TOKEN=... examples/providers/try.sh hetzner
+# Further arguments are those of `mainstay init`. MAINSTAY is the program, if that is not on the PATH.
+set -eu
+file=$(mktemp -d)/cluster.yaml
+run() { "${MAINSTAY:-mainstay}" "$@" -f "$file"; }
+run init --provider "$@"
+sed -i.template "s/^name: .*/name: trial-$RANDOM/" "$file"
+trap 'run destroy || echo "Servers may be left. To delete them, run: mainstay destroy -f $file"' EXIT
+run apply
+run apply --replace m1
+run verify
