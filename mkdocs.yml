@@ -29,6 +29,7 @@ nav:
           - docs/tasks/access.md
           - docs/tasks/api-address.md
           - docs/tasks/terraform.md
+          - docs/tasks/providers.md
           - docs/tasks/cloud-provider.md
           - docs/tasks/ci.md
           - docs/tasks/large-clusters.md
@@ -85,6 +86,7 @@ nav:
       - docs/reference/files.md
       - docs/reference/node-services.md
       - docs/reference/bundles.md
+      - docs/reference/providers.md
       - docs/security.md
       - docs/library.md
       - CHANGELOG.md
@@ -108,6 +110,7 @@ nav:
           - docs/troubleshooting/networks.md
           - docs/troubleshooting/nodes.md
           - docs/troubleshooting/playground.md
+          - docs/troubleshooting/providers.md
           - docs/troubleshooting/secrets.md
           - docs/troubleshooting/server.md
           - docs/troubleshooting/ssh.md
@@ -122,6 +125,7 @@ nav:
       - docs/design/health-checks.md
       - docs/design/outcomes.md
       - docs/design/firewall.md
+      - docs/design/servers.md
       - docs/design/node-failover.md
       - docs/design/autopilot.md
       - docs/design/connect.md
