@@ -87,6 +87,7 @@ nav:
       - docs/reference/node-services.md
       - docs/reference/bundles.md
       - docs/reference/providers.md
+      - docs/reference/conformance.md
       - docs/security.md
       - docs/library.md
       - CHANGELOG.md
