@@ -171,7 +171,7 @@ final class CloudProvidersE2E implements Machines {
           .doesNotContain("sesame");
       page.navigate(server.url() + "/clusters/rented/settings");
       button(page, "Plan the deletion").click();
-      assertThat(approve(page)).contains("delete the network");
+      assertThat(approve(page)).contains("Delete the network");
       assertThat(account.contents()).isEmpty();
     }
   }

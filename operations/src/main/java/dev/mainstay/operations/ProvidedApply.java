@@ -2,12 +2,14 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.changes.ChangeError;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.servers.Inventory.State;
 import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -35,7 +37,7 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
   private static final int MAX_PLANS = 8;
 
   ApplyOperation.PlanWithDiff plan(boolean withDiff) throws InterruptedException {
-    ServerChanges now = ServerChanges.observe(provided, request, true);
+    ServerChanges now = begin(true);
     if (now.createsServers()) {
       return new ApplyOperation.PlanWithDiff(now.creation(), List.of(), List.of(), true);
     }
@@ -53,7 +55,7 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
   }
 
   void run(PlanRunner runner) throws InterruptedException {
-    ServerChanges now = ServerChanges.observe(provided, request, runner.isReviewed());
+    ServerChanges now = begin(runner.isReviewed());
     for (int plans = 0; plans < MAX_PLANS; plans++) {
       Optional<ServerChanges> next =
           now.createsServers()
@@ -68,6 +70,19 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
         RunError.REPAIRS_DO_NOT_HOLD,
         "after " + MAX_PLANS + " plans, the servers still do not match the cluster file",
         Message.of("Run %s to see what is left.", mainstay("plan")));
+  }
+
+  private ServerChanges begin(boolean isReviewed) throws InterruptedException {
+    ServerChanges now = ServerChanges.observe(provided, request, isReviewed);
+    for (NodeName name : ServerChanges.replacedServers(provided.file(), request)) {
+      if (!now.inventory().knows(name)) {
+        throw new Failure.Usage(
+            ChangeError.NODE_NOT_IN_FILE,
+            "--replace " + name + ": the cluster has no such node",
+            Message.of("Run %s to see the nodes.", mainstay("status")));
+      }
+    }
+    return now;
   }
 
   /** The plan is made again under the lock, and after each question. */

@@ -76,6 +76,12 @@ public record Inventory(
     return servers.stream().filter(Labels::isReady).map(Member::of).toList();
   }
 
+  public boolean knows(NodeName name) {
+    return silent.contains(name)
+        || Stream.concat(members.stream().map(Member::name), servers.stream().map(Labels::node))
+            .anyMatch(name::equals);
+  }
+
   int lastOf(NodeGroup group) {
     return Math.max(group.last(), last.getOrDefault(group.name(), 0));
   }

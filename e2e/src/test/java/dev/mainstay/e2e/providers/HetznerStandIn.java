@@ -132,7 +132,7 @@ public final class HetznerStandIn extends StandIn {
         return refuse(Refusal.NAME_TAKEN);
       }
       resources.put(collection + "/" + nextId, body.put("id", nextId++));
-      return ok(singular(collection), body);
+      return ok(singular(collection), withServers(body));
     }
     if (withServers(resources.get("placement_groups/" + text(body, "placement_group")))
             .path("servers")
@@ -167,16 +167,19 @@ public final class HetznerStandIn extends StandIn {
   }
 
   private JsonNode withServers(JsonNode resource) {
-    return ((ObjectNode) resource.deepCopy())
-        .set(
-            "servers",
-            JSON.valueToTree(
-                vms.values().stream()
-                    .filter(vm ->
-                        List.of(text(vm.request, "networks/0"), text(vm.request, "placement_group"))
-                            .contains(text(resource, "id")))
-                    .map(vm -> Long.valueOf(vm.id))
-                    .toList()));
+    ObjectNode copy = (ObjectNode) resource.deepCopy();
+    copy.path("rules")
+        .forEach(
+            rule -> ((ObjectNode) rule).set("port", rule.get("port")).putArray("destination_ips"));
+    return copy.set(
+        "servers",
+        JSON.valueToTree(
+            vms.values().stream()
+                .filter(vm ->
+                    List.of(text(vm.request, "networks/0"), text(vm.request, "placement_group"))
+                        .contains(text(resource, "id")))
+                .map(vm -> Long.valueOf(vm.id))
+                .toList()));
   }
 
   private Map<String, ?> newAction() {

@@ -257,7 +257,9 @@ public final class ClusterReader {
             .read(entries, groups.among(nodes), features);
     List<NodeSpec> members = nodes.stream().filter(node -> !groups.isGroup(node)).toList();
     // A stored configuration has an ID, and lists the members of its groups.
-    if (source.isOnDisk() || provided.id().isEmpty()) {
+    if (source.isOnDisk()
+        || provided.id().isEmpty()
+        || members.stream().noneMatch(NodeSpec::isMaster)) {
       groups.refuseListedMembers(all);
       if (yaml.problems().stream().noneMatch(Problem::isError)) {
         members = NodeGroups.mastersFirst(members, provided.placeholders());

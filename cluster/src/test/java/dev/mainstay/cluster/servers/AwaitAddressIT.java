@@ -1,0 +1,23 @@
+package dev.mainstay.cluster.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.fixture.ScriptSandbox;
+import org.junit.jupiter.api.Test;
+
+final class AwaitAddressIT extends ScriptSandbox {
+  @Test
+  void waitsForAPrivateInterfaceThatIsAttachedLate() throws Exception {
+    Result result =
+        sandbox(
+            """
+            ip link add private up type dummy; ip route add 192.0.2.7/32 dev private
+            { %s 192.0.2.7 && echo found; } &
+            until pgrep -fx 'sleep 0.2' > /dev/null || ! kill -0 $!; do :; done
+            echo attaching; ip address add 192.0.2.7/32 dev private
+            wait $!
+            """
+                .formatted(script("servers/await-address")));
+    assertThat(result.out().lines()).containsExactly("attaching", "found");
+  }
+}
