@@ -279,12 +279,14 @@ final class HostDisk {
       // cloud-init must not search for a metadata service.
       write(
           "etc/cloud/cloud.cfg.d/99-playground.cfg",
-          "datasource_list: [NoCloud]\n"
-              + "network: {config: disabled}\n"
-              + "preserve_hostname: true\n"
-              + "growpart: {mode: 'off'}\n"
-              + "resize_rootfs: false\n"
-              + "cloud_config_modules: [runcmd]\n",
+          """
+          datasource_list: [NoCloud]
+          network: {config: disabled}
+          preserve_hostname: true
+          growpart: {mode: 'off'}
+          resize_rootfs: false
+          cloud_config_modules: [runcmd]
+          """,
           "rw-r--r--");
       write("var/lib/cloud/seed/nocloud/meta-data", "instance-id: first\n", "rw-------");
       write(

@@ -11,7 +11,7 @@ final class AwaitAddressIT extends ScriptSandbox {
     Result result =
         sandbox(
             """
-            ip link add private up type dummy; ip route add 192.0.2.7/32 dev private
+            ip link add private up type veth; ip route add 192.0.2.7/32 dev private
             { %s 192.0.2.7 && echo found; } &
             until pgrep -fx 'sleep 0.2' > /dev/null || ! kill -0 $!; do :; done
             echo attaching; ip address add 192.0.2.7/32 dev private
