@@ -1,6 +1,7 @@
 package dev.mainstay.e2e;
 
 import static dev.mainstay.e2e.Browser.button;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -192,7 +193,7 @@ final class CloudProvidersE2E implements Machines {
                 + earlier);
     settled.waitFor(new Locator.WaitForOptions().setTimeout(180_000));
     page.waitForLoadState();
-    String text = page.locator("main").textContent();
+    String text = requireNonNull(page.locator("main").textContent());
     assertThat(settled.getAttribute("data-state")).as(text).isEqualTo(state);
     return text;
   }

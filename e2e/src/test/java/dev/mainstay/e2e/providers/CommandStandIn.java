@@ -1,6 +1,7 @@
 package dev.mainstay.e2e.providers;
 
 import static dev.mainstay.cluster.providers.JsonApi.text;
+import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.cluster.providers.JsonApi;
 import dev.mainstay.model.storage.WholeFile;
@@ -58,10 +59,10 @@ final class CommandStandIn extends StandIn {
         vm.labels = JsonApi.labels(request);
         return create(vm).map(this::refuse).orElse(ok("server", json(vm)));
       }
-      case "label" -> vm.labels = JsonApi.labels(request);
-      case "start" -> start(vm);
-      case "power-off" -> stop(vm);
-      case "delete" -> delete(vm);
+      case "label" -> requireNonNull(vm).labels = JsonApi.labels(request);
+      case "start" -> start(requireNonNull(vm));
+      case "power-off" -> stop(requireNonNull(vm));
+      case "delete" -> delete(requireNonNull(vm));
       default -> {
         return new Response(200, Map.of());
       }

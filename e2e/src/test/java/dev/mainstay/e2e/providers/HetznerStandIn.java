@@ -1,6 +1,7 @@
 package dev.mainstay.e2e.providers;
 
 import static dev.mainstay.cluster.providers.JsonApi.text;
+import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.cluster.providers.JsonApi;
 import java.io.IOException;
@@ -46,23 +47,25 @@ public final class HetznerStandIn extends StandIn {
     }
     switch (path.length == 5 ? path[4] : request.method()) {
       case "GET" -> {
-        return ok(singular(path[1]), vm == null ? withServers(resources.get(key)) : json(vm));
+        return ok(
+            singular(path[1]),
+            vm == null ? withServers(requireNonNull(resources.get(key))) : json(vm));
       }
       case "PUT" -> {
-        vm.labels = JsonApi.labels(body);
+        requireNonNull(vm).labels = JsonApi.labels(body);
         return ok("server", json(vm));
       }
       case "set_rules" -> {
-        ((ObjectNode) resources.get(key)).set("rules", body.path("rules"));
+        ((ObjectNode) requireNonNull(resources.get(key))).set("rules", body.path("rules"));
         return ok("actions", List.of(newAction()));
       }
-      case "poweron" -> start(vm);
-      case "poweroff" -> stop(vm);
+      case "poweron" -> start(requireNonNull(vm));
+      case "poweroff" -> stop(requireNonNull(vm));
       case "DELETE" -> {
         if (resources.remove(key) != null) {
           return new Response(200, Map.of());
         }
-        delete(vm);
+        delete(requireNonNull(vm));
       }
       default -> throw new IllegalArgumentException(request.path());
     }
@@ -82,7 +85,9 @@ public final class HetznerStandIn extends StandIn {
     if (collection.equals("actions")) {
       return ok(
           "actions",
-          Stream.of(query.get("id").split(",", -1)).map(id -> action(id, true)).toList());
+          Stream.of(requireNonNull(query.get("id")).split(",", -1))
+              .map(id -> action(id, true))
+              .toList());
     }
     Stream<?> all =
         switch (collection) {
@@ -134,7 +139,8 @@ public final class HetznerStandIn extends StandIn {
       resources.put(collection + "/" + nextId, body.put("id", nextId++));
       return ok(singular(collection), withServers(body));
     }
-    if (withServers(resources.get("placement_groups/" + text(body, "placement_group")))
+    if (withServers(
+                requireNonNull(resources.get("placement_groups/" + text(body, "placement_group"))))
             .path("servers")
             .size()
         >= 10) {

@@ -1,5 +1,7 @@
 package dev.mainstay.e2e.providers;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -50,7 +52,7 @@ public final class ProxmoxStandIn extends StandIn {
       case "/cluster/nextid" ->
           vms.containsKey(request.fields().get("vmid"))
               ? error(400, "already exists")
-              : data(request.fields().get("vmid"));
+              : data(requireNonNull(request.fields().get("vmid")));
       case "/storage/local/content" ->
           data(resources.keySet().stream().map(volume -> Map.of("volid", volume)).toList());
       case "/storage/local/upload" -> {
@@ -65,12 +67,14 @@ public final class ProxmoxStandIn extends StandIn {
   }
 
   private Response create(String host, Map<String, String> fields) {
-    String seed = resources.get(find("(.*),", fields.get("scsi1"))).asString();
+    String seed =
+        requireNonNull(resources.get(find("(.*),", requireNonNull(fields.get("scsi1")))))
+            .asString();
     Vm vm = new Vm();
-    vm.id = fields.get("vmid");
-    vm.name = fields.get("name");
+    vm.id = requireNonNull(fields.get("vmid"));
+    vm.name = requireNonNull(fields.get("name"));
     vm.location = host;
-    vm.labels = labels(fields.get("tags"));
+    vm.labels = labels(requireNonNull(fields.get("tags")));
     vm.request = JSON.valueToTree(fields);
     vm.userData = find("(#cloud-config\n.*\n)", seed);
     vm.address = find("\"address\":\"(.*?)/", seed);

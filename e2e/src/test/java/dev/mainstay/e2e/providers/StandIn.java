@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -90,7 +91,7 @@ public abstract class StandIn implements AutoCloseable {
   StandIn(Machines machines) throws IOException {
     this.machines = machines;
     System.setProperty("sun.net.httpserver.nodelay", "true");
-    http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    http = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     http.createContext("/", this::serve);
     http.start();
   }
