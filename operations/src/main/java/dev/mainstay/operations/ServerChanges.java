@@ -165,7 +165,7 @@ record ServerChanges(
                 && !provided.unlistedLogins().isEmpty()))) {
       throw new Failure.Refused(
           ServerError.MASTER_SERVERS_LOST,
-          "cluster %s has existed, but the cluster file leads to none of its masters"
+          "cluster %s was created earlier, but the cluster file includes none of its masters"
               .formatted(name),
           Message.of(
               "Nothing was changed. Keep the current masters in the file until a new group has"
