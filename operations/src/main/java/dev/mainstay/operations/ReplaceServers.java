@@ -76,7 +76,8 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
       throws InterruptedException {
     otherWork(
             new ApplyOperation(
-                provided.cluster().with(inventory().current(provided.file())), ApplyRequest.PLAIN))
+                provided.cluster().with(provided.confirmedInventory().current(provided.file())),
+                ApplyRequest.PLAIN))
         .ifPresent(work -> {
           throw new Failure.Refused(
               RunError.PLAN_CHANGED,
@@ -84,7 +85,7 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
               "Run the same command again to review the current plan.");
         });
     Member successor = steps.create(one.successor(), provided.cluster()::connect, progress, stop);
-    Inventory before = inventory();
+    Inventory before = provided.confirmedInventory();
     apply(
         before.with(
             provided.file(),
@@ -92,7 +93,7 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
         Set.of(),
         progress,
         stop);
-    Inventory joined = inventory();
+    Inventory joined = provided.confirmedInventory();
     refuseLocalData(joined, one.node());
     apply(
         joined
@@ -109,14 +110,6 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
         stop);
     provided.inventory(Set.of());
     return true;
-  }
-
-  private Inventory inventory() throws InterruptedException {
-    Inventory inventory = provided.inventory(Set.of());
-    if (inventory.state() != Inventory.State.RUNNING || !inventory.doubt().isEmpty()) {
-      throw inventory.refusal();
-    }
-    return inventory;
   }
 
   private void refuseLocalData(Inventory inventory, NodeName node) {
@@ -159,7 +152,7 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
             cluster,
             Approval.AUTOMATIC,
             new RunObserver() {
-              /** A plan leaves out an unreachable host, which may be the successor. */
+              // A plan leaves out an unreachable host, which may be the successor.
               @Override
               public void planned(Proposal proposal) {
                 if (!proposal.unreachable().isEmpty()) {

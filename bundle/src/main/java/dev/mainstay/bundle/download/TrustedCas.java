@@ -14,6 +14,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ import javax.net.ssl.X509TrustManager;
  * The CAs that downloads trust: those of the operating system, of {@code SSL_CERT_FILE} and {@code
  * SSL_CERT_DIR}, and of the Java installation. The Java in Mainstay's packages has none of its own.
  */
-final class TrustedCas {
+public final class TrustedCas {
   /** Debian and Ubuntu; Red Hat, old and new; SUSE; Alpine and macOS. */
   private static final List<Path> SYSTEM_FILES =
       Stream.of(
@@ -55,10 +56,15 @@ final class TrustedCas {
    * @throws BundleException if {@code SSL_CERT_FILE} names a file without certificates
    */
   static SSLContext context(Map<String, String> environment) {
+    return only(all(environment, SYSTEM_FILES));
+  }
+
+  /** A TLS context that trusts {@code cas} and no other CA. */
+  public static SSLContext only(Collection<? extends Certificate> cas) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
-      for (Certificate certificate : all(environment, SYSTEM_FILES)) {
+      for (Certificate certificate : cas) {
         store.setCertificateEntry("ca" + store.size(), certificate);
       }
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.providers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.download.Proxies;
+import dev.mainstay.bundle.download.TrustedCas;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -10,9 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -148,20 +146,10 @@ public final class JsonApi {
 
   private SSLContext trusting(String pem) {
     try {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (Certificate ca :
+      return TrustedCas.only(
           CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8)))) {
-        store.setCertificateEntry("ca" + store.size(), ca);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException _) {
+              .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8))));
+    } catch (CertificateException _) {
       throw settings.invalid(".ca", "must be a certificate in PEM format");
     }
   }

@@ -36,10 +36,7 @@ import java.util.stream.Collectors;
  */
 record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead) {
   PreparedPlan prepare() throws InterruptedException {
-    Inventory inventory = provided.inventory(Set.of());
-    if (inventory.state() != Inventory.State.RUNNING || !inventory.doubt().isEmpty()) {
-      throw inventory.refusal();
-    }
+    Inventory inventory = provided.confirmedInventory();
     ClusterSpec applied = withOwnLogin(plans.target().spec());
     Prices prices = Prices.query(provided.provider(), applied);
     ServerPlan servers =

@@ -105,6 +105,15 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     return refresh(suspects).inventory();
   }
 
+  /** Refuses unless the cluster is running and nothing in its inventory is in doubt. */
+  public Inventory confirmedInventory() throws InterruptedException {
+    Inventory inventory = inventory(Set.of());
+    if (inventory.state() != Inventory.State.RUNNING || !inventory.doubt().isEmpty()) {
+      throw inventory.refusal();
+    }
+    return inventory;
+  }
+
   private Remembered refresh(Set<NodeName> suspects) throws InterruptedException {
     Remembered before = remembered();
     Inventory inventory;
@@ -155,14 +164,15 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
 
   /** A node that leaves is no longer in the configuration, but must be reached once more. */
   public void rememberLogins(Inventory inventory) {
+    ClusterSpec file = file();
     Set<NodeName> names =
         inventory.members().stream().map(Member::name).collect(Collectors.toSet());
     List<NodeSpec> nodes =
         Stream.concat(
                 inventory.members().stream(),
                 inventory.readyServers().stream().filter(other -> !names.contains(other.name())))
-            .filter(member -> file().machine(member.name()).filter(NodeSpec::hasMachine).isEmpty())
-            .map(member -> member.in(file()))
+            .filter(member -> file.machine(member.name()).filter(NodeSpec::hasMachine).isEmpty())
+            .map(member -> member.in(file))
             .toList();
     KnownHosts known = new KnownHosts(cluster.home().knownHosts());
     nodes.stream()
@@ -178,9 +188,10 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
 
   /** The nodes that this machine has managed, except for those that the file lists. */
   public List<NodeName> unlistedLogins() {
+    ClusterSpec file = file();
     return new KnownLogins(cluster.home().logins())
         .all().keySet().stream()
-            .filter(name -> file().machine(name).filter(NodeSpec::hasMachine).isEmpty())
+            .filter(name -> file.machine(name).filter(NodeSpec::hasMachine).isEmpty())
             .sorted()
             .toList();
   }

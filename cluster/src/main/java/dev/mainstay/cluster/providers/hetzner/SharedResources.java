@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -45,39 +44,7 @@ record SharedResources(HetznerApi api, String cluster, String clusterId) {
       }
     }
     List<JsonNode> firewalls = own("firewalls");
-    Map<String, ?> rules =
-        Map.of(
-            "rules",
-            Stream.<Stream<?>>of(
-                    Stream.of(
-                        Map.of(
-                            "description",
-                            OURS,
-                            "direction",
-                            "in",
-                            "protocol",
-                            "icmp",
-                            "source_ips",
-                            EVERYONE)),
-                    settings.ports().stream()
-                        .map(port ->
-                            Map.of(
-                                "description",
-                                OURS,
-                                "direction",
-                                "in",
-                                "protocol",
-                                "tcp",
-                                "port",
-                                port.toString(),
-                                "source_ips",
-                                settings.allow().isEmpty() ? EVERYONE : settings.allow())),
-                    firewalls.stream()
-                        .limit(1)
-                        .flatMap(firewall -> firewall.path("rules").valueStream())
-                        .filter(rule -> !text(rule, "description").equals(OURS)))
-                .flatMap(some -> some)
-                .toList());
+    Map<String, ?> rules = Map.of("rules", desiredRules(settings, firewalls));
     if (firewalls.isEmpty()
         || !rules(firewalls.getFirst()).equals(rules(JsonMapper.shared().valueToTree(rules)))) {
       changes.add(
@@ -105,6 +72,30 @@ record SharedResources(HetznerApi api, String cluster, String clusterId) {
         List.of(sshKey(order.sshKey())),
         "placement_group",
         placementGroup(order.group()));
+  }
+
+  /** Keeps the rules that the user has added. */
+  private static List<Object> desiredRules(SharedSettings settings, List<JsonNode> firewalls) {
+    List<Object> rules = new ArrayList<>();
+    rules.add(inboundRule("icmp", EVERYONE));
+    for (int port : settings.ports()) {
+      Map<String, Object> rule =
+          inboundRule("tcp", settings.allow().isEmpty() ? EVERYONE : settings.allow());
+      rule.put("port", Integer.toString(port));
+      rules.add(rule);
+    }
+    firewalls.stream()
+        .limit(1)
+        .flatMap(firewall -> firewall.path("rules").valueStream())
+        .filter(rule -> !text(rule, "description").equals(OURS))
+        .forEach(rules::add);
+    return rules;
+  }
+
+  private static Map<String, Object> inboundRule(String protocol, List<String> sources) {
+    return new HashMap<>(
+        Map.of(
+            "description", OURS, "direction", "in", "protocol", protocol, "source_ips", sources));
   }
 
   private static Set<List<?>> rules(JsonNode firewall) {
