@@ -23,6 +23,7 @@ import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.timeline.TimelineApi;
 import dev.mainstay.server.work.Job;
 import dev.mainstay.server.work.Jobs;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -83,13 +84,16 @@ final class Monitoring implements AutoCloseable {
   /** A check fails if its cluster is removed while it runs. That is not an error. */
   private Jobs.Worker untilRemoved(Jobs.Worker check) {
     return cluster -> {
+      Optional<Instant> added = workspaces.clusters().addedAt(cluster);
       try {
         return check.run(cluster);
       } catch (RuntimeException failed) {
-        if (workspaces.clusters().find(cluster).isPresent()) {
+        Optional<Instant> addedNow = workspaces.clusters().addedAt(cluster);
+        if (addedNow.isPresent() && addedNow.equals(added)) {
           throw failed;
         }
-        return Optional.empty();
+        // A new cluster of the same name is checked immediately.
+        return addedNow.map(_ -> workspaces.clock().instant());
       }
     };
   }

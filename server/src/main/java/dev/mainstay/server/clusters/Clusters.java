@@ -86,6 +86,12 @@ public final class Clusters {
     return find(name).orElseThrow(() -> Rejected.notFound("cluster " + name));
   }
 
+  /** Tells a cluster from an earlier one of the same name. Empty if it does not exist. */
+  public Optional<Instant> addedAt(String name) {
+    return database.first(
+        "SELECT created_at FROM clusters WHERE name = ?", row -> row.time("created_at"), name);
+  }
+
   /** Returns false if the name is taken. */
   boolean create(String name, FileSet files, String author, String message) {
     return database.inTransaction(() -> {
