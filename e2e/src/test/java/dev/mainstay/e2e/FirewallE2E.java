@@ -117,6 +117,14 @@ patch service echo -p '{"spec": {"type": "NodePort", "ports": [{"port": 8080, "n
         .untilAsserted(() -> pods.orElseThrow().reachEachOther(count));
   }
 
+  private static Program.Result applyWhileTheWorkerIsOff(String option) {
+    CLUSTER.on("w1", "sync");
+    CLUSTER.playground.stop(WORKER);
+    Program.Result result = CLUSTER.mainstay("apply", "--yes", option);
+    CLUSTER.playground.start(WORKER);
+    return result;
+  }
+
   @Test
   @Order(1)
   void aNeighborReachesOnlySshTheApiAndNodePortsUnlessItIsAllowed() throws IOException {
@@ -179,14 +187,12 @@ patch service echo -p '{"spec": {"type": "NodePort", "ports": [{"port": 8080, "n
   @Test
   @Order(4)
   void aNodeThatWasOffDuringAJoinAcceptsTheNewNodeWithoutAnApply() throws IOException {
-    CLUSTER.on("w1", "sync");
-    CLUSTER.playground.stop(WORKER);
+
     Path file = CLUSTER.playground.clusterFile();
     Files.writeString(
         file,
         Files.readString(file).replace("workers:\n", "workers:\n  x1: " + address("x1") + "\n"));
-    Program.Result join = CLUSTER.mainstay("apply", "--yes", "--accept-new-host-keys");
-    CLUSTER.playground.start(WORKER);
+    Program.Result join = applyWhileTheWorkerIsOff("--accept-new-host-keys");
     assertThat(CLUSTER.kubectl("get nodes")).as(join.toString()).contains("x1.");
     podsReachEachOther(5);
     assertThat(CLUSTER.on("w1", "nft list set inet mainstay-firewall nodes-ip"))
@@ -197,11 +203,15 @@ patch service echo -p '{"spec": {"type": "NodePort", "ports": [{"port": 8080, "n
 
   @Test
   @Order(5)
-  void aRemovedNodeIsANeighborAgain() throws IOException {
+  void aRemovedNodeIsANeighborAgainEvenForANodeThatWasOff() throws IOException {
     Path file = CLUSTER.playground.clusterFile();
     Files.writeString(file, Files.readString(file).replaceFirst("  x1: .*\n", ""));
-    CLUSTER.succeeds("apply", "--yes", "--remove", "x1");
+    Program.Result removal = applyWhileTheWorkerIsOff("--remove=x1");
+    assertThat(CLUSTER.kubectl("get nodes")).as(removal.toString()).doesNotContain("x1.");
     neighborSees("m1", PUBLIC_PORTS);
+    podsReachEachOther(4);
+    assertThat(CLUSTER.status().findValuesAsString("code")).contains("firewall-rules-stale");
+    CLUSTER.applyTwice();
     neighborSees("w1", "22 10256 30080");
     assertThat(CLUSTER.on("x1", "nft list tables")).doesNotContain("mainstay");
   }
