@@ -156,7 +156,7 @@ public final class Playground {
     List<PlaygroundRecord.Host> hosts = new ArrayList<>();
     for (PlaygroundRecord.Host host : record.hosts()) {
       if (nodes.contains(host.name())
-          || Files.exists(state.order(host.name(), "json"))
+          || PlaygroundProvider.shouldRun(state, host.name())
           || state.process(host.name()).supervisor().isPresent()) {
         hosts.add(host);
       } else {

@@ -26,6 +26,7 @@ public final class PlaygroundProvider {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final Map<String, Integer> PRICES = new TreeMap<>(Map.of("small", 5, "large", 20));
   private static final List<String> LOCATIONS = List.of("a", "b", "c");
+  private static final String FENCED = "fenced";
 
   private final PlaygroundState state;
   private final Playground playground;
@@ -123,8 +124,14 @@ public final class PlaygroundProvider {
           return create(request);
         }
         case "label" -> write(target.orElseThrow().set("labels", request.path("labels")));
-        case "start" -> playground.start(host(target.orElseThrow()));
-        case "power-off" -> playground.stop(host(target.orElseThrow()));
+        case "start" -> {
+          playground.start(host(target.orElseThrow()));
+          write(target.orElseThrow().put(FENCED, false));
+        }
+        case "power-off" -> {
+          write(target.orElseThrow().put(FENCED, true));
+          playground.stop(host(target.orElseThrow()));
+        }
         case "delete" -> playground.remove(host(target.orElseThrow()));
         default -> {}
       }
@@ -132,6 +139,12 @@ public final class PlaygroundProvider {
     } catch (PlaygroundException failure) {
       return error("refused", String.valueOf(failure.getMessage()));
     }
+  }
+
+  /** Whether {@code host} is a server that Mainstay has not powered off. */
+  static boolean shouldRun(PlaygroundState state, NodeName host) {
+    Path order = state.order(host, "json");
+    return Files.exists(order) && !JSON.readTree(order).path(FENCED).asBoolean(false);
   }
 
   private JsonNode create(JsonNode request) throws IOException {
