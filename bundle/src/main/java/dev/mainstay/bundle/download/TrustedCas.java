@@ -55,7 +55,7 @@ public final class TrustedCas {
    *
    * @throws BundleException if {@code SSL_CERT_FILE} names a file without certificates
    */
-  static SSLContext context(Map<String, String> environment) {
+  public static SSLContext context(Map<String, String> environment) {
     return only(all(environment, SYSTEM_FILES));
   }
 

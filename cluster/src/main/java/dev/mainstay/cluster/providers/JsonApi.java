@@ -2,8 +2,10 @@ package dev.mainstay.cluster.providers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.download.Proxies;
 import dev.mainstay.bundle.download.TrustedCas;
+import dev.mainstay.model.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -54,10 +56,11 @@ public final class JsonApi {
   public Response send(String method, String path, String contentType, byte[] body)
       throws InterruptedException {
     boolean isRead = method.equals("GET");
+    String secret = token.get();
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
             .timeout(Duration.ofSeconds(isRead ? 15 : 60))
-            .header("Authorization", scheme + token.get())
+            .header("Authorization", scheme + secret)
             .header("User-Agent", "mainstay")
             .method(
                 method,
@@ -79,7 +82,7 @@ public final class JsonApi {
           continue;
         }
         if (status != 429 && status <= 501) {
-          return new Response(status, parse(response.body().replace(token.get(), "***")));
+          return new Response(status, parse(response.body().replace(secret, "***")));
         }
         why = "HTTP status " + status;
       } catch (IOException lost) {
@@ -138,7 +141,10 @@ public final class JsonApi {
                   url.matches("\\w+://127\\.0\\.0\\.1\\b.*")
                       ? HttpClient.Builder.NO_PROXY
                       : Proxies.of(System.getenv()));
-      settings.secret("ca").map(this::trusting).ifPresent(builder::sslContext);
+      if (url.startsWith("https:")) {
+        builder.sslContext(
+            settings.secret("ca").map(this::trusting).orElseGet(JsonApi::trustingThisMachine));
+      }
       client = builder.build();
     }
     return client;
@@ -151,6 +157,15 @@ public final class JsonApi {
               .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8))));
     } catch (CertificateException _) {
       throw settings.invalid(".ca", "must be a certificate in PEM format");
+    }
+  }
+
+  private static SSLContext trustingThisMachine() {
+    try {
+      return TrustedCas.context(System.getenv());
+    } catch (BundleException invalid) {
+      throw new Failure.InvalidFile(
+          invalid.code(), invalid.where() + ": " + invalid.what(), invalid.remedy());
     }
   }
 }
