@@ -135,7 +135,7 @@ provide_e2e_tools() {
   ! runs 'Server|Guided|CloudProviders' || find_tool chromium chromium "to test the pages of the server" || return 1
   ! runs Mac || { find_tool zip zip "to build the zip" && find_tool unzip unzip "to unpack it" && find_tool shasum perl "to verify a JDK"; } || return 1
   ! runs VirtualMachine || find_tool qemu-aarch64-static qemu-user-static "to run programs for arm64" || return 1
-  ! runs 'Package|ServerLife|CloudProviders' || find_postgres || return 1
+  ! runs 'Package|ServerLife|CloudProviders|Guided' || find_postgres || return 1
   ! runs OtherImplementations || { find_tool bsdtar libarchive-tools "to read a seed image" && find_python_tools provider-tools e2e/provider-tools.txt; } || return 1
   ! runs NodeController || [ -x "$TOOLS/ipmi/usr/bin/ipmi_sim" ] || unpack_packages ipmi openipmi libopenipmi0 libpopt0 || return 1
   ! runs 'Bucket|LostMasters' || find_s3_server || return 1

@@ -18,10 +18,10 @@ import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundProvider;
 import dev.mainstay.playground.PlaygroundSpec;
-import dev.mainstay.server.Postgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -94,8 +94,10 @@ final class CloudProvidersE2E implements Machines {
   }
 
   @Test
-  void proxmoxReplacesAWorkerAndAResetDeletesNoServer() throws IOException {
+  void proxmoxReplacesAWorkerRebuildsAMasterAndAResetDeletesNoServer() throws Exception {
     try (ProxmoxStandIn account = new ProxmoxStandIn(this)) {
+      PrivateCa ca = PrivateCa.create(directory, "127.0.0.1");
+      account.moveTo(ca.listen());
       Path file = directory.resolve("cluster.yaml");
       Program.Result init =
           cluster.program.run(
@@ -109,6 +111,8 @@ final class CloudProvidersE2E implements Machines {
               "--set",
               "token=" + StandIn.TOKEN,
               "--set",
+              "ca=" + ca.file(),
+              "--set",
               "network=" + subnet + "0/24",
               "--set",
               "addresses=%1$s150-%1$s159".formatted(subnet));
@@ -119,14 +123,54 @@ final class CloudProvidersE2E implements Machines {
               .replace("masters: 3", "masters: 1")
               .replace("count: 2", "count: 1"));
       cluster.set("ssh", "{user: admin, key: id_ed25519}");
+      cluster.set("etcd", "{backup: {recipient: " + EtcdE2E.RECIPIENT + "}}");
       cluster.succeeds("check");
       cluster.applyTwice();
       cluster.succeeds("apply", "--yes", "--replace", "w1");
       cluster.isHealthy();
+      rebuildsTheOnlyMaster(account);
       cluster.succeeds("reset", "--yes");
-      assertThat(account.contents()).startsWith("m1", "w2").hasSize(4);
+      assertThat(account.contents()).startsWith("m2", "w2").hasSize(4);
       cluster.succeeds("destroy", "--yes");
       assertThat(account.contents()).isEmpty();
+    }
+  }
+
+  private void rebuildsTheOnlyMaster(StandIn account) throws IOException {
+    cluster.kubectl("create configmap kept");
+    cluster.succeeds("etcd", "backup");
+    account.lose("m1");
+    assertThat(cluster.mainstay("apply", "--yes").err()).contains("master-servers-lost");
+    cluster.succeeds("apply", "--yes", "--only", "servers/create");
+    Path identity = Files.writeString(directory.resolve("etcd.key"), EtcdE2E.IDENTITY + "\n");
+    cluster.succeeds("etcd", "restore", "latest", "--identity", identity.toString(), "--yes");
+    cluster.applyChangesNothing();
+    cluster.isHealthy(Duration.ofMinutes(2));
+    assertThat(cluster.kubectlOn("m2", "get configmaps,nodes"))
+        .contains("kept", "w2.")
+        .doesNotContain("m1.");
+  }
+
+  @Test
+  void theCasOfTheMachineDecideWhoGetsTheToken() throws Exception {
+    try (HetznerStandIn account = new HetznerStandIn(this)) {
+      PrivateCa ca = PrivateCa.create(directory, "127.0.0.1");
+      account.moveTo(ca.listen());
+      String[] init = {
+        "init",
+        "-f",
+        directory.resolve("cluster.yaml").toString(),
+        "--provider",
+        "hetzner",
+        "--set",
+        "url=" + account.url(),
+        "--set",
+        "token=" + StandIn.TOKEN
+      };
+      assertThat(cluster.program.run(init).err())
+          .contains("certification path", "[provider-unavailable]");
+      Program.Result trusted = new Program(Map.of("SSL_CERT_FILE", ca.file().toString())).run(init);
+      assertThat(trusted.exit()).as(trusted.toString()).isZero();
     }
   }
 
@@ -134,17 +178,8 @@ final class CloudProvidersE2E implements Machines {
   void theGuideCreatesAndDestroysAClusterAtHetznerOnPostgres() throws Exception {
     try (HetznerStandIn account = new HetznerStandIn(this);
         ServerProcess server =
-            ServerProcess.start(
-                cluster.program,
-                directory.resolve("data"),
-                "--database",
-                Postgres.newDatabase(),
-                "--key-file",
-                directory.resolve("key").toString(),
-                "--backups",
-                directory.resolve("backups").toString(),
-                "--allow-provider",
-                account.url());
+            ServerProcess.startOnPostgres(
+                cluster.program, directory, "--allow-provider", account.url());
         Browser browser = new Browser()) {
       Page page = browser.open(server.link());
       page.navigate(server.url() + "/add-cluster/provider");

@@ -61,7 +61,7 @@ final class GuidedE2E {
     CLUSTER.down();
     CLUSTER.playground.up(
         PlaygroundSpec.DEFAULT.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
-    server = ServerProcess.start(CLUSTER.program, data);
+    server = ServerProcess.startOnPostgres(CLUSTER.program, data);
     browser = new Browser();
     page = browser.open(server.link());
   }

@@ -9,6 +9,8 @@ import dev.mainstay.model.Role;
 import dev.mainstay.playground.HostOptions;
 import dev.mainstay.playground.HostState;
 import dev.mainstay.playground.PlaygroundHost;
+import dev.mainstay.server.ApiClient;
+import dev.mainstay.server.FormClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +18,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The life of a cluster whose servers the playground's provider program creates. */
@@ -138,7 +142,13 @@ final class ProviderE2E {
       assertThat(CLUSTER.isHealthy().findValuesAsString("code")).contains("servers-unknown");
       CLUSTER.set("autopilot", "{addresses: {}, replace: {after: 30s, mastersPerDay: 2}}");
       CLUSTER.applyTwice();
+      assertThat(CLUSTER.succeeds("plan").toString()).contains("its servers could not be checked");
+      CLUSTER.set("masters", "5");
+      assertThat(
+              Stream.of("plan", "apply").map(command -> CLUSTER.mainstay(command, "--yes").exit()))
+          .containsOnly(1);
     } finally {
+      CLUSTER.set("masters", "3");
       Files.writeString(program, text);
     }
   }
@@ -179,9 +189,23 @@ final class ProviderE2E {
 
   @Test
   @Order(5)
-  void autopilotPowersAnIsolatedMasterOffAndLeavesItsDeletionToAPerson() {
-    CLUSTER.playground.cut(new NodeName("m6"));
-    autopilotDoes("replace m6 with the spare m7");
+  void theServersAutopilotPowersAnIsolatedMasterOffAndLeavesItsDeletionToAPerson(@TempDir Path data)
+      throws IOException {
+    try (ServerProcess server =
+        ServerProcess.start(CLUSTER.program, data, "--playground", "counted")) {
+      ApiClient api = FormClient.of(server.link()).api();
+      CLUSTER.playground.cut(new NodeName("m6"));
+      await()
+          .atMost(Duration.ofMinutes(4))
+          .pollInterval(Duration.ofSeconds(2))
+          .untilAsserted(() -> {
+            JsonNode runs = api.get("/clusters/counted/runs").path("runs");
+            assertThat(runs.findValuesAsString("state"))
+                .as("%s %s", runs, api.get("/clusters/counted/autopilot"))
+                .containsExactly("succeeded", "succeeded");
+          });
+    }
+    CLUSTER.succeeds("playground", "up", "--hosts-only");
     assertThat(CLUSTER.playground.host(new NodeName("m6")).state()).isEqualTo(HostState.STOPPED);
     assertThat(CLUSTER.kubectl("get events -A --field-selector reason=NodeFenced"))
         .contains("The provider");

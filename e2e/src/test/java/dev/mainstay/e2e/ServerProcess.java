@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Running;
+import dev.mainstay.server.Postgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,24 @@ record ServerProcess(Running running, String link) implements AutoCloseable {
             () -> Files.readString(running.out()).endsWith("\n") || !running.process().isAlive());
     assertThat(running.out()).as(Files.readString(running.err())).isNotEmptyFile();
     return new ServerProcess(running, Files.readString(running.out()).strip());
+  }
+
+  /** The same with a new database. Its other files are in {@code directory}. */
+  static ServerProcess startOnPostgres(Program program, Path directory, String... options)
+      throws IOException {
+    return start(
+        program,
+        directory.resolve("data"),
+        Stream.concat(
+                Stream.of(
+                    "--database",
+                    Postgres.newDatabase(),
+                    "--key-file",
+                    directory.resolve("key").toString(),
+                    "--backups",
+                    directory.resolve("backups").toString()),
+                Stream.of(options))
+            .toArray(String[]::new));
   }
 
   String url() {

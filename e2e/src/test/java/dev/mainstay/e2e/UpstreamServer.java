@@ -1,24 +1,18 @@
 package dev.mainstay.e2e;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 
 /**
  * A company's mirror on this machine: HTTPS with a private CA, a login for files, and tokens for
@@ -31,7 +25,6 @@ final class UpstreamServer implements AutoCloseable {
   static final String PASSWORD_VARIABLE = "MIRROR_PASSWORD";
 
   private static final String USER = "ci";
-  private static final String STORE_PASSWORD = "changeit";
   private static final List<String> HOSTS =
       List.of("dl.k8s.io", "github.com", "registry.k8s.io", "ghcr.io");
 
@@ -47,36 +40,9 @@ final class UpstreamServer implements AutoCloseable {
   UpstreamServer(Path root, Path work, String address)
       throws IOException, GeneralSecurityException {
     this.root = root;
-    Path store = work.resolve("mirror.p12");
-    Program.local(
-        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-        "-genkeypair",
-        "-alias",
-        "mirror",
-        "-keyalg",
-        "EC",
-        "-dname",
-        "CN=mirror",
-        "-ext",
-        "san=ip:" + address,
-        "-keystore",
-        store.toString(),
-        "-storepass",
-        STORE_PASSWORD);
-    KeyStore keys = KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray());
-    this.caFile =
-        Files.writeString(
-            work.resolve("mirror-ca.pem"),
-            "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
-                .formatted(
-                    Base64.getMimeEncoder()
-                        .encodeToString(keys.getCertificate("mirror").getEncoded())));
-    KeyManagerFactory identity = KeyManagerFactory.getInstance("PKIX");
-    identity.init(keys, STORE_PASSWORD.toCharArray());
-    SSLContext tls = SSLContext.getInstance("TLS");
-    tls.init(identity.getKeyManagers(), null, null);
-    this.server = HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral(address), 0), 0);
-    server.setHttpsConfigurator(new HttpsConfigurator(tls));
+    PrivateCa ca = PrivateCa.create(work, address);
+    this.caFile = ca.file();
+    this.server = ca.listen();
     server.createContext("/", this::serve);
     server.start();
   }

@@ -39,9 +39,7 @@ public record ClusterSpec(
   /** The port of the local proxy on every node, and so of the cluster's endpoint. */
   public static final int ENDPOINT_PORT = 7443;
 
-  private record Spares(String name, List<NodeSpec> absent) implements Setting<List<NodeSpec>> {}
-
-  private static final Spares SPARES = new Spares("spares", List.of());
+  private static final Setting<List<NodeSpec>> SPARES = Setting.of("spares", List.of());
 
   /** The nodes with an index, because planning looks up masters and single nodes once per node. */
   private static final class Nodes extends IndexedList<NodeName, NodeSpec> {

@@ -7,4 +7,10 @@ public interface Setting<T> {
 
   /** The value if the cluster file omits the key. */
   T absent();
+
+  /** A setting that is not declared as a key. */
+  static <T> Setting<T> of(String name, T absent) {
+    record Plain<V>(String name, V absent) implements Setting<V> {}
+    return new Plain<>(name, absent);
+  }
 }

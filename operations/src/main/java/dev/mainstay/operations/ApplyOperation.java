@@ -6,6 +6,7 @@ import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.etcd.bucket.CheckBucket;
+import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerPlan;
 import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.StopSignal;
@@ -287,7 +288,7 @@ public final class ApplyOperation implements Operation {
     return Message.from(
         changes.leavesChangesByHand()
             ? "Nothing to do. Some nodes have manual changes. Mainstay does not overwrite them."
-            : "Nothing to do. The cluster matches the cluster file.");
+            : "Nothing to do. " + matches(changes));
   }
 
   private Message success(Changes changes, List<String> only) {
@@ -315,8 +316,16 @@ public final class ApplyOperation implements Operation {
     }
     KubernetesVersion reached = changes.spec().kubernetes();
     return reached.equals(cluster.spec().kubernetes())
-        ? "The cluster matches the cluster file. Its API endpoint on every node is https://"
+        ? matches(changes)
+            + " Its API endpoint on every node is https://"
             + changes.spec().endpoint()
         : "The cluster runs Kubernetes " + reached + ". Planning the next version.";
+  }
+
+  private static String matches(Changes changes) {
+    return changes.warnings().stream()
+            .anyMatch(warning -> warning.code() == ServerError.SERVERS_UNKNOWN)
+        ? "The cluster matches the cluster file, except that its servers could not be checked."
+        : "The cluster matches the cluster file.";
   }
 }

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Checks a cluster file, and then whether each host meets the requirements of its node. */
 public final class CheckOperation {
@@ -63,40 +62,29 @@ public final class CheckOperation {
       return result;
     }
     ManagedCluster managed = cluster.apply(file.spec().orElseThrow());
+    List<Problem> problems = new ArrayList<>(result.problems());
     Optional<ProvidedCluster> provided = ProvidedCluster.of(managed);
     if (provided.isPresent()) {
       Inventory inventory =
           ServerChanges.observe(provided.get(), ApplyRequest.PLAIN, true).inventory();
       if (!inventory.doubt().isEmpty()) {
-        result =
-            new Result(
-                Stream.concat(
-                        result.problems().stream(),
-                        Stream.of(inventory.refusal().asProblem().asWarning()))
-                    .toList(),
-                0);
+        problems.add(inventory.refusal().asProblem().asWarning());
       }
     }
-    if (!managed.spec().nodes().stream().allMatch(NodeSpec::hasMachine)) {
-      return new Result(
-          Stream.concat(
-                  result.problems().stream(),
-                  Stream.of(
-                      Problem.warning(
-                          ServerError.SERVER_MISSING,
-                          "provider",
-                          "the servers can be ordered, but they do not exist yet, so no host was"
-                              + " checked",
-                          Message.of("Run %s to see their price.", mainstay("plan")))))
-              .toList(),
-          0);
+    if (managed.spec().nodes().stream().allMatch(NodeSpec::hasMachine)) {
+      try (Hosts hosts = managed.connect()) {
+        problems.addAll(new CheckHosts(hosts, managed.clock()).check(managed.spec()));
+      }
+    } else {
+      problems.add(
+          Problem.warning(
+              ServerError.SERVER_MISSING,
+              "provider",
+              "the servers can be ordered, but they do not exist yet, so no host was checked",
+              Message.of("Run %s to see their price.", mainstay("plan"))));
     }
-    try (Hosts hosts = managed.connect()) {
-      List<Problem> found = new CheckHosts(hosts, managed.clock()).check(managed.spec());
-      return new Result(
-          Stream.concat(result.problems().stream(), found.stream()).toList(),
-          found.stream().anyMatch(Problem::isError) ? PREFLIGHT_FAILED : 0);
-    }
+    return new Result(
+        problems, problems.stream().anyMatch(Problem::isError) ? PREFLIGHT_FAILED : 0);
   }
 
   private static boolean hasNoSchedulableNode(ClusterSpec spec) {

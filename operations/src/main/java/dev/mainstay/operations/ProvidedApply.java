@@ -45,6 +45,9 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
       return new ApplyOperation.PlanWithDiff(now.replacement());
     }
     ApplyOperation.PlanWithDiff nodes = now.ordinary(command).planNodes(withDiff);
+    if (nodes.proposal().plan().isEmpty() && request.only().isEmpty()) {
+      now.refuseIfBlocked();
+    }
     return new ApplyOperation.PlanWithDiff(
         nodes.proposal(),
         nodes.files(),
@@ -97,6 +100,9 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
         () -> {
           ServerChanges fresh =
               isRunning || runner.isReviewed() ? now.again(runner.isReviewed()) : now;
+          if (fresh.shared().isEmpty()) {
+            fresh.refuseIfBlocked();
+          }
           Proposal proposal = fresh.creation();
           return PreparedPlan.of(
               proposal,

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.autopilot.AutopilotReason;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.servers.FirstBoot;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Member;
 import dev.mainstay.cluster.servers.ServerError;
@@ -84,7 +85,9 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
               "the cluster has changed since the replacements were approved: " + work,
               "Run the same command again to review the current plan.");
         });
-    Member successor = steps.create(one.successor(), provided.cluster()::connect, progress, stop);
+    Member successor =
+        steps.create(
+            one.successor(), provided.cluster()::connect, FirstBoot.TIMEOUT, progress, stop);
     Inventory before = provided.confirmedInventory();
     apply(
         before.with(
@@ -190,9 +193,8 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
         .run(runner);
     PlanResult result = runner.result().plans().getLast();
     if (!result.isDone()) {
-      throw result.steps().values().stream()
-          .flatMap(step -> step.failure().stream())
-          .findFirst()
+      throw result
+          .firstFailure()
           .orElseGet(() ->
               new Failure.Failed(
                   GeneralError.INTERRUPTED,

@@ -150,7 +150,8 @@ record ServerChanges(
     if (inventory.state() == State.LOST && !onlyCreates(request)) {
       throw new Failure.Refused(
           ServerError.MASTER_SERVERS_LOST,
-          "cluster %s has existed, but the provider lists none of its masters".formatted(name),
+          "cluster %s was created earlier, but the provider lists none of its masters"
+              .formatted(name),
           Message.of(
               "Nothing was changed. Check that the credentials belong to the right project. If the"
                   + " masters are permanently lost, run %s and then %s. To start over, run %s.",
@@ -176,13 +177,13 @@ record ServerChanges(
 
   static Set<NodeName> replacedServers(ClusterSpec file, ApplyRequest request) {
     return request.options().replaced().stream()
-        .filter(name -> NodeGroups.groupOf(file, name).isPresent())
+        .filter(name -> NodeGroups.isInGroup(file, name))
         .collect(Collectors.toSet());
   }
 
   /** The nodes that may leave without a review. One whose server is gone has nothing to lose. */
   private static Set<NodeName> named(ClusterSpec file, ApplyRequest request, Inventory inventory) {
-    return Stream.of(request.removable(), replacedServers(file, request), inventory.silent())
+    return Stream.of(request.removable(), replacedServers(file, request), inventory.unreachable())
         .flatMap(Set::stream)
         .collect(Collectors.toSet());
   }
@@ -251,7 +252,7 @@ record ServerChanges(
     Set<NodeName> listed = new HashSet<>(request.options().replaced());
     listed.removeAll(replacedServers(spec, request));
     for (NodeName name : request.removable()) {
-      if (spec.node(name).isPresent() && NodeGroups.groupOf(spec, name).isPresent()) {
+      if (spec.node(name).isPresent() && NodeGroups.isInGroup(spec, name)) {
         throw inventory.doubt().isEmpty()
             ? new Failure.Usage(
                 ChangeError.REMOVED_NODE_IN_FILE,

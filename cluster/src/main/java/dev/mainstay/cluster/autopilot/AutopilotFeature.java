@@ -49,12 +49,9 @@ import java.util.stream.Stream;
 public final class AutopilotFeature implements Feature {
   private static final String PHASE = "cluster/autopilot";
 
-  private record OwnChanges(String name, Optional<List<Change>> absent)
-      implements Setting<Optional<List<Change>>> {}
-
   /** Is present in the configuration of a plan that autopilot makes. No file can set it. */
   public static final Setting<Optional<List<Change>>> OWN_CHANGES =
-      new OwnChanges("changes of autopilot", Optional.empty());
+      Setting.of("changes of autopilot", Optional.empty());
 
   /** The logbook as a plan for {@code wanted} must see it. Refuses an outdated cluster file. */
   public static Logbook logbookFor(Hosts hosts, ClusterSpec wanted, ClusterFacts facts)

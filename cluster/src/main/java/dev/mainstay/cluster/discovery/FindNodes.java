@@ -90,9 +90,11 @@ public record FindNodes(Hosts hosts) {
       ClusterSpec spec, List<NodeSpec> missing, List<NodeSpec> resolved, List<Cidr> ranges)
       throws InterruptedException {
     List<Address> addresses = SearchRanges.addresses(spec, ranges);
+    // For a node of a group, the provider's listing takes the place of DNS.
     List<NodeSpec> wanted =
         missing.stream()
-            .filter(node -> node.ssh().address().isEmpty() || isInGroup(spec, node))
+            .filter(
+                node -> node.ssh().address().isEmpty() || NodeGroups.isInGroup(spec, node.name()))
             .toList();
     Map<NodeName, Address> found = new TreeMap<>();
     Map<NodeName, Failure> failed = new TreeMap<>();
@@ -103,7 +105,7 @@ public record FindNodes(Hosts hosts) {
             .filter(node ->
                 !found.containsKey(node.name())
                     && !failed.containsKey(node.name())
-                    && !isInGroup(spec, node))
+                    && !NodeGroups.isInGroup(spec, node.name()))
             .toList();
     if (!rest.isEmpty() && !addresses.isEmpty()) {
       // Behind NAT, only a response at the old address shows that a host still has it.
@@ -128,18 +130,13 @@ public record FindNodes(Hosts hosts) {
     return new Found(found, inconclusive);
   }
 
-  /** The listing of its provider takes the place of DNS. */
-  private static boolean isInGroup(ClusterSpec spec, NodeSpec node) {
-    return NodeGroups.groupOf(spec, node.name()).isPresent();
-  }
-
   private Optional<Address> byName(ClusterSpec spec, NodeSpec node, List<NodeSpec> resolved)
       throws InterruptedException {
     NodeSpec candidate =
         resolved.stream()
             .filter(it ->
                 it.name().equals(node.name())
-                    && (isInGroup(spec, it)
+                    && (NodeGroups.isInGroup(spec, it.name())
                         || (it.ssh().name().isPresent() && it.ssh().address().isEmpty())))
             .filter(it -> it.hasKnownAddress() && !it.address().equals(node.address()))
             .map(it ->

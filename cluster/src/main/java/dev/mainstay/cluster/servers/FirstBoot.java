@@ -47,7 +47,7 @@ public record FirstBoot(
       return ordered;
     }
     progress.at("waiting for the server to boot");
-    Server server = servers.start(ordered);
+    Server server = servers.start(ordered, timeout);
     if (Labels.key(server, Labels.HOST_KEY).isEmpty()) {
       Matcher key =
           KEY.matcher(
@@ -82,7 +82,7 @@ public record FirstBoot(
                   doing,
                   script,
                   List.of(server.address()),
-                  TIMEOUT);
+                  timeout);
         } catch (Failure.Unreachable notYet) {
           why = notYet.what();
         }

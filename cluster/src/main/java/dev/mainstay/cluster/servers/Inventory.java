@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param members those of the last stored configuration that was read, at their current addresses
  * @param last the highest node number of each group in that configuration
  * @param servers the listed servers with this ID
- * @param silent the members that were checked and did not respond
+ * @param unreachable the members that were checked and did not respond
  * @param doubt why no server may be created or deleted now; otherwise empty
  */
 public record Inventory(
@@ -34,7 +34,7 @@ public record Inventory(
     List<Member> members,
     Map<String, Integer> last,
     List<Server> servers,
-    Set<NodeName> silent,
+    Set<NodeName> unreachable,
     String doubt) {
   public static final Inventory NONE =
       new Inventory("", false, State.NEW, List.of(), Map.of(), List.of(), Set.of(), "");
@@ -54,17 +54,17 @@ public record Inventory(
     members = List.copyOf(members);
     last = Map.copyOf(last);
     servers = List.copyOf(servers);
-    silent = Set.copyOf(silent);
+    unreachable = Set.copyOf(unreachable);
   }
 
   /** The same, but no server may be created or deleted. */
   public Inventory doubting(String why) {
-    return new Inventory(id, isProven, state, members, last, servers, silent, why);
+    return new Inventory(id, isProven, state, members, last, servers, unreachable, why);
   }
 
   /** The same for a run that creates servers with {@code otherId}. */
   public Inventory owning(String otherId) {
-    return new Inventory(otherId, true, state, members, last, servers, silent, doubt);
+    return new Inventory(otherId, true, state, members, last, servers, unreachable, doubt);
   }
 
   public Optional<Server> serverOf(Member member) {
@@ -77,21 +77,19 @@ public record Inventory(
   }
 
   public boolean knows(NodeName name) {
-    return silent.contains(name)
+    return unreachable.contains(name)
         || Stream.concat(members.stream().map(Member::name), servers.stream().map(Labels::node))
             .anyMatch(name::equals);
   }
 
-  int lastOf(NodeGroup group) {
-    return Math.max(group.last(), last.getOrDefault(group.name(), 0));
+  int lastOf(ClusterSpec file, NodeGroup group) {
+    return file.get(NodeGroups.KEY).after(last).lastNumbers().getOrDefault(group.name(), 0);
   }
 
   /** The servers that are neither members nor machines that {@code file} lists. */
   List<Server> unused(ClusterSpec file) {
     List<NodeSpec> listed =
-        file.machines().stream()
-            .filter(node -> NodeGroups.groupOf(file, node.name()).isEmpty())
-            .toList();
+        file.machines().stream().filter(node -> !NodeGroups.isInGroup(file, node.name())).toList();
     return servers.stream()
         .filter(server -> members.stream().noneMatch(member -> member.runsOn(server)))
         .filter(server ->
@@ -107,7 +105,7 @@ public record Inventory(
   List<Server> newcomers(ClusterSpec file, NodeGroup group) {
     Map<Integer, Server> byNumber = new TreeMap<>();
     unused(file).stream()
-        .filter(server -> group.numberOf(Labels.node(server)) > lastOf(group))
+        .filter(server -> group.numberOf(Labels.node(server)) > lastOf(file, group))
         .forEach(server ->
             byNumber.merge(
                 group.numberOf(Labels.node(server)),
@@ -123,7 +121,7 @@ public record Inventory(
   public ClusterSpec current(ClusterSpec file) {
     List<Member> nodes = new ArrayList<>(members);
     if (state == State.LOST) {
-      nodes.removeIf(member -> silent.contains(member.name()));
+      nodes.removeIf(member -> unreachable.contains(member.name()));
     }
     for (NodeGroup group : file.get(NodeGroups.KEY).groups()) {
       if (state != State.RUNNING && nodes.stream().map(Member::name).noneMatch(group::has)) {
@@ -144,7 +142,7 @@ public record Inventory(
   public ClusterSpec with(ClusterSpec file, List<Member> wanted) {
     List<NodeSpec> nodes =
         wanted.stream()
-            .filter(member -> NodeGroups.groupOf(file, member.name()).isPresent())
+            .filter(member -> NodeGroups.isInGroup(file, member.name()))
             .map(member -> member.in(file))
             .toList();
     if (Stream.concat(NodeGroups.listedNodes(file).stream(), nodes.stream())
@@ -153,17 +151,11 @@ public record Inventory(
     }
     NodeGroups groups = file.get(NodeGroups.KEY);
     return NodeGroups.withMembers(file, nodes)
-        .with(
-            NodeGroups.KEY,
-            groups.with(
-                id,
-                groups.groups().stream()
-                    .map(group -> new NodeGroup(group.template(), group.count(), lastOf(group)))
-                    .toList()));
+        .with(NodeGroups.KEY, groups.with(id, groups.groups()).after(last));
   }
 
   Inventory withMembers(List<Member> others) {
-    return new Inventory(id, isProven, state, others, last, servers, silent, doubt);
+    return new Inventory(id, isProven, state, others, last, servers, unreachable, doubt);
   }
 
   /** The failure for a change of the servers while there is a {@link #doubt}. */

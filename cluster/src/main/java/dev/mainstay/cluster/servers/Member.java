@@ -35,7 +35,7 @@ public record Member(NodeName name, Address address, String sshAddress, String h
 
   /** A name alone proves nothing. */
   boolean runsOn(Server server) {
-    return Labels.node(server).equals(name)
+    return server.label(Labels.NODE).equals(name.value())
         && Labels.key(server, Labels.HOST_KEY).equals(Optional.of(hostKey));
   }
 

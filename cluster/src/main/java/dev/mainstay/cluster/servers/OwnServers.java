@@ -14,6 +14,7 @@ import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  */
 public record OwnServers(Provider provider, ClusterSpec file, String clusterId) {
   private static final int ATTEMPTS = 3;
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /** See {@link Provider#prepare}. */
   public List<String> prepare(boolean isDryRun) throws InterruptedException {
@@ -147,11 +149,12 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
   }
 
   /** Powers a new server on, and returns it when it has an address. */
-  public Server start(Server ordered) throws InterruptedException {
+  public Server start(Server ordered, Duration timeout) throws InterruptedException {
     provider.start(ordered);
     return await(
             ordered,
             "running with an address",
+            timeout,
             found ->
                 found
                     .filter(server ->
@@ -190,7 +193,11 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
             .findFirst();
     if (server.isPresent()) {
       provider.powerOff(current(server.get()));
-      await(server.get(), "off", found -> found.filter(one -> !one.hasState("off")).isEmpty());
+      await(
+          server.get(),
+          "off",
+          TIMEOUT,
+          found -> found.filter(one -> !one.hasState("off")).isEmpty());
     }
     return server.isPresent();
   }
@@ -204,7 +211,7 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
         throw changed(server);
       }
       provider.delete(current.get());
-      await(server, "deleted", Optional::isEmpty);
+      await(server, "deleted", TIMEOUT, Optional::isEmpty);
     }
     return current.isPresent();
   }
@@ -265,9 +272,10 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
         "Mainstay left it alone. Run the same command again.");
   }
 
-  private Optional<Server> await(Server server, String goal, Predicate<Optional<Server>> isReached)
+  private Optional<Server> await(
+      Server server, String goal, Duration timeout, Predicate<Optional<Server>> isReached)
       throws InterruptedException {
-    Backoff backoff = new Backoff(Duration.ofMinutes(5));
+    Backoff backoff = new Backoff(timeout);
     do {
       Optional<Server> current = read(server);
       if (isReached.test(current)) {
@@ -275,6 +283,7 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
       }
     } while (backoff.pause());
     throw ProviderFailures.unavailable(
-        "the server %s is not %s after 5 minutes".formatted(server.name(), goal));
+        "the server %s is not %s after %s"
+            .formatted(server.name(), goal, GoDuration.text(timeout)));
   }
 }

@@ -94,8 +94,8 @@ public final class PlanServers {
             group, Stream.concat(removed.stream(), replaced.stream()).collect(Collectors.toSet()));
     Stream<Server> members =
         inventory.members().stream()
-            .filter(
-                member -> group.has(member.name()) && !inventory.silent().contains(member.name()))
+            .filter(member ->
+                group.has(member.name()) && !inventory.unreachable().contains(member.name()))
             .flatMap(member -> inventory.serverOf(member).stream());
     List<Server> chosen =
         Stream.concat(members, newcomers.stream())
@@ -174,7 +174,7 @@ public final class PlanServers {
                   available(Offer::location)));
     }
     used.add(offers.getFirst().location());
-    int number = inventory.lastOf(group) + 1;
+    int number = inventory.lastOf(file, group) + 1;
     while (!takenNames.add(group.nodeName(number))) {
       number++;
     }

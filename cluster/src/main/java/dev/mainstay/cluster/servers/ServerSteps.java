@@ -14,6 +14,7 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,10 +101,14 @@ public record ServerSteps(OwnServers servers, Prices prices) {
 
   /** Creates one server as part of a larger step. */
   public Member create(
-      Creation creation, Supplier<Hosts> connect, Progress progress, StopSignal stop)
+      Creation creation,
+      Supplier<Hosts> connect,
+      Duration timeout,
+      Progress progress,
+      StopSignal stop)
       throws InterruptedException {
     return Member.of(
-        new FirstBoot(servers, connect, FirstBoot.TIMEOUT, stop)
+        new FirstBoot(servers, connect, timeout, stop)
             .finish(order(creation, connect, progress), progress));
   }
 

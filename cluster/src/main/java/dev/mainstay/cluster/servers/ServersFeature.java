@@ -27,11 +27,9 @@ public final class ServersFeature implements Feature {
     }
   }
 
-  private record Key(String name, Findings absent) implements Setting<Findings> {}
-
   /** No file can set it. */
   public static final Setting<Findings> FINDINGS =
-      new Key("findings about servers", Findings.of(List.of()));
+      Setting.of("findings about servers", Findings.of(List.of()));
 
   @Override
   public List<Problem> warnings(PlanInput input) {

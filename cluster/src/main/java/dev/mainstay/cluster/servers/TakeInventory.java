@@ -15,7 +15,6 @@ import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +75,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
                 .filter(node ->
                     node.isMaster()
                         || (file.node(node.name()).isEmpty()
-                            && NodeGroups.groupOf(file, node.name()).isEmpty()))
+                            && !NodeGroups.isInGroup(file, node.name())))
                 .toList());
     if (stored.isPresent()) {
       return corrected(
@@ -92,7 +91,8 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
     return withoutApi(
         guess,
         known.state() == State.LOST
-            ? Stream.concat(suspects.stream(), known.silent().stream()).collect(Collectors.toSet())
+            ? Stream.concat(suspects.stream(), known.unreachable().stream())
+                .collect(Collectors.toSet())
             : suspects);
   }
 
@@ -169,7 +169,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
     NodeGroups groups = stored.spec().get(NodeGroups.KEY);
     // A restored backup may have the ID of other servers. A cluster that gets its first provider
     // uses its own ID.
-    boolean hasAnswered = NodeGroups.groupOf(file, stored.master().name()).isPresent();
+    boolean hasAnswered = NodeGroups.isInGroup(file, stored.master().name());
     String id =
         Stream.of(
                 hasAnswered ? guess.id() : "",
@@ -183,8 +183,8 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
         stored.spec().nodes().stream()
             .filter(NodeSpec::hasKnownAddress)
             .filter(node ->
-                NodeGroups.groupOf(file, node.name()).isPresent()
-                    || (NodeGroups.groupOf(stored.spec(), node.name()).isPresent()
+                NodeGroups.isInGroup(file, node.name())
+                    || (NodeGroups.isInGroup(stored.spec(), node.name())
                         && file.machine(node.name()).isEmpty()))
             .map(Member::of)
             .toList();
@@ -197,8 +197,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
               member.name() + " is a listed node of the cluster, but a group now claims its name",
               "Keep listing the node, and give the group another name.");
         });
-    Map<String, Integer> last = new HashMap<>(guess.last());
-    groups.groups().forEach(group -> last.merge(group.name(), group.last(), Math::max));
+    Map<String, Integer> last = groups.after(guess.last()).lastNumbers();
     return listed(id, true, State.RUNNING, members, last, listing, guess.doubt());
   }
 
@@ -208,7 +207,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
       return inventory;
     }
     Set<NodeName> unlisted = unlisted(inventory);
-    Set<NodeName> silent =
+    Set<NodeName> unreachable =
         new FindNodes(hosts)
             .check(
                 file,
@@ -220,7 +219,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
             .missing();
     String doubt =
         unlisted.stream()
-            .filter(name -> !silent.contains(name))
+            .filter(name -> !unreachable.contains(name))
             .findFirst()
             .map(name -> name + " responds, but the provider does not list it")
             .orElse(
@@ -235,7 +234,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
         inventory.members(),
         inventory.last(),
         inventory.servers(),
-        silent,
+        unreachable,
         doubt);
   }
 
@@ -253,7 +252,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
     }
     Set<String> retired = new LogbookStore(hosts).read(List.of(master)).logbook().retired();
     Set<NodeName> gone = unlisted(inventory);
-    gone.retainAll(inventory.silent());
+    gone.retainAll(inventory.unreachable());
     // A newcomer in a complete cluster is left to the plan.
     List<Member> candidates =
         unused.stream()
@@ -266,7 +265,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
                     && NodeGroups.groupOf(file, member.name())
                         .filter(group ->
                             !gone.isEmpty()
-                                || group.numberOf(member.name()) <= inventory.lastOf(group))
+                                || group.numberOf(member.name()) <= inventory.lastOf(file, group))
                         .isPresent())
             .toList();
     Map<NodeName, Integer> generations =
@@ -309,8 +308,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
             || guess.servers().stream()
                 .map(Labels::node)
                 .anyMatch(name ->
-                    NodeGroups.groupOf(file, name).isPresent()
-                        && presence.present().containsKey(name));
+                    NodeGroups.isInGroup(file, name) && presence.present().containsKey(name));
     // A host gets its block in /etc/hosts before anything else.
     List<NodeSpec> possibleNodes =
         machines.stream()

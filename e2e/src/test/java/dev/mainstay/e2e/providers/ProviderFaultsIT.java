@@ -188,6 +188,7 @@ final class ProviderFaultsIT {
             })) {
       fault.run();
       assertThat(plannedSteps()).isEmpty();
+      assertThat(user.create()).contains("servers-unknown");
       assertThat(user.destroy()).contains("servers-unknown");
       assertThat(user.warnings()).containsExactly("servers-unknown provider");
       assertThat(user.located().nodes()).isEqualTo(hosts.stored.orElseThrow().nodes());
@@ -270,7 +271,7 @@ final class ProviderFaultsIT {
   @Test
   void aServerThatWasDeletedByHandGetsASuccessorWithANewNumber() throws Exception {
     install();
-    account.delete(account.vm("m3"));
+    account.lose("m3");
     user.forget();
     assertThat(user.warnings()).containsExactly("server-missing m3");
     assertThat(plannedSteps()).containsExactly("servers/create/m4", "servers/create/m4/boot");
@@ -280,7 +281,7 @@ final class ProviderFaultsIT {
   void aMissingMasterStartsNoNewCluster() throws Exception {
     asksFor(user, "masters: 1\nworkers: 1");
     install();
-    account.delete(account.vm("m1"));
+    account.lose("m1");
     for (int run = 0; run < 2; run++) {
       assertThat(
               ControlMachine.run(
@@ -319,5 +320,28 @@ final class ProviderFaultsIT {
     ClusterSpec current = hosts.stored.orElseThrow();
     hosts.stored = Optional.of(current.withNodes(current.nodes().subList(0, 2)));
     assertThat(user.located().nodes()).isEqualTo(current.nodes());
+  }
+
+  @Test
+  void aGroupThatReturnsContinuesItsNumbers() throws Exception {
+    asksFor(user, "masters: 1\nworkers: 1");
+    install();
+    hosts.stored = Optional.of(asksFor(user, "masters: 1").located());
+    account.lose("w1");
+    user.forget();
+    asksFor(user, "masters: 1\nworkers: 1");
+    assertThat(plannedSteps()).containsExactly("servers/create/w2", "servers/create/w2/boot");
+  }
+
+  @Test
+  void aWrongIdChangesNothing() throws Exception {
+    install();
+    List<String> before = account.contents();
+    asksFor(user, "  id: another\nmasters: 3");
+    assertThat(user.create()).isNotEmpty();
+    user.destroy();
+    assertThat(account.contents()).isEqualTo(before);
+    assertThat(asksFor(user, "masters: 3").located().nodes())
+        .isEqualTo(hosts.stored.orElseThrow().nodes());
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,7 +87,7 @@ public abstract class StandIn implements AutoCloseable {
   volatile boolean failsTasks;
   int nextId = 100;
 
-  private final HttpServer http;
+  private HttpServer http;
 
   StandIn(Machines machines) throws IOException {
     this.machines = machines;
@@ -107,8 +108,18 @@ public abstract class StandIn implements AutoCloseable {
     return "small";
   }
 
+  /** Serves the API only with TLS from now on. */
+  public void moveTo(HttpsServer secure) {
+    close();
+    http = secure;
+    http.createContext("/", this::serve);
+    http.start();
+  }
+
   public String url() {
-    return "http://127.0.0.1:" + http.getAddress().getPort();
+    return (http instanceof HttpsServer ? "https" : "http")
+        + "://127.0.0.1:"
+        + http.getAddress().getPort();
   }
 
   /** The names of all servers and other resources, sorted. */
@@ -160,6 +171,11 @@ public abstract class StandIn implements AutoCloseable {
       machines.stop(vm.name);
       vm.isRunning = false;
     }
+  }
+
+  /** Deletes a server without Mainstay. */
+  public void lose(String node) {
+    delete(vm(node));
   }
 
   void delete(Vm vm) {

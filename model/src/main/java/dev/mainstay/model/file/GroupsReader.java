@@ -15,10 +15,10 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Mutable: reads the entries of {@code masters} and {@code workers} that have a count. */
 final class GroupsReader {
-  private record Numbers(int count, int last, Value at) {}
+  private record Size(int count, Value at) {}
 
   private final YamlFile yaml;
-  private final Map<NodeName, Numbers> groups = new LinkedHashMap<>();
+  private final Map<NodeName, Size> groups = new LinkedHashMap<>();
 
   GroupsReader(YamlFile yaml) {
     this.yaml = yaml;
@@ -48,16 +48,14 @@ final class GroupsReader {
         isNumber(value)
             ? Section.shorthand(yaml, "count", value, NodeKeys.GROUP)
             : Section.of(yaml, value, NodeKeys.GROUP);
-    groups.put(
-        name,
-        new Numbers(entries.number("count").orElse(1), entries.number("last").orElse(0), value));
+    groups.put(name, new Size(entries.number("count").orElse(1), value));
     return entries.declaring(NodeKeys.NODE);
   }
 
   /** The number of nodes that the entry {@code name} stands for. */
   int count(String name) {
-    Numbers numbers = NodeName.isValid(name) ? groups.get(new NodeName(name)) : null;
-    return numbers == null ? 1 : numbers.count();
+    Size size = NodeName.isValid(name) ? groups.get(new NodeName(name)) : null;
+    return size == null ? 1 : size.count();
   }
 
   boolean isGroup(NodeSpec entry) {
@@ -69,7 +67,7 @@ final class GroupsReader {
     return entries.stream()
         .flatMap(entry ->
             Stream.ofNullable(groups.get(entry.name()))
-                .map(numbers -> new NodeGroup(entry, numbers.count(), numbers.last())))
+                .map(size -> new NodeGroup(entry, size.count())))
         .toList();
   }
 

@@ -223,13 +223,11 @@ final class NodeKeys {
 
   private static final Type COUNT = Type.integer(0, 1000);
 
-  /** {@link #writeWithGroups} stores the two numbers. */
+  /** {@link #writeWithGroups} stores the count. */
   static final List<Key<Member>> GROUP =
       Stream.concat(
               Stream.<Key<Member>>of(
-                  key("count", COUNT, "The number of nodes.").required().notStored(),
-                  key("last", Type.integer(0, 900_000), "New nodes get higher numbers than this.")
-                      .notStored()),
+                  key("count", COUNT, "The number of nodes.").required().notStored()),
               BASIC.stream()
                   .filter(key ->
                       List.of("labels", "annotations", "taints", "pool", "replace")
@@ -373,8 +371,7 @@ final class NodeKeys {
             spec);
     for (NodeGroup group : spec.get(NodeGroups.KEY).groups()) {
       if (group.template().role() == role) {
-        Map<String, Object> entry =
-            new TreeMap<>(Map.of("count", group.count(), "last", group.lastIn(spec)));
+        Map<String, Object> entry = new TreeMap<>(Map.of("count", group.count()));
         entry.putAll(Key.write(GROUP, new Member(group.template(), spec)));
         entries.put(group.name(), entry);
       }

@@ -23,6 +23,8 @@ final class ProviderKeys {
         machine: {type: [cpx22, cpx32], locations: [fsn1, nbg1, hel1], image: debian-12}
       """;
 
+  static final int HIGHEST_NUMBER = 900_000;
+
   static final String REPLACES =
       "Nodes whose servers no longer match are outdated. An apply replaces them one at a time.";
 
@@ -87,8 +89,18 @@ final class ProviderKeys {
                       + " that its file cannot act on another cluster of the same name.")
               .defaultRule("Mainstay generates the ID, and stores it in the cluster.")
               .example(EXAMPLE + "  id: 0b6f4c1e-5d27-4a83-9c10-7e2f8a3b6d54")
-              .onChange("The ID that a running cluster has stored takes precedence.")
-              .storedAs(groups -> unlessEmpty(groups.id())));
+              .onChange(
+                  "With another ID, Mainstay does not find the cluster's servers. It leaves them"
+                      + " alone.")
+              .storedAs(groups -> unlessEmpty(groups.id())),
+          key(
+                  "lastNumbers",
+                  Type.mapOf("mapping of group names to integers", Type.integer(0, HIGHEST_NUMBER)),
+                  "New nodes of a group get a higher number than this.")
+              .defaultRule("Mainstay stores the highest numbers in the cluster.")
+              .example(EXAMPLE + "  lastNumbers: {app: 100}")
+              .onChange("A number that is lower than the stored one is ignored.")
+              .storedAs(NodeGroups::lastNumbers));
 
   static final Key<ClusterSpec> PROVIDER =
       key(
@@ -115,7 +127,7 @@ final class ProviderKeys {
     Map<String, Object> entries = new LinkedHashMap<>();
     entries.put(
         access.kind(), access.program().<Object>map(ProviderKeys::storedProgram).orElse(settings));
-    entries.putAll(Key.write(SHARED, spec.get(NodeGroups.KEY)));
+    entries.putAll(Key.write(SHARED, NodeGroups.joined(spec)));
     return entries;
   }
 

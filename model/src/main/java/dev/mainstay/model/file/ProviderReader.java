@@ -63,6 +63,9 @@ record ProviderReader(YamlFile yaml, Fields fields, References references) {
             FirewallKeys.sources(entries),
             sshKeys(entries),
             entries.number("maxMonthly"),
+            entries.named(
+                "lastNumbers",
+                (_, number) -> yaml.number(number, 0, ProviderKeys.HIGHEST_NUMBER).orElse(0)),
             groups);
     features.put(NodeGroups.KEY.name(), read);
     return read;

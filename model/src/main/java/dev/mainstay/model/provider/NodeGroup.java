@@ -1,6 +1,5 @@
 package dev.mainstay.model.provider;
 
-import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.regex.Matcher;
@@ -10,9 +9,8 @@ import java.util.regex.Pattern;
  * A number of equal nodes. Each is named after the group, followed by a number.
  *
  * @param template has the name of the group, and no address
- * @param last the highest number that a node of the group has had
  */
-public record NodeGroup(NodeSpec template, int count, int last) {
+public record NodeGroup(NodeSpec template, int count) {
   private static final Pattern MEMBER = Pattern.compile("(.*\\D)([1-9]\\d{0,5})");
 
   public String name() {
@@ -44,13 +42,5 @@ public record NodeGroup(NodeSpec template, int count, int last) {
         template.pool(),
         template.settings(),
         template.replacement());
-  }
-
-  /** The same as {@link #last}, after the nodes of {@code spec} have joined. */
-  public int lastIn(ClusterSpec spec) {
-    return spec.nodes().stream()
-        .filter(NodeSpec::hasKnownAddress)
-        .mapToInt(node -> numberOf(node.name()))
-        .reduce(last, Math::max);
   }
 }

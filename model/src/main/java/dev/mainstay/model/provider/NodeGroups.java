@@ -7,9 +7,13 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.Setting;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -19,6 +23,7 @@ import java.util.stream.Stream;
  *
  * @param id marks everything that belongs to the cluster at its provider; empty until it is known
  * @param sshKeys the public keys that may log in to new servers, in addition to Mainstay's own
+ * @param lastNumbers the highest node number of each group, including the groups that were removed
  */
 public record NodeGroups(
     String id,
@@ -26,23 +31,28 @@ public record NodeGroups(
     List<Cidr> allow,
     List<String> sshKeys,
     Optional<Integer> maxMonthly,
+    Map<String, Integer> lastNumbers,
     List<NodeGroup> groups) {
-  private record Key(String name, NodeGroups absent) implements Setting<NodeGroups> {}
-
   public static final Setting<NodeGroups> KEY =
-      new Key(
+      Setting.of(
           "node groups",
-          new NodeGroups("", MachineSpec.NONE, List.of(), List.of(), Optional.empty(), List.of()));
+          new NodeGroups(
+              "", MachineSpec.NONE, List.of(), List.of(), Optional.empty(), Map.of(), List.of()));
 
   public NodeGroups {
     allow = List.copyOf(allow);
     sshKeys = List.copyOf(sshKeys);
+    lastNumbers = Collections.unmodifiableMap(new TreeMap<>(lastNumbers));
     groups = List.copyOf(groups);
   }
 
   /** The group of a node or spare; empty if the cluster file lists that machine. */
   public static Optional<NodeGroup> groupOf(ClusterSpec spec, NodeName node) {
     return spec.get(KEY).groups.stream().filter(group -> group.has(node)).findFirst();
+  }
+
+  public static boolean isInGroup(ClusterSpec spec, NodeName node) {
+    return groupOf(spec, node).isPresent();
   }
 
   /** The nodes that belong to no group. */
@@ -89,6 +99,24 @@ public record NodeGroups(
   }
 
   public NodeGroups with(String otherId, List<NodeGroup> otherGroups) {
-    return new NodeGroups(otherId, machine, allow, sshKeys, maxMonthly, otherGroups);
+    return new NodeGroups(otherId, machine, allow, sshKeys, maxMonthly, lastNumbers, otherGroups);
+  }
+
+  /** The same, after the groups have also used these numbers. */
+  public NodeGroups after(Map<String, Integer> numbers) {
+    Map<String, Integer> highest = new HashMap<>(lastNumbers);
+    numbers.forEach((group, number) -> highest.merge(group, number, Math::max));
+    return new NodeGroups(id, machine, allow, sshKeys, maxMonthly, highest, groups);
+  }
+
+  /** The groups of {@code spec}, after its nodes have joined. */
+  public static NodeGroups joined(ClusterSpec spec) {
+    Map<String, Integer> numbers = new HashMap<>();
+    for (NodeSpec node : spec.nodes()) {
+      groupOf(spec, node.name())
+          .filter(_ -> node.hasKnownAddress())
+          .ifPresent(group -> numbers.merge(group.name(), group.numberOf(node.name()), Math::max));
+    }
+    return spec.get(KEY).after(numbers);
   }
 }

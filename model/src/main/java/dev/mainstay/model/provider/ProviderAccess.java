@@ -19,10 +19,8 @@ public record ProviderAccess(
     Optional<Path> program,
     Map<String, String> settings,
     Map<String, SecretSource> secrets) {
-  private record Key(String name, Optional<ProviderAccess> absent)
-      implements Setting<Optional<ProviderAccess>> {}
-
-  public static final Setting<Optional<ProviderAccess>> KEY = new Key("provider", Optional.empty());
+  public static final Setting<Optional<ProviderAccess>> KEY =
+      Setting.of("provider", Optional.empty());
 
   public ProviderAccess {
     settings = Collections.unmodifiableMap(new TreeMap<>(settings));

@@ -56,7 +56,7 @@ final class ProviderReaderTest {
         .extracting(NodeSpec::label)
         .containsExactly("m7 (10.0.0.7)", "metal (10.0.1.5)");
     assertThat(ClusterFileText.of(NodeGroups.withoutServers(stored)))
-        .contains("last: 7")
+        .contains("m: 7")
         .doesNotContain("m7");
   }
 

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.servers.FirstBoot;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.PlanServers;
@@ -25,6 +26,7 @@ import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.servers.ProvidedCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,9 @@ import java.util.stream.Collectors;
  * round checks all conditions again, and replaces the node with that spare.
  */
 record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead) {
+  /** A server that never boots must not keep the cluster locked against its owner. */
+  private static final Duration REPEATED_WAIT = Duration.ofSeconds(30);
+
   PreparedPlan prepare() throws InterruptedException {
     Inventory inventory = provided.confirmedInventory();
     ClusterSpec applied = withOwnLogin(plans.target().spec());
@@ -63,7 +68,14 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
                             (progress, stop) -> {
                               NodeSpec spare =
                                   steps
-                                      .create(creation, provided.cluster()::connect, progress, stop)
+                                      .create(
+                                          creation,
+                                          provided.cluster()::connect,
+                                          creation.begun().isPresent()
+                                              ? REPEATED_WAIT
+                                              : FirstBoot.TIMEOUT,
+                                          progress,
+                                          stop)
                                       .in(applied);
                               new LogbookStore(new RemoteScripts(plans.hosts(), stop))
                                   .update(
@@ -88,7 +100,7 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
   /** The applied configuration has no key file. */
   private ClusterSpec withOwnLogin(ClusterSpec applied) {
     SshSpec login = applied.node(dead).orElseThrow().ssh().ofAnotherHost();
-    NodeGroups groups = applied.get(NodeGroups.KEY);
+    NodeGroups groups = NodeGroups.joined(applied);
     return applied.with(
         NodeGroups.KEY,
         groups.with(
@@ -96,9 +108,7 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
             groups.groups().stream()
                 .map(group ->
                     new NodeGroup(
-                        group.template().at(group.template().address(), login),
-                        group.count(),
-                        group.lastIn(applied)))
+                        group.template().at(group.template().address(), login), group.count()))
                 .toList()));
   }
 }

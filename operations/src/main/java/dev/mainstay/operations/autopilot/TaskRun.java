@@ -101,11 +101,7 @@ final class TaskRun {
                 "autopilot",
                 Set.of(),
                 _ -> new LockedPlan(creation.prepare(), new StopSignal(lock::lost), () -> {}))
-            .steps()
-            .values()
-            .stream()
-            .flatMap(step -> step.failure().stream())
-            .findFirst();
+            .firstFailure();
     if (failure.isPresent()) {
       throw failure.get();
     }

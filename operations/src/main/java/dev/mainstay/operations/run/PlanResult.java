@@ -62,6 +62,11 @@ public record PlanResult(
     };
   }
 
+  /** The failure of the first step that has one. */
+  public Optional<Failure> firstFailure() {
+    return first(Failure.class);
+  }
+
   /** Present if the run lost the cluster lock. */
   public Optional<Failure> lostLock() {
     return first(Failure.Locked.class);

@@ -134,7 +134,8 @@ public final class DestroyOperation implements Operation {
     // A cluster that is down may be destroyed, but not one whose listing is wrong.
     if (inventory.members().stream()
             .anyMatch(member ->
-                inventory.serverOf(member).isEmpty() && !inventory.silent().contains(member.name()))
+                inventory.serverOf(member).isEmpty()
+                    && !inventory.unreachable().contains(member.name()))
         || (inventory.servers().isEmpty() && !inventory.doubt().isEmpty())) {
       throw inventory.refusal();
     }

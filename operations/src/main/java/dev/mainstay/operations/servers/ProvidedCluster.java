@@ -80,12 +80,9 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
             .with(AS_WRITTEN, Optional.of(provided.file())));
   }
 
-  private record AsWritten(String name, Optional<ClusterSpec> absent)
-      implements Setting<Optional<ClusterSpec>> {}
-
   /** An ID that was only guessed must not look like one that the user has set. */
-  private static final AsWritten AS_WRITTEN =
-      new AsWritten("cluster file without servers", Optional.empty());
+  private static final Setting<Optional<ClusterSpec>> AS_WRITTEN =
+      Setting.of("cluster file without servers", Optional.empty());
 
   /** The cluster as its file specifies it. */
   public ClusterSpec file() {
@@ -148,7 +145,7 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     ClusterSpec spec = inventory.current(file());
     List<NodeSpec> masters =
         spec.masters().stream()
-            .filter(master -> !inventory.silent().contains(master.name()))
+            .filter(master -> !inventory.unreachable().contains(master.name()))
             .toList();
     try (Hosts hosts = cluster.connect()) {
       return Optional.of(

@@ -373,7 +373,7 @@ public final class Replacements {
         node,
         why,
         Message.of(
-            NodeGroups.groupOf(spec, node.name()).isPresent()
+            NodeGroups.isInGroup(spec, node.name())
                 ? "Bring the node back, or run %s."
                 : "Bring the node back. Or give it the address of a new machine in the cluster"
                     + " file, and run %s.",

@@ -142,7 +142,7 @@ public record RetireDeadNode(
   }
 
   private boolean hasServer(NodeSpec node) {
-    return NodeGroups.groupOf(applied, node.name()).isPresent();
+    return NodeGroups.isInGroup(applied, node.name());
   }
 
   /** A server that is not listed may still run, so its node is replaced without fencing. */
