@@ -126,6 +126,8 @@ final class CloudProvidersE2E implements Machines {
       cluster.set("etcd", "{backup: {recipient: " + EtcdE2E.RECIPIENT + "}}");
       cluster.succeeds("check");
       cluster.applyTwice();
+      cluster.kubectl("create configmap kept");
+      cluster.succeeds("etcd", "backup");
       cluster.succeeds("apply", "--yes", "--replace", "w1");
       cluster.isHealthy();
       rebuildsTheOnlyMaster(account);
@@ -137,8 +139,6 @@ final class CloudProvidersE2E implements Machines {
   }
 
   private void rebuildsTheOnlyMaster(StandIn account) throws IOException {
-    cluster.kubectl("create configmap kept");
-    cluster.succeeds("etcd", "backup");
     account.lose("m1");
     assertThat(cluster.mainstay("apply", "--yes").err()).contains("master-servers-lost");
     cluster.succeeds("apply", "--yes", "--only", "servers/create");
@@ -148,7 +148,7 @@ final class CloudProvidersE2E implements Machines {
     cluster.isHealthy(Duration.ofMinutes(2));
     assertThat(cluster.kubectlOn("m2", "get configmaps,nodes"))
         .contains("kept", "w2.")
-        .doesNotContain("m1.");
+        .doesNotContain("m1.", "w1.");
   }
 
   @Test

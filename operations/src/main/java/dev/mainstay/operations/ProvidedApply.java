@@ -42,7 +42,8 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
       return new ApplyOperation.PlanWithDiff(now.creation(), List.of(), List.of(), true);
     }
     if (now.onlyReplacesNodes()) {
-      return new ApplyOperation.PlanWithDiff(now.replacement());
+      return new ApplyOperation.PlanWithDiff(
+          now.replacement(), List.of(), List.of(), !now.plan().deletions().isEmpty());
     }
     ApplyOperation.PlanWithDiff nodes = now.ordinary(command).planNodes(withDiff);
     if (nodes.proposal().plan().isEmpty() && request.only().isEmpty()) {
@@ -179,6 +180,11 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
                   proposal,
                   (listeners, stop) -> ServerSteps.run(proposal.plan(), listeners, stop)));
         });
-    return Optional.empty();
+    // The monthly limit was checked without the stray servers.
+    return runner.result().exitCode() == 0
+            && request.only().isEmpty()
+            && !now.plan().deletions().isEmpty()
+        ? Optional.of(now.again(runner.isReviewed()))
+        : Optional.empty();
   }
 }

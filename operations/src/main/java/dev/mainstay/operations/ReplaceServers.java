@@ -75,20 +75,12 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
 
   private boolean replace(Replacement one, Progress progress, StopSignal stop)
       throws InterruptedException {
-    otherWork(
-            new ApplyOperation(
-                provided.cluster().with(provided.confirmedInventory().current(provided.file())),
-                ApplyRequest.PLAIN))
-        .ifPresent(work -> {
-          throw new Failure.Refused(
-              RunError.PLAN_CHANGED,
-              "the cluster has changed since the replacements were approved: " + work,
-              "Run the same command again to review the current plan.");
-        });
+    refuseOtherWork();
     Member successor =
         steps.create(
             one.successor(), provided.cluster()::connect, FirstBoot.TIMEOUT, progress, stop);
-    Inventory before = provided.confirmedInventory();
+    // The cluster was not locked while the server booted.
+    Inventory before = refuseOtherWork();
     apply(
         before.with(
             provided.file(),
@@ -113,6 +105,20 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
         stop);
     provided.inventory(Set.of());
     return true;
+  }
+
+  private Inventory refuseOtherWork() throws InterruptedException {
+    Inventory inventory = provided.confirmedInventory();
+    otherWork(
+            new ApplyOperation(
+                provided.cluster().with(inventory.current(provided.file())), ApplyRequest.PLAIN))
+        .ifPresent(work -> {
+          throw new Failure.Refused(
+              RunError.PLAN_CHANGED,
+              "the cluster has changed since the replacements were approved: " + work,
+              "Run the same command again to review the current plan.");
+        });
+    return inventory;
   }
 
   private void refuseLocalData(Inventory inventory, NodeName node) {

@@ -147,17 +147,10 @@ record ServerChanges(
   private static void refuseSecondCluster(
       ProvidedCluster provided, Inventory inventory, ApplyRequest request) {
     ClusterName name = provided.file().name();
-    if (inventory.state() == State.LOST && !onlyCreates(request)) {
-      throw new Failure.Refused(
-          ServerError.MASTER_SERVERS_LOST,
-          "cluster %s was created earlier, but the provider lists none of its masters"
-              .formatted(name),
-          Message.of(
-              "Nothing was changed. Check that the credentials belong to the right project. If the"
-                  + " masters are permanently lost, run %s and then %s. To start over, run %s.",
-              mainstay("apply --only servers/create"),
-              mainstay("etcd restore FILE"),
-              mainstay("destroy")));
+    if (inventory.state() == State.LOST
+        && !onlyCreates(request)
+        && replacedServers(provided.file(), request).isEmpty()) {
+      throw mastersLost(provided, inventory);
     }
     if (!hasMasters(provided, inventory)
         && (inventory.state() == State.RUNNING
@@ -173,6 +166,25 @@ record ServerChanges(
                   + " joined. To start over, run %s.",
               mainstay("destroy")));
     }
+  }
+
+  private static Failure mastersLost(ProvidedCluster provided, Inventory inventory) {
+    return new Failure.Refused(
+        ServerError.MASTER_SERVERS_LOST,
+        "cluster %s was created earlier, but none of its masters is left"
+            .formatted(provided.file().name()),
+        hasMasters(provided, inventory)
+            ? Message.of(
+                "New servers are ready. To rebuild the cluster on them, run %s. To start over, run"
+                    + " %s.",
+                mainstay("etcd restore FILE"), mainstay("destroy"))
+            : Message.of(
+                "Nothing was changed. Check that the credentials belong to the right project. If"
+                    + " the masters are permanently lost, run %s and then %s. To start over, run"
+                    + " %s.",
+                mainstay("apply --only servers/create"),
+                mainstay("etcd restore FILE"),
+                mainstay("destroy")));
   }
 
   static Set<NodeName> replacedServers(ClusterSpec file, ApplyRequest request) {
@@ -221,7 +233,22 @@ record ServerChanges(
 
   /** Whether nothing else has to be done first, in any phase. Stray servers can wait. */
   boolean onlyReplacesNodes() throws InterruptedException {
-    return replacesNodes() && ReplaceServers.otherWork(ordinary("apply", List.of())).isEmpty();
+    try {
+      return replacesNodes() && ReplaceServers.otherWork(ordinary("apply", List.of())).isEmpty();
+    } catch (Failure.Failed | Failure.Refused unhealthy) {
+      if (replacedServers(provided.file(), request).isEmpty()) {
+        throw unhealthy;
+      }
+      throw new Failure.Refused(
+          unhealthy.code(),
+          unhealthy.host(),
+          unhealthy.what(),
+          Message.of(
+              "%s\n"
+                  + "If the cause is a node that you are replacing, power its server off and run"
+                  + " the same command again.",
+              unhealthy.remedy()));
+    }
   }
 
   Findings findings() {
@@ -247,6 +274,9 @@ record ServerChanges(
   }
 
   private ApplyOperation ordinary(String command, List<String> only) {
+    if (inventory.state() == State.LOST) {
+      throw mastersLost(provided, inventory);
+    }
     ManagedCluster target = target();
     ClusterSpec spec = target.spec();
     Set<NodeName> listed = new HashSet<>(request.options().replaced());
@@ -282,7 +312,10 @@ record ServerChanges(
                 Message.from(
                     "Another plan then installs Kubernetes on the new servers, and makes all other"
                         + " changes."))
-            .filter(_ -> request.only().isEmpty() && !plan.creations().isEmpty()),
+            .filter(_ ->
+                request.only().isEmpty()
+                    && inventory.state() != State.LOST
+                    && !plan.creations().isEmpty()),
         Optional.empty(),
         "The servers are ready.");
   }

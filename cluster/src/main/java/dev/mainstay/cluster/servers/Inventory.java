@@ -9,11 +9,14 @@ import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -126,7 +129,9 @@ public record Inventory(
     for (NodeGroup group : file.get(NodeGroups.KEY).groups()) {
       if (state != State.RUNNING && nodes.stream().map(Member::name).noneMatch(group::has)) {
         newcomers(file, group).stream()
-            .filter(Labels::isReady)
+            .filter(server ->
+                Labels.isReady(server)
+                    && (state != State.LOST || !unreachable.contains(Labels.node(server))))
             .sorted(Comparator.comparing(server -> server.hasState("off")))
             .limit(group.count())
             .map(Member::of)
@@ -166,5 +171,22 @@ public record Inventory(
         "no server can be created or deleted, because " + doubt,
         "Fix the cause, and check that the credentials belong to the right project. Other commands"
             + " keep working.");
+  }
+
+  /** The members without a listed server, in a new set. */
+  Set<NodeName> unlisted() {
+    return members().stream()
+        .filter(member -> serverOf(member).isEmpty())
+        .map(Member::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Every machine that may be a node. */
+  List<NodeSpec> machines(ClusterSpec file) {
+    Map<NodeName, NodeSpec> all = new LinkedHashMap<>();
+    NodeGroups.listedNodes(file).forEach(node -> all.put(node.name(), node));
+    Stream.concat(members().stream(), unused(file).stream().filter(Labels::isReady).map(Member::of))
+        .forEach(member -> all.putIfAbsent(member.name(), member.in(file)));
+    return List.copyOf(all.values());
   }
 }

@@ -46,7 +46,7 @@ public final class PlanServers {
    * Plans all groups.
    *
    * @param removed the nodes that go first if their group shrinks
-   * @param replaced the nodes that get a successor even if they are not outdated
+   * @param replaced the nodes that get a successor; if empty, all outdated ones do
    */
   public ServerPlan plan(Set<NodeName> removed, Set<NodeName> replaced) {
     file.get(NodeGroups.KEY).groups().forEach(group -> plan(group, removed, replaced));
@@ -87,8 +87,9 @@ public final class PlanServers {
   private void plan(NodeGroup group, Set<NodeName> removed, Set<NodeName> replaced) {
     Predicate<Server> isOutdated =
         server ->
-            replaced.contains(Labels.node(server))
-                || Labels.isOutdated(server, NodeGroups.machineOf(file, group));
+            replaced.isEmpty()
+                ? Labels.isOutdated(server, NodeGroups.machineOf(file, group))
+                : replaced.contains(Labels.node(server));
     List<Server> newcomers =
         usableNewcomers(
             group, Stream.concat(removed.stream(), replaced.stream()).collect(Collectors.toSet()));

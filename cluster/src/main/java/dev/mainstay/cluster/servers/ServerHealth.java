@@ -55,7 +55,8 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
         server.label(Labels.NODE),
         prices.describe(server) + " is not a node of the cluster",
         Message.of(
-            "If an apply was interrupted, run it again. To delete the server, run %s.",
+            "If an apply was interrupted, run it again. If the server was once a node, its disk may"
+                + " hold data. To delete both, run %s.",
             mainstay("apply --remove " + Labels.node(server))));
   }
 }

@@ -15,7 +15,6 @@ import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +70,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
         listed(id, known.isProven(), State.UNKNOWN, known.members(), known.last(), listing, doubt);
     Optional<Stored> stored =
         recall(
-            machines(guess).stream()
+            guess.machines(file).stream()
                 .filter(node ->
                     node.isMaster()
                         || (file.node(node.name()).isEmpty()
@@ -88,12 +87,13 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
               .formatted(file.name(), String.join(" and ", ids)),
           "Set `provider.id` to the label mainstay-id of your cluster's servers.");
     }
-    return withoutApi(
-        guess,
-        known.state() == State.LOST
-            ? Stream.concat(suspects.stream(), known.unreachable().stream())
-                .collect(Collectors.toSet())
-            : suspects);
+    return new InferInventory(file, hosts)
+        .from(
+            guess,
+            remembered.state() == State.LOST && remembered.id().equals(id)
+                ? Stream.concat(suspects.stream(), remembered.unreachable().stream())
+                    .collect(Collectors.toSet())
+                : suspects);
   }
 
   private static Inventory listed(
@@ -125,17 +125,6 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
         own,
         Set.of(),
         doubt);
-  }
-
-  /** Every machine that may be a node. */
-  private List<NodeSpec> machines(Inventory inventory) {
-    Map<NodeName, NodeSpec> all = new LinkedHashMap<>();
-    NodeGroups.listedNodes(file).forEach(node -> all.put(node.name(), node));
-    Stream.concat(
-            inventory.members().stream(),
-            inventory.unused(file).stream().filter(Labels::isReady).map(Member::of))
-        .forEach(member -> all.putIfAbsent(member.name(), member.in(file)));
-    return List.copyOf(all.values());
   }
 
   /** The first response counts, so a dead master causes no delay. */
@@ -206,7 +195,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
     if (!inventory.doubt().isEmpty()) {
       return inventory;
     }
-    Set<NodeName> unlisted = unlisted(inventory);
+    Set<NodeName> unlisted = inventory.unlisted();
     Set<NodeName> unreachable =
         new FindNodes(hosts)
             .check(
@@ -251,7 +240,7 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
       return inventory;
     }
     Set<String> retired = new LogbookStore(hosts).read(List.of(master)).logbook().retired();
-    Set<NodeName> gone = unlisted(inventory);
+    Set<NodeName> gone = inventory.unlisted();
     gone.retainAll(inventory.unreachable());
     // A newcomer in a complete cluster is left to the plan.
     List<Member> candidates =
@@ -284,74 +273,5 @@ public record TakeInventory(ClusterSpec file, Provider provider, Hosts hosts) {
                             && (nodes.isEmpty() || !gone.contains(member.name()))),
                 nodes.stream())
             .toList());
-  }
-
-  private static Set<NodeName> unlisted(Inventory inventory) {
-    return inventory.members().stream()
-        .filter(member -> inventory.serverOf(member).isEmpty())
-        .map(Member::name)
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  private Inventory withoutApi(Inventory guess, Set<NodeName> suspects)
-      throws InterruptedException {
-    if (!guess.doubt().isEmpty()) {
-      return guess;
-    }
-    List<NodeSpec> machines = machines(guess);
-    FindNodes.Presence presence = new FindNodes(hosts).check(file, machines);
-    Set<NodeName> gone = unlisted(guess);
-    gone.addAll(suspects);
-    gone.retainAll(presence.missing());
-    boolean isProven =
-        guess.isProven()
-            || guess.servers().stream()
-                .map(Labels::node)
-                .anyMatch(name ->
-                    NodeGroups.isInGroup(file, name) && presence.present().containsKey(name));
-    // A host gets its block in /etc/hosts before anything else.
-    List<NodeSpec> possibleNodes =
-        machines.stream()
-            .filter(node ->
-                !gone.contains(node.name()) && presence.present().getOrDefault(node.name(), 1) > 0)
-            .toList();
-    List<NodeName> masters =
-        guess.members().stream()
-            .filter(member -> member.in(file).isMaster())
-            .map(Member::name)
-            .toList();
-    boolean hasLostMasters =
-        (!masters.isEmpty() && gone.containsAll(masters))
-            || possibleNodes.stream().anyMatch(node -> presence.present().containsKey(node.name()));
-    if (hasLostMasters
-        && machines.stream()
-            .filter(NodeSpec::isMaster)
-            .noneMatch(masters.isEmpty() ? _ -> true : possibleNodes::contains)) {
-      return new Inventory(
-          guess.id(),
-          isProven,
-          State.LOST,
-          guess.members(),
-          guess.last(),
-          guess.servers(),
-          gone,
-          "");
-    }
-    if (possibleNodes.isEmpty() && gone.containsAll(unlisted(guess))) {
-      return new Inventory(
-          guess.id(), isProven, State.NEW, List.of(), Map.of(), guess.servers(), Set.of(), "");
-    }
-    return new Inventory(
-        guess.id(),
-        isProven,
-        State.UNKNOWN,
-        guess.members(),
-        guess.last(),
-        guess.servers(),
-        gone,
-        presence.unknown().values().stream()
-            .findFirst()
-            .map(failure -> "a login fails: " + failure.getMessage())
-            .orElse("no master provides the stored configuration"));
   }
 }

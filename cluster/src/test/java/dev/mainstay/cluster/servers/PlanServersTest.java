@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -195,5 +196,17 @@ final class PlanServersTest {
     assertThat(plan(file).members()).hasSize(4).contains(successor);
     members.add(successor);
     assertThat(plan(file).deletions()).extracting(Server::name).containsExactly("m1");
+  }
+
+  @Test
+  void namingAnOutdatedNodeLeavesTheOthersAloneEvenAfterAnInterruption() {
+    running("a", "b", "c");
+    Supplier<ServerPlan> plan =
+        () ->
+            new PlanServers(file("new", "masters: 3"), inventory(), PRICES)
+                .plan(Set.of(), Set.of(new NodeName("m2")));
+    assertThat(plan.get().replacements()).extracting(one -> one.old().name()).containsExactly("m2");
+    members.add(Member.of(create(4, "b", "new")));
+    assertThat(plan.get().deletions()).extracting(Server::name).containsExactly("m2");
   }
 }

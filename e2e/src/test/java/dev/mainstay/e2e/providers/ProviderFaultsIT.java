@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.servers.FirstBoot;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.OwnServers;
+import dev.mainstay.cluster.servers.PlanServers;
+import dev.mainstay.cluster.servers.Prices;
+import dev.mainstay.cluster.servers.ServerPlan;
 import dev.mainstay.e2e.providers.StandIn.Refusal;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.operations.ApplyOperation;
@@ -343,5 +348,47 @@ final class ProviderFaultsIT {
     assertThat(account.contents()).isEqualTo(before);
     assertThat(asksFor(user, "masters: 3").located().nodes())
         .isEqualTo(hosts.stored.orElseThrow().nodes());
+  }
+
+  @Test
+  void replacingTheOnlyMasterFromANewMachineStartsNoNewCluster() throws Exception {
+    asksFor(user, "masters: 1");
+    install();
+    user.forget();
+    account.stop(account.vm("m1"));
+    hosts.empty.add("m2");
+    ApplyRequest request =
+        new ApplyRequest(
+            new PlanChanges.Wishes(Set.of(new NodeName("m1")), Duration.ofMinutes(1), Set.of()),
+            Set.of(),
+            List.of());
+    assertThat(
+            ControlMachine.run(
+                new ApplyOperation(user.cluster(), request), RunObserver.NONE, new StopSignal()))
+        .contains("New servers are ready", "master-servers-lost");
+    assertThat(account.names()).containsExactly("m1", "m2");
+    assertThat(user.located().nodes())
+        .extracting(node -> node.name().value())
+        .containsExactly("m2");
+  }
+
+  @Test
+  void aSuccessorThatThisMachineHasNeverSeenIsFoundWithoutTheApi() throws Exception {
+    install();
+    account.lose("m3");
+    ProvidedCluster provided = ProvidedCluster.of(user.cluster()).orElseThrow();
+    Inventory inventory = provided.inventory(Set.of());
+    Prices prices = provided.pricesIfAvailable();
+    ServerPlan plan =
+        new PlanServers(provided.file(), inventory, prices)
+            .successorOf(new NodeName("m3"), Set.of());
+    provided
+        .steps(inventory.id(), prices)
+        .create(
+            plan.creations().getFirst(), () -> hosts, FirstBoot.TIMEOUT, _ -> {}, new StopSignal());
+    hosts.isApiDown = true;
+    assertThat(user.located().nodes())
+        .extracting(node -> node.name().value())
+        .containsExactly("m1", "m2", "m4");
   }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -33,6 +34,11 @@ final class SimulatedHosts implements Machines, Hosts {
 
   /** If present, all machines have Kubernetes. */
   volatile Optional<ClusterSpec> stored = Optional.empty();
+
+  volatile boolean isApiDown;
+
+  /** The machines without Kubernetes, although {@link #stored} is present. */
+  final Set<String> empty = ConcurrentHashMap.newKeySet();
 
   volatile boolean ignoresUserData;
 
@@ -126,13 +132,13 @@ final class SimulatedHosts implements Machines, Hosts {
     if (script.equals(Scripts.script("servers/switch-key"))) {
       keys.put(name, lastingKeys.get(name));
     }
-    if (stored.isEmpty()) {
+    if (stored.isEmpty() || empty.contains(name)) {
       return "end\n";
     }
     if (script.equals(Scripts.script("discovery/identify"))) {
       return "hosts # BEGIN mainstay demo generation 1\n";
     }
-    if (!script.equals(Scripts.script("stored/description"))) {
+    if (isApiDown || !script.equals(Scripts.script("stored/description"))) {
       return "";
     }
     String document =
