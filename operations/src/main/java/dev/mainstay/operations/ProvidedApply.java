@@ -92,6 +92,7 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
   /** The plan is made again under the lock, and after each question. */
   private Optional<ServerChanges> create(PlanRunner runner, ServerChanges now)
       throws InterruptedException {
+    now.refuseIfCreationIsBlocked();
     boolean isRunning = now.inventory().state() == State.RUNNING;
     ManagedCluster current =
         provided
@@ -101,9 +102,7 @@ record ProvidedApply(ProvidedCluster provided, ApplyRequest request, String comm
         () -> {
           ServerChanges fresh =
               isRunning || runner.isReviewed() ? now.again(runner.isReviewed()) : now;
-          if (fresh.shared().isEmpty()) {
-            fresh.refuseIfBlocked();
-          }
+          fresh.refuseIfCreationIsBlocked();
           Proposal proposal = fresh.creation();
           return PreparedPlan.of(
               proposal,

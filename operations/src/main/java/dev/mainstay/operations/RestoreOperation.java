@@ -26,13 +26,11 @@ import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
-import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Shell;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,24 +121,9 @@ public final class RestoreOperation implements Operation {
         // workers that find no API server for minutes lose their pods, so do not wait for an answer
         runner.approveRemainingPlans();
       }
-      new ApplyOperation(cluster, new ApplyRequest(REJOIN.options(), lostServers(), List.of()))
-          .run(runner);
+      new ApplyOperation(cluster, REJOIN).run(runner);
     }
     return runner.result();
-  }
-
-  /** The nodes of groups that only the backup still has. Their successors have other names. */
-  private Set<NodeName> lostServers() throws InterruptedException {
-    Optional<ProvidedCluster> provided = ProvidedCluster.of(cluster);
-    if (provided.isEmpty()) {
-      return Set.of();
-    }
-    Set<NodeName> former;
-    try (Hosts hosts = cluster.connect()) {
-      former = new HashSet<>(ApplyOperation.changes(cluster, hosts, REJOIN).removed());
-    }
-    former.retainAll(provided.get().inventory(former).unreachable());
-    return former;
   }
 
   private BackupSource source() {

@@ -221,6 +221,13 @@ record ServerChanges(
     }
   }
 
+  /** A change of the provider's firewall may remove the cause. */
+  void refuseIfCreationIsBlocked() {
+    if (shared.isEmpty()) {
+      refuseIfBlocked();
+    }
+  }
+
   boolean createsServers() {
     return onlyCreates(request)
         || (selects(request, ServerSteps.CREATE)

@@ -10,14 +10,25 @@ import dev.mainstay.model.provider.NodeGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The warnings about a cluster's servers. */
 public record ServerHealth(ClusterSpec file, Inventory inventory) {
   /** The servers that cost money, but are not nodes. */
   public List<Server> strays() {
-    return inventory.unused(file).stream()
-        .filter(server -> inventory.state() != Inventory.State.UNKNOWN)
-        .toList();
+    return switch (inventory.state()) {
+      case NEW, RUNNING -> inventory.unused(file);
+      case UNKNOWN -> List.of();
+      // The successors of the lost nodes are waiting for a restore.
+      case LOST ->
+          inventory
+              .withMembers(
+                  Stream.concat(
+                          inventory.members().stream(),
+                          inventory.current(file).nodes().stream().map(Member::of))
+                      .toList())
+              .unused(file);
+    };
   }
 
   public List<Problem> problems(Prices prices) {
@@ -34,7 +45,10 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
                 ServerError.SERVER_MISSING,
                 member.name().value(),
                 "the provider no longer has its server",
-                Message.of("Run %s to replace the node.", mainstay("apply"))));
+                inventory.state() == Inventory.State.LOST
+                    ? Message.from(
+                        "No master is left, so the cluster must be rebuilt from a backup.")
+                    : Message.of("Run %s to replace the node.", mainstay("apply"))));
       } else if (NodeGroups.groupOf(file, member.name())
           .filter(group -> Labels.isOutdated(server.get(), NodeGroups.machineOf(file, group)))
           .isPresent()) {

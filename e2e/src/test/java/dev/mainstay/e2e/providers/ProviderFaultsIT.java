@@ -367,6 +367,7 @@ final class ProviderFaultsIT {
                 new ApplyOperation(user.cluster(), request), RunObserver.NONE, new StopSignal()))
         .contains("New servers are ready", "master-servers-lost");
     assertThat(account.names()).containsExactly("m1", "m2");
+    assertThat(user.warnings()).containsExactly("server-stray m1");
     assertThat(user.located().nodes())
         .extracting(node -> node.name().value())
         .containsExactly("m2");

@@ -10,6 +10,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Secret;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Initializes the first master, and finishes provisioning every master after kubeadm has run. */
 record CreateMaster(
@@ -44,6 +46,16 @@ record CreateMaster(
       files.append(new String(backup.keys().reveal(), StandardCharsets.US_ASCII));
       arguments.add(id);
       arguments.add(spec.kubernetesName(node).value());
+      arguments.add(
+          spec.get(NodeGroups.KEY).groups().stream()
+              .map(group ->
+                  group.name() + "[1-9][0-9]{0,5}" + spec.nodeNames().suffix(spec.domain()))
+              .collect(Collectors.joining("|")));
+      arguments.add(
+          spec.nodes().stream()
+              .filter(other -> NodeGroups.isInGroup(spec, other.name()))
+              .map(other -> spec.kubernetesName(other).value())
+              .collect(Collectors.joining("\n")));
       arguments.addAll(rebuild.get().gone());
     } else {
       arguments.add("-");

@@ -1,6 +1,7 @@
 # Makes the first master. Standard input: MODE PATH BASE64 a line (the configuration, and the cluster's keys where it is made anew from a
 # backup). $2: what the cluster file says of kubelet. $3: the restore that prepared the backup's data here, or - for a new cluster.
-# Where there is one, $4: this node's full name; then those of nodes whose machines are gone: the data has them.
+# Where there is one, $4: this node's full name; $5: a pattern for the nodes of groups; $6: the current ones among them, one on each line;
+# then the full names of nodes whose machines are gone.
 # Needs: clients control-plane cross-signing failures files input leftovers node nodes/join/first-member nodes/join/kubeadm restore encryption/write step-lock write-files
 take_input "$1"
 one_at_a_time
@@ -45,8 +46,11 @@ rm -f $patch
 attach_cross_certificates /etc/kubernetes/pki
 # This includes masters that are no longer in the cluster file.
 gone=$(kubectl_here --request-timeout 20s get nodes -l node-role.kubernetes.io/control-plane -o name | sed 's/^node.//' | grep -vxF "$4") || gone=
+# In a group, the successor of a lost node has another name.
+former=$(kubectl_here --request-timeout 20s get nodes -l '!node-role.kubernetes.io/control-plane' -o name |
+  sed 's/^node.//' | grep -xE "$5" | grep -vxF "$6") || former=
 # shellcheck disable=SC2086  # a word for each
-[ -z "$gone${5:-}" ] || delete_nodes $gone "${@:5}" > /dev/null
+[ -z "$gone$former${7:-}" ] || delete_nodes $gone $former "${@:7}" > /dev/null
 trap 'rm -f "$input"; systemctl start kubelet.service' EXIT
 systemctl stop kubelet.service
 # The backup has the Node of the lost machine. Its provider ID cannot be changed, and with a cloud provider the kubelet would keep its
