@@ -144,7 +144,8 @@ final class CloudProvidersE2E implements Machines {
     cluster.succeeds("apply", "--yes", "--only", "servers/create");
     Path identity = Files.writeString(directory.resolve("etcd.key"), EtcdE2E.IDENTITY + "\n");
     cluster.succeeds("etcd", "restore", "latest", "--identity", identity.toString(), "--yes");
-    cluster.applyChangesNothing();
+    // The backup does not have w2, so both CoreDNS pods have started on the master.
+    cluster.applyTwice();
     cluster.isHealthy(Duration.ofMinutes(2));
     assertThat(cluster.kubectlOn("m2", "get configmaps,nodes"))
         .contains("kept", "w2.")
