@@ -34,7 +34,7 @@ prepare() {
   group=$(groups mainstay-id "$(field .clusterId)" | jq '.[0]')
   wanted=$(field '[.ports[] as $port | (if .allow == [] then ["0.0.0.0/0"] else .allow end)[] | [$port, .]] | sort')
   [ "$(jq -c '[.IpPermissions[]? | .FromPort as $port | .IpRanges[] | [$port, .CidrIp]] | sort' <<< "$group")" != "$wanted" ] ||
-    { echo '{}'; return; }
+    { echo '{"changes": []}'; return; }
   if [ "$1" = prepare ]; then
     [ "$group" != null ] || group=$(ec2 create-security-group --group-name "mainstay-$(field .cluster)" --description Mainstay \
       --tag-specifications "$(field '[{ResourceType: "security-group",

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Tries a real provider: creates five servers, replaces a master, and deletes everything. This costs money, so each plan asks first.
+# Tries a real provider: creates five servers, replaces a master, and deletes everything. This costs money, so each of these asks first.
+# The servers get your default SSH key, such as ~/.ssh/id_ed25519.
 #   HCLOUD_TOKEN=... examples/providers/try.sh hetzner
 # Further arguments are those of `mainstay init`. MAINSTAY is the program, if that is not on the PATH.
 set -eu

@@ -125,6 +125,7 @@ final class CloudProvidersE2E implements Machines {
       cluster.set("ssh", "{user: admin, key: id_ed25519}");
       cluster.set("etcd", "{backup: {recipient: " + EtcdE2E.RECIPIENT + "}}");
       cluster.succeeds("check");
+      assertThat(cluster.status().toString()).contains("no server of a master is known");
       cluster.applyTwice();
       cluster.kubectl("create configmap kept");
       cluster.succeeds("etcd", "backup");

@@ -52,7 +52,12 @@ final class ProviderE2E {
     assertThat(up.exit()).as(up.toString()).isZero();
     CLUSTER.playground.add(Role.WORKER, LISTED, HostOptions.DEFAULT);
     CLUSTER.set("workers", "{" + CLUSTER.playground.line(LISTED) + "}");
-    assertThat(CLUSTER.mainstay("plan").toString()).contains("0.00 EUR before, 5.00 EUR after");
+    assertThat(CLUSTER.mainstay("plan").toString())
+        .contains("a server with debian-12", "0.00 EUR before, 5.00 EUR after");
+    assertThat(CLUSTER.succeeds("check").out()).doesNotContain("all hosts meet");
+    edit("provider:\n", "provider:\n  allow: [10.0.0.0/8]\n");
+    assertThat(CLUSTER.mainstay("plan").err()).contains("manages no firewall");
+    edit("  allow: [10.0.0.0/8]\n", "");
     CLUSTER.applyTwice();
   }
 
@@ -101,6 +106,22 @@ final class ProviderE2E {
     assertThat(CLUSTER.on("m1", "ssh-keyscan 127.0.0.1"))
         .contains("ssh-ed25519")
         .doesNotContain(first);
+  }
+
+  @Test
+  @Order(1)
+  void removingTheProviderDeletesNoServerAndWarnsOfItsCost() throws IOException {
+    Path file = CLUSTER.playground.clusterFile();
+    String original = Files.readString(file);
+    try {
+      Files.writeString(file, original.replaceFirst("provider:\n(  .*\n)+", ""));
+      CLUSTER.set("masters", "{" + CLUSTER.playground.line(new NodeName("m1")) + "}");
+      assertThat(CLUSTER.mainstay("plan").toString())
+          .contains("may cost money")
+          .doesNotContain("servers/delete", "nodes/remove");
+    } finally {
+      Files.writeString(file, original);
+    }
   }
 
   @Test

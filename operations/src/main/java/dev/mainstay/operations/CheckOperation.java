@@ -80,7 +80,8 @@ public final class CheckOperation {
           Problem.warning(
               ServerError.SERVER_MISSING,
               "provider",
-              "the servers can be ordered, but they do not exist yet, so no host was checked",
+              "the server types are on sale, but the servers do not exist yet, so no host was"
+                  + " checked",
               Message.of("Run %s to see their price.", mainstay("plan"))));
     }
     return new Result(

@@ -56,11 +56,13 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
           new Step<>(
               ServerSteps.REPLACE + "/" + one.node(),
               one.node().value(),
-              ServerReason.SERVER_OUTDATED,
+              request.options().replaced().contains(one.node())
+                  ? StepReason.REPLACEMENT_ASKED
+                  : ServerReason.SERVER_OUTDATED,
               "add %s on %s; then drain and remove this node, and delete %s"
                   .formatted(
                       one.successor().name(),
-                      one.successor().describe(steps.prices()),
+                      steps.describe(one.successor()),
                       steps.prices().describe(one.old())),
               one.successor().group().template().isMaster()
                   ? Disruption.CONTROL_PLANE
@@ -69,8 +71,7 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
               (ServerSteps.ServerAction) (progress, stop) -> replace(one, progress, stop)));
     }
     return new Plan<>(
-        List.of(
-            new Phase<>(ServerSteps.REPLACE, "replace the outdated nodes, one at a time", all)));
+        List.of(new Phase<>(ServerSteps.REPLACE, "replace the nodes, one at a time", all)));
   }
 
   private boolean replace(Replacement one, Progress progress, StopSignal stop)

@@ -337,7 +337,7 @@ record ServerChanges(
             new ReplaceServers(provided, steps, request).plan(inventory, plan.replacements()),
             Stream.of(),
             Optional.of(
-                "This deletes the servers of %s after their successors have joined."
+                "This replaces %s. Each old server is deleted after its successor has joined."
                     .formatted(
                         plan.replacements().stream()
                             .map(one -> one.node().value())

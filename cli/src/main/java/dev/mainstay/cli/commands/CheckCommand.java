@@ -4,6 +4,7 @@ import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.operations.CheckOperation;
 import dev.mainstay.operations.json.CheckJson;
 import picocli.CommandLine.Command;
@@ -38,6 +39,8 @@ public final class CheckCommand extends ClusterCommand {
       if (result.exitCode() == ExitCode.DONE) {
         terminal.show(
             fileOnly
+                    || result.problems().stream()
+                        .anyMatch(problem -> problem.code() == ServerError.SERVER_MISSING)
                 ? "The cluster file is valid."
                 : "The cluster file is valid, and all hosts meet the requirements.");
       }

@@ -32,13 +32,7 @@ public record ServerPlan(
    * @param offers in the order in which they are tried; empty if it is begun
    */
   public record Creation(
-      NodeName name, NodeGroup group, Optional<Server> begun, List<Offer> offers) {
-    public String describe(Prices prices) {
-      return begun
-          .map(prices::describe)
-          .orElseGet(() -> "a server (" + prices.describe(offers.getFirst()) + ")");
-    }
-  }
+      NodeName name, NodeGroup group, Optional<Server> begun, List<Offer> offers) {}
 
   /** The successor joins before the old node leaves. */
   public record Replacement(NodeName node, Server old, Creation successor) {}

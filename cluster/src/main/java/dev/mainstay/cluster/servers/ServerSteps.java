@@ -13,6 +13,7 @@ import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,8 +76,7 @@ public record ServerSteps(OwnServers servers, Prices prices) {
               id,
               node,
               ServerReason.SERVER_MISSING,
-              (creation.begun().isPresent() ? "continue with " : "create ")
-                  + creation.describe(prices),
+              (creation.begun().isPresent() ? "continue with " : "create ") + describe(creation),
               after,
               (progress, _) -> {
                 ordered.set(order(creation, connect, progress));
@@ -97,6 +97,17 @@ public record ServerSteps(OwnServers servers, Prices prices) {
       after = isFirst && creation.equals(creations.getFirst()) ? Set.of(id) : after;
     }
     return new Plan<>(List.of(new Phase<>(CREATE, "create the servers", steps)));
+  }
+
+  public String describe(Creation creation) {
+    return creation
+        .begun()
+        .map(prices::describe)
+        .orElseGet(() ->
+            "a server with %s (%s)"
+                .formatted(
+                    NodeGroups.machineOf(servers.file(), creation.group()).image(),
+                    prices.describe(creation.offers().getFirst())));
   }
 
   /** Creates one server as part of a larger step. */

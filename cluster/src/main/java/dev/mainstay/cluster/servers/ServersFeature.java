@@ -10,6 +10,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Setting;
+import dev.mainstay.model.provider.ProviderAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +34,22 @@ public final class ServersFeature implements Feature {
 
   @Override
   public List<Problem> warnings(PlanInput input) {
-    return assess(input.cluster());
+    ClusterState cluster = input.cluster();
+    if (cluster.spec().get(ProviderAccess.KEY).isEmpty()
+        && cluster
+            .facts()
+            .recorded()
+            .flatMap(stored -> stored.get(ProviderAccess.KEY))
+            .isPresent()) {
+      return List.of(
+          Problem.warning(
+              ServerError.NO_PROVIDER,
+              "provider",
+              "the key was removed, so Mainstay no longer manages the servers that it created",
+              "They keep running and may cost money. Delete them at the provider when you no longer"
+                  + " need them."));
+    }
+    return assess(cluster);
   }
 
   @Override

@@ -120,6 +120,13 @@ final class ApiOutage {
               "Look for errors with %s and %s.",
               mainstay("logs kube-apiserver"), mainstay("logs etcd")));
     }
+    if (spec.nodes().stream().noneMatch(NodeSpec::hasMachine)) {
+      return Problem.error(
+          StatusError.CLUSTER_STATE_UNKNOWN,
+          cluster,
+          "no server of a master is known",
+          Message.of("Run %s to see which servers are missing.", mainstay("plan")));
+    }
     if (facts.unreachable().isEmpty()) {
       return Problem.error(
           StatusError.CLUSTER_NOT_CREATED,

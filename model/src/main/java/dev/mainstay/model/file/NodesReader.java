@@ -91,6 +91,14 @@ final class NodesReader {
               "Give every node a unique name.");
           return;
         }
+        if (!isNumber && !isSpare && entries.has("provider") && GroupsReader.isNumber(value)) {
+          yaml.error(
+              ClusterFileError.WRONG_VALUE_TYPE,
+              value,
+              "must be an address or a group",
+              "For a number of nodes, write `{count: NUMBER}`.");
+          return;
+        }
         boolean isGroup = isNumber || (!isSpare && yaml.entry(value, "count").isPresent());
         Optional<NodeSpec> read =
             isGroup

@@ -68,6 +68,7 @@ final class ProviderReaderTest {
           masters: 3 | needs the key `provider`
           PROVIDER, masters: 0 | at least one master
           PROVIDER, masters: 2 | odd number
+          PROVIDER, masters: 1, workers: {w: 2} | {count: NUMBER}
           PROVIDER, masters: 1001 | 1000
           PROVIDER, masters: {k8: {count: 1}} | end with a letter
           PROVIDER, masters: {m: {count: 1, address: 10.0.0.1}} | address

@@ -63,7 +63,7 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
                             ServerSteps.CREATE + "/" + creation.name(),
                             creation.name().value(),
                             ServerReason.SERVER_MISSING,
-                            "prepare " + creation.describe(prices) + " to replace " + dead,
+                            "prepare " + steps.describe(creation) + " to replace " + dead,
                             Set.of(),
                             (progress, stop) -> {
                               NodeSpec spare =

@@ -44,7 +44,7 @@ public final class DestroyOperation implements Operation {
             .orElseThrow(() ->
                 new Failure.Usage(
                     ServerError.NO_PROVIDER,
-                    "the cluster file has no provider, so there are no servers to delete",
+                    "the cluster file has no provider, so Mainstay cannot delete any server",
                     Message.of(
                         "To remove Kubernetes from your own hosts, run %s.", mainstay("reset"))));
   }

@@ -6,6 +6,7 @@ import static dev.mainstay.cluster.providers.JsonApi.text;
 import dev.mainstay.cluster.providers.JsonApi;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Provider;
+import dev.mainstay.cluster.providers.ProviderError;
 import dev.mainstay.cluster.providers.ProviderFailures;
 import dev.mainstay.cluster.providers.ProviderSettings;
 import dev.mainstay.cluster.providers.ProviderType;
@@ -13,6 +14,7 @@ import dev.mainstay.cluster.providers.Resource;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.providers.ServerOrder;
 import dev.mainstay.cluster.providers.SharedSettings;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.MachineSpec;
 import java.util.List;
 import java.util.Map;
@@ -93,9 +95,15 @@ public final class CommandProvider implements Provider {
   @Override
   public List<String> prepare(SharedSettings settings, boolean isDryRun)
       throws InterruptedException {
-    return phrases(
-        (isDryRun ? program.read("plan", settings) : program.change("prepare", settings))
-            .path("changes"));
+    JsonNode response =
+        isDryRun ? program.read("plan", settings) : program.change("prepare", settings);
+    if (isDryRun && !settings.allow().isEmpty() && !response.has("changes")) {
+      throw new Failure.InvalidFile(
+          ProviderError.PROVIDER_SETTING_INVALID,
+          "provider.allow: the provider program manages no firewall",
+          "Remove the key, or implement the operations `plan` and `prepare` in the program.");
+    }
+    return phrases(response.path("changes"));
   }
 
   @Override

@@ -64,7 +64,7 @@ record ProviderProgram(Path path) {
     } catch (IOException _) {
       throw new Failure.InvalidFile(
           ProviderError.PROVIDER_SETTING_INVALID,
-          "provider.command: cannot run " + path,
+          "the provider program " + path + " is missing or not executable",
           "Check that the file exists and is executable. Its path is relative to the cluster"
               + " file.");
     }
