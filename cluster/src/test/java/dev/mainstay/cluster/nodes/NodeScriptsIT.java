@@ -119,8 +119,8 @@ final class NodeScriptsIT extends ScriptSandbox {
                         "{}",
                         "rebuild-1",
                         "m1.demo.internal",
-                        "",
-                        "",
+                        "''",
+                        "''",
                         "m2.demo.internal")));
     assertThat(result.out())
         .as(result.toString())
