@@ -166,12 +166,13 @@ final class ProviderE2E {
       assertThat(CLUSTER.succeeds("plan").toString()).contains("its servers could not be checked");
       CLUSTER.set("masters", "5");
       assertThat(
-              Stream.of("plan", "apply").map(command -> CLUSTER.mainstay(command, "--yes").exit()))
+              Stream.of("apply", "plan").map(command -> CLUSTER.mainstay(command, "--yes").exit()))
           .containsOnly(1);
     } finally {
       CLUSTER.set("masters", "3");
       Files.writeString(program, text);
     }
+    CLUSTER.applyTwice();
   }
 
   private static void autopilotDoes(String action) {
