@@ -86,7 +86,9 @@ public record Inventory(
   }
 
   int lastOf(ClusterSpec file, NodeGroup group) {
-    return file.get(NodeGroups.KEY).after(last).lastNumbers().getOrDefault(group.name(), 0);
+    return Math.max(
+        file.get(NodeGroups.KEY).lastNumbers().getOrDefault(group.name(), 0),
+        last.getOrDefault(group.name(), 0));
   }
 
   /** The servers that are neither members nor machines that {@code file} lists. */
@@ -174,7 +176,7 @@ public record Inventory(
   }
 
   /** The members without a listed server, in a new set. */
-  Set<NodeName> unlisted() {
+  public Set<NodeName> unlisted() {
     return members().stream()
         .filter(member -> serverOf(member).isEmpty())
         .map(Member::name)

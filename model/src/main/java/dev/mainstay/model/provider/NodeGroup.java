@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  * @param template has the name of the group, and no address
  */
 public record NodeGroup(NodeSpec template, int count) {
-  private static final Pattern MEMBER = Pattern.compile("(.*\\D)([1-9]\\d{0,5})");
+  private static final String NUMBER = "[1-9][0-9]{0,5}";
+  private static final Pattern MEMBER = Pattern.compile("(.*\\D)(" + NUMBER + ")");
 
   public String name() {
     return template.name().value();
@@ -19,6 +20,11 @@ public record NodeGroup(NodeSpec template, int count) {
 
   public NodeName nodeName(int number) {
     return new NodeName(name() + number);
+  }
+
+  /** A POSIX extended regular expression for the names of its nodes. */
+  public String nodeNamePattern() {
+    return name() + NUMBER;
   }
 
   /** The number of {@code node}; 0 if it does not belong to this group. */

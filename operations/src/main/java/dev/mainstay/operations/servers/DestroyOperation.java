@@ -132,10 +132,7 @@ public final class DestroyOperation implements Operation {
 
   private void refuseUnsafe(ClusterSpec file, Inventory inventory) throws InterruptedException {
     // A cluster that is down may be destroyed, but not one whose listing is wrong.
-    if (inventory.members().stream()
-            .anyMatch(member ->
-                inventory.serverOf(member).isEmpty()
-                    && !inventory.unreachable().contains(member.name()))
+    if (!inventory.unreachable().containsAll(inventory.unlisted())
         || (inventory.servers().isEmpty() && !inventory.doubt().isEmpty())) {
       throw inventory.refusal();
     }

@@ -48,8 +48,7 @@ record CreateMaster(
       arguments.add(spec.kubernetesName(node).value());
       arguments.add(
           spec.get(NodeGroups.KEY).groups().stream()
-              .map(group ->
-                  group.name() + "[1-9][0-9]{0,5}" + spec.nodeNames().suffix(spec.domain()))
+              .map(group -> group.nodeNamePattern() + spec.nodeNames().suffix(spec.domain()))
               .collect(Collectors.joining("|")));
       arguments.add(
           spec.nodes().stream()
