@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Mutable: reads the entries of {@code masters} and {@code workers} that have a count. */
@@ -26,6 +27,14 @@ final class GroupsReader {
 
   static boolean isNumber(Value value) {
     return value.node() instanceof ScalarNode scalar && scalar.getValue().matches("-?\\d+");
+  }
+
+  /** With a provider, an entry without an address is a group, even if its count is misspelled. */
+  boolean describesGroup(Value value, Section top) {
+    return yaml.entry(value, "count").isPresent()
+        || (top.has("provider")
+            && value.node() instanceof MappingNode
+            && yaml.entry(value, "address").isEmpty());
   }
 
   /** The entries of the group {@code name}, in the form of a node's. */
@@ -48,6 +57,13 @@ final class GroupsReader {
         isNumber(value)
             ? Section.shorthand(yaml, "count", value, NodeKeys.GROUP)
             : Section.of(yaml, value, NodeKeys.GROUP);
+    if (!entries.has("count")) {
+      yaml.error(
+          ClusterFileError.MISSING_KEY,
+          value,
+          "has neither a count nor an address",
+          "Add `count: NUMBER` for a group, or `address: ADDRESS` for a host of your own.");
+    }
     groups.put(name, new Size(entries.number("count").orElse(1), value));
     return entries.declaring(NodeKeys.NODE);
   }

@@ -99,7 +99,7 @@ final class NodesReader {
               "For a number of nodes, write `{count: NUMBER}`.");
           return;
         }
-        boolean isGroup = isNumber || (!isSpare && yaml.entry(value, "count").isPresent());
+        boolean isGroup = isNumber || (!isSpare && groups.describesGroup(value, entries));
         Optional<NodeSpec> read =
             isGroup
                 ? Optional.of(template(node, role, groups.read(node, value, entries), ssh))

@@ -69,6 +69,7 @@ final class ProviderReaderTest {
           PROVIDER, masters: 0 | at least one master
           PROVIDER, masters: 2 | odd number
           PROVIDER, masters: 1, workers: {w: 2} | {count: NUMBER}
+          PROVIDER, masters: 1, workers: {w: {labels: {a: b}}} | neither a count nor an address
           PROVIDER, masters: 1001 | 1000
           PROVIDER, masters: {k8: {count: 1}} | end with a letter
           PROVIDER, masters: {m: {count: 1, address: 10.0.0.1}} | address
@@ -78,5 +79,11 @@ final class ProviderReaderTest {
           """)
   void explains(String keys, String text) {
     assertThat(decode(keys).problems()).singleElement().asString().contains(text);
+  }
+
+  @Test
+  void suggestsCountForAMisspelling() {
+    assertThat(decode("PROVIDER, masters: 1, workers: {w: {cont: 2}}").problems().toString())
+        .containsPattern("mean .?count");
   }
 }
