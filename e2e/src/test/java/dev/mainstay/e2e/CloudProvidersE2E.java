@@ -133,7 +133,8 @@ final class CloudProvidersE2E implements Machines {
       cluster.isHealthy();
       rebuildsTheOnlyMaster(account);
       cluster.succeeds("reset", "--yes");
-      assertThat(account.contents()).startsWith("m2", "w2").hasSize(4);
+      // Each has a seed. That of m1, which Mainstay did not delete, stays until the destruction.
+      assertThat(account.contents()).startsWith("m2", "w2").hasSize(5);
       cluster.succeeds("destroy", "--yes");
       assertThat(account.contents()).isEmpty();
     }
