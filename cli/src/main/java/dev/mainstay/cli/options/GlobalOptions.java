@@ -17,7 +17,7 @@ import dev.mainstay.operations.BundleSupply;
 import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
-import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.LocateNodes;
 import dev.mainstay.playground.Playground;
 import dev.mainstay.playground.PlaygroundError;
 import dev.mainstay.playground.PlaygroundHome;
@@ -188,7 +188,7 @@ public final class GlobalOptions {
   }
 
   public ManagedCluster cluster(Session session, ClusterSpec spec) {
-    return ProvidedCluster.locate(withoutServers(session, spec), Duration.ZERO);
+    return LocateNodes.of(withoutServers(session, spec), Duration.ZERO);
   }
 
   /** The cluster before the servers of its groups are known. */

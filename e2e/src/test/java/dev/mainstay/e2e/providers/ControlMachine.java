@@ -17,7 +17,7 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.servers.DestroyOperation;
-import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.LocateNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ record ControlMachine(Path directory, SimulatedHosts hosts) {
   }
 
   ClusterSpec located() {
-    return ProvidedCluster.locate(cluster(), Duration.ZERO).spec();
+    return LocateNodes.of(cluster(), Duration.ZERO).spec();
   }
 
   OwnServers servers() {

@@ -39,9 +39,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A cluster whose file has a provider. */
 public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
-  /** A process that watches a cluster must not use up the provider's rate limit. */
-  public static final Duration WHILE_WATCHING = Duration.ofSeconds(30);
-
   /** The content of servers.json. Its loss matters only while the provider is down. */
   private record Remembered(Inventory inventory, Prices prices, long at) {}
 
@@ -52,19 +49,12 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
         .map(_ -> new ProvidedCluster(cluster, ProviderTypes.of(cluster.spec())));
   }
 
-  /**
-   * {@code cluster} with the current nodes of its groups. Every operation needs this, except for an
-   * apply and a destruction.
-   */
-  public static ManagedCluster locate(ManagedCluster cluster, Duration maxAge) {
-    ProvidedCluster provided = of(cluster).orElse(null);
-    if (provided == null) {
-      return cluster;
-    }
-    Remembered known = provided.remembered();
+  /** See {@link LocateNodes#of}. */
+  ManagedCluster located(Duration maxAge) {
+    Remembered known = remembered();
     try {
       if (Math.abs(cluster.clock().millis() - known.at()) >= maxAge.toMillis()) {
-        known = provided.refresh(Set.of());
+        known = refresh(Set.of());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -75,9 +65,8 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
             .current(cluster.spec())
             .with(
                 ServersFeature.FINDINGS,
-                Findings.of(
-                    new ServerHealth(provided.file(), known.inventory()).problems(known.prices())))
-            .with(AS_WRITTEN, Optional.of(provided.file())));
+                Findings.of(new ServerHealth(file(), known.inventory()).problems(known.prices())))
+            .with(AS_WRITTEN, Optional.of(file())));
   }
 
   /** An ID that was only guessed must not look like one that the user has set. */

@@ -19,7 +19,7 @@ import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.operations.BundleSupply;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.SharedHistory;
-import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.LocateNodes;
 import dev.mainstay.server.storage.Documents;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
@@ -142,9 +142,9 @@ public final class Workspace implements AutoCloseable {
         .ifPresent(problem -> {
           throw invalid(List.of(problem));
         });
-    return ProvidedCluster.locate(
+    return LocateNodes.of(
         new ManagedCluster(file, spec, transport, bundles(spec, notes), owner.clock()),
-        ProvidedCluster.WHILE_WATCHING);
+        LocateNodes.WHILE_WATCHING);
   }
 
   /** A mirror that is no longer allowed blocks only the operations that may download from it. */

@@ -11,7 +11,7 @@ import dev.mainstay.operations.autopilot.Round;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.PlanResult;
-import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.LocateNodes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -81,7 +81,7 @@ public final class AutopilotCommand extends ClusterCommand {
       view.announce(round.task().get());
       PlanResult result =
           loop.run(cluster, round.task().get(), view, new StopSignal()).plans().getLast();
-      cluster = ProvidedCluster.locate(cluster, Duration.ZERO);
+      cluster = LocateNodes.of(cluster, Duration.ZERO);
       round = loop.inspect(cluster);
       if (!result.isDone()) {
         view.result(round);
@@ -145,8 +145,7 @@ public final class AutopilotCommand extends ClusterCommand {
           .spec()
           .filter(spec -> spec.name().equals(last.spec().name()))
           .map(spec ->
-              ProvidedCluster.locate(
-                  options.withoutServers(session, spec), ProvidedCluster.WHILE_WATCHING))
+              LocateNodes.of(options.withoutServers(session, spec), LocateNodes.WHILE_WATCHING))
           .orElse(last);
     } catch (Failure unreadable) {
       return last;
