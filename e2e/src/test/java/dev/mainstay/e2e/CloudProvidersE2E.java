@@ -3,6 +3,7 @@ package dev.mainstay.e2e;
 import static dev.mainstay.e2e.Browser.button;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -129,7 +130,7 @@ final class CloudProvidersE2E implements Machines {
       cluster.applyTwice();
       cluster.kubectl("create configmap kept");
       cluster.succeeds("etcd", "backup");
-      cluster.succeeds("apply", "--yes", "--replace", "w1");
+      replacesTheWorkerOnlyAsApproved(account);
       cluster.isHealthy();
       rebuildsTheOnlyMaster(account);
       cluster.succeeds("reset", "--yes");
@@ -138,6 +139,27 @@ final class CloudProvidersE2E implements Machines {
       cluster.succeeds("destroy", "--yes");
       assertThat(account.contents()).isEmpty();
     }
+  }
+
+  private void replacesTheWorkerOnlyAsApproved(StandIn account) throws IOException {
+    Path file = cluster.playground.clusterFile();
+    String original = Files.readString(file);
+    Files.writeString(file, original.replace("workers:\n", "workers:\n  stray: {count: 1}\n"));
+    cluster.succeeds("apply", "--yes", "--only", "servers/create");
+    Files.writeString(file, original);
+
+    String[] replace = {"apply", "--yes", "--replace", "w1", "--remove", "stray1"};
+    Program.Running first = cluster.program.start(cluster.with(replace));
+    await().atMost(Duration.ofMinutes(1)).until(() -> account.contents().contains("w2"));
+    // The approved plan does not include the repair of this change, which happens while w2 boots.
+    cluster.on("m1", "mv /etc/sysctl.d/99-zz-mainstay.conf /root");
+    assertThat(first.await().err()).contains("has changed since the replacements were approved");
+    assertThat(cluster.kubectl("get nodes")).contains("w1.").doesNotContain("w2.");
+    assertThat(account.contents()).contains("stray1");
+
+    cluster.on("m1", "mv /root/99-zz-mainstay.conf /etc/sysctl.d");
+    cluster.succeeds(replace);
+    assertThat(account.contents()).startsWith("m1", "w2").hasSize(4);
   }
 
   private void rebuildsTheOnlyMaster(StandIn account) throws IOException {
