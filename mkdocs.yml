@@ -141,6 +141,7 @@ nav:
       - bench/autopilot/RESULTS.md
       - bench/node-loss/RESULTS.md
       - bench/provision/RESULTS.md
+      - bench/servers/RESULTS.md
       - bench/scale/RESULTS.md
       - bench/status/RESULTS.md
       - bench/check/RESULTS.md
