@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Records in packaging/start-classes.txt the classes and lambdas that short commands load. Outdated lines only cost speed.
 # It omits Mainstay's classes, which dev/class-cache.sh adds, and Bouncy Castle, whose signed jars the JDK cannot archive.
-# Usage: packaging/learn.sh [PLAYGROUND]. That playground must be running and healthy.
+# Usage: packaging/learn.sh [PLAYGROUND]. That playground must be healthy. Create it with --provider, so that those classes are recorded too.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 cd "$here"
