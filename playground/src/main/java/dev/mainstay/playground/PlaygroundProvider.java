@@ -4,9 +4,12 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,25 +60,7 @@ public final class PlaygroundProvider {
       new AddressAllocation(state).provideRecord(spec, Map.of());
       state.loginKey();
       Path program = state.directory().resolve("provider");
-      String classPath =
-          Stream.of(System.getProperty("java.class.path").split(":", -1))
-              .map(entry -> Path.of(entry).toAbsolutePath().toString())
-              .collect(Collectors.joining(":"));
-      WholeFile.write(
-          program,
-          Stream.of(
-                  System.getProperty("java.home") + "/bin/java",
-                  "-XX:TieredStopAtLevel=1",
-                  "-XX:+UseSerialGC",
-                  "-cp",
-                  classPath,
-                  PlaygroundProvider.class.getName(),
-                  state.home().state().toString(),
-                  state.home().rootFileSystems().toString(),
-                  state.name())
-              .map(word -> "'" + word.replace("'", "'\\''") + "'")
-              .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", "\n")),
-          "rwx------");
+      WholeFile.write(program, script(), "rwx------");
       if (prepared.isPresent()) {
         Files.createSymbolicLink(preparedDisk(), prepared.get());
       }
@@ -97,6 +82,32 @@ public final class PlaygroundProvider {
                   .formatted(
                       ClusterFile.scalar(program.toString()), spec.masters(), spec.workers()));
     }
+  }
+
+  /** Each request starts a JVM, so it uses the class archive of this one. */
+  private String script() {
+    List<String> words = new ArrayList<>();
+    words.add(System.getProperty("java.home") + "/bin/java");
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.startsWith("-XX:SharedArchiveFile="))
+        .forEach(words::add);
+    Collections.addAll(
+        words,
+        // A warning about an outdated archive would become part of the response.
+        "-Xlog:disable",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-cp",
+        Stream.of(System.getProperty("java.class.path").split(":", -1))
+            .map(entry -> Path.of(entry).toAbsolutePath().toString())
+            .collect(Collectors.joining(":")),
+        PlaygroundProvider.class.getName(),
+        state.home().state().toString(),
+        state.home().rootFileSystems().toString(),
+        state.name());
+    return words.stream()
+        .map(word -> "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", "\n"));
   }
 
   /** Answers one request of the protocol. */
