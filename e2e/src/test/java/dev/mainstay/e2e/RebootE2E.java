@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A reboot by Mainstay harms neither the host's packages nor an application without a budget. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith({UpgradeE2E.NextBundle.class, SharedCluster.class})
 @Order(SharedCluster.ORDER + 6)
 final class RebootE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;

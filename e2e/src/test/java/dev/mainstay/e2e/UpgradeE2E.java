@@ -31,7 +31,7 @@ final class UpgradeE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
   static final String NEXT = "1.37.2";
 
-  /** Runs first, because a cluster would slow down a build from source. */
+  /** Runs first in each class of the suite, because a cluster slows down a build from source. */
   static final class NextBundle implements BeforeAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
