@@ -19,6 +19,12 @@ public interface Provider {
   /** What can be ordered, and what is sold out. An empty {@code machine} asks for suggestions. */
   List<Offer> offers(MachineSpec machine) throws InterruptedException;
 
+  /**
+   * Fails if the account is missing an image, a storage, a bridge or a privilege that an order for
+   * {@code machine} needs. It changes nothing.
+   */
+  default void verify(MachineSpec machine) throws InterruptedException {}
+
   /** All servers whose label {@link #CLUSTER} is {@code cluster}. The result may lag. */
   List<Server> servers(String cluster) throws InterruptedException;
 
@@ -41,6 +47,14 @@ public interface Provider {
   void powerOff(Server server) throws InterruptedException;
 
   void delete(Server server) throws InterruptedException;
+
+  /**
+   * A phrase for each disk that a user has added to the server and that {@link #delete} destroys,
+   * such as {@code the added disk scsi1}.
+   */
+  default List<String> addedDisks(Server server) throws InterruptedException {
+    return List.of();
+  }
 
   /** Creates or updates what the servers share, and returns a phrase for each change. */
   List<String> prepare(SharedSettings settings, boolean isDryRun) throws InterruptedException;
