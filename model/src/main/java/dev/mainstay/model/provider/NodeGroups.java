@@ -109,6 +109,11 @@ public record NodeGroups(
     return new NodeGroups(id, machine, allow, sshKeys, maxMonthly, highest, groups);
   }
 
+  /** The same, with the history that only the stored configuration has. */
+  public NodeGroups inheriting(NodeGroups stored) {
+    return after(stored.lastNumbers);
+  }
+
   /** The groups of {@code spec}, after its nodes have joined. */
   public static NodeGroups joined(ClusterSpec spec) {
     Map<String, Integer> numbers = new HashMap<>();
