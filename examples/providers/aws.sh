@@ -24,7 +24,7 @@ servers() {
   ec2 describe-instances --filters "Name=$1,Values=$2" | jq '[.Reservations[].Instances[] | select(.State.Name != "terminated") |
     (.Tags // [] | from_entries) as $labels | {id: .InstanceId, name: $labels.Name, $labels, type: .InstanceType,
       location: .Placement.AvailabilityZone, address: .PrivateIpAddress, sshAddress: .PublicIpAddress,
-      state: (.State.Name | sub("stopped"; "off"))}]'
+      state: (.State.Name | sub("stopped"; "off")), providerID: "aws:///\(.Placement.AvailabilityZone)/\(.InstanceId)"}]'
 }
 groups() { ec2 describe-security-groups --filters "Name=tag:$1,Values=$2" | jq .SecurityGroups; }
 

@@ -194,7 +194,9 @@ public final class PlaygroundProvider {
   }
 
   private ObjectNode server(PlaygroundHost host) {
-    return ((ObjectNode) JSON.readTree(state.order(host.name(), "json")))
+    ObjectNode order = (ObjectNode) JSON.readTree(state.order(host.name(), "json"));
+    return order
+        .put("providerID", "playground://" + order.path("id").asString())
         .put("address", host.address().value())
         .put("state", host.state() == HostState.STOPPED ? "off" : "running");
   }

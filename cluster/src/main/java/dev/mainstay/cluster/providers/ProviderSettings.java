@@ -38,6 +38,10 @@ public record ProviderSettings(ProviderAccess access) {
         text -> Optional.of(text).filter(_ -> text.matches("\\w[\\w.-]*")));
   }
 
+  public Optional<String> optionalWord(String key) {
+    return access.settings().containsKey(key) ? Optional.of(word(key, "")) : Optional.empty();
+  }
+
   /** A token is sent without TLS only to this machine. */
   public String url(String fallback) {
     return get(

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.providers;
 
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A server as its provider reports it. A text that is not known is empty.
@@ -8,6 +9,8 @@ import java.util.Map;
  * @param address the one at which other nodes reach it
  * @param sshAddress the one at which Mainstay reaches it, if that differs
  * @param state {@code running}, {@code off}, or any other word
+ * @param providerId the {@code spec.providerID} that the provider's cloud controller manager
+ *     expects
  */
 public record Server(
     String id,
@@ -17,9 +20,29 @@ public record Server(
     String location,
     String address,
     String sshAddress,
-    String state) {
+    String state,
+    String providerId) {
   public Server {
     labels = Map.copyOf(labels);
+    // Release 0.2.0 has stored servers without this field.
+    providerId = Objects.requireNonNullElse(providerId, "");
+  }
+
+  /** A server without a provider ID. */
+  public Server(
+      String id,
+      String name,
+      Map<String, String> labels,
+      String type,
+      String location,
+      String address,
+      String sshAddress,
+      String state) {
+    this(id, name, labels, type, location, address, sshAddress, state, "");
+  }
+
+  public Server withLabels(Map<String, String> others) {
+    return new Server(id, name, others, type, location, address, sshAddress, state, providerId);
   }
 
   public String label(String key) {

@@ -172,15 +172,7 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
     Map<String, String> labels = new HashMap<>(current.labels());
     labels.compute(key, (_, _) -> value.isEmpty() ? null : value);
     provider.label(current, labels);
-    return new Server(
-        current.id(),
-        current.name(),
-        labels,
-        current.type(),
-        current.location(),
-        current.address(),
-        current.sshAddress(),
-        current.state());
+    return current.withLabels(labels);
   }
 
   /**

@@ -97,6 +97,8 @@ final class CommandStandIn extends StandIn {
         "address",
         vm.address,
         "state",
-        vm.isRunning ? "running" : "off");
+        vm.isRunning ? "running" : "off",
+        "providerID",
+        "own://" + vm.id);
   }
 }

@@ -143,6 +143,7 @@ public final class CommandProvider implements Provider {
         text(server, "location"),
         text(server, "address"),
         text(server, "sshAddress"),
-        text(server, "state"));
+        text(server, "state"),
+        text(server, "providerID"));
   }
 }

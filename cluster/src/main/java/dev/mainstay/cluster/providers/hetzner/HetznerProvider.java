@@ -252,6 +252,7 @@ public final class HetznerProvider implements Provider {
         text(server, "location/name"),
         address,
         text(server, "public_net/ipv4/ip"),
-        text(server, "status"));
+        text(server, "status"),
+        "hcloud://" + text(server, "id"));
   }
 }

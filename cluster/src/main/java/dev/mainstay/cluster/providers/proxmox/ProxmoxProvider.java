@@ -37,7 +37,7 @@ public final class ProxmoxProvider implements Provider {
   public static final ProviderType TYPE =
       new ProviderType(
           "proxmox",
-          Map.of("token", "{env: PROXMOX_TOKEN}"),
+          Map.of("token", "{env: PROXMOX_TOKEN}", "region", "proxmox"),
           "local:import/debian-12-genericcloud-amd64.qcow2",
           ProxmoxProvider::new);
 
@@ -56,6 +56,9 @@ public final class ProxmoxProvider implements Provider {
   private final String isoStorage;
   private final String bridge;
 
+  /** It has no default, because a node's provider ID is immutable. */
+  private final Optional<String> region;
+
   private ProxmoxProvider(ProviderSettings settings) {
     settings.allowOnly(
         List.of(
@@ -63,6 +66,7 @@ public final class ProxmoxProvider implements Provider {
             "storage",
             "isoStorage",
             "bridge",
+            "region",
             "network",
             "addresses",
             "gateway",
@@ -79,6 +83,7 @@ public final class ProxmoxProvider implements Provider {
     storage = settings.word("storage", "local-lvm");
     isoStorage = settings.word("isoStorage", "local");
     bridge = settings.word("bridge", "vmbr0");
+    region = settings.optionalWord("region");
   }
 
   @Override
@@ -327,7 +332,7 @@ public final class ProxmoxProvider implements Provider {
         .collect(Collectors.joining(";"));
   }
 
-  private static Server server(String id, String host, JsonNode vm) {
+  private Server server(String id, String host, JsonNode vm) {
     Map<String, String> tags = new HashMap<>();
     for (String tag : text(vm, "tags").split(";", -1)) {
       String[] parts = tag.split("\\.", 2);
@@ -342,6 +347,7 @@ public final class ProxmoxProvider implements Provider {
         host,
         tags.getOrDefault(ADDRESS_TAG, ""),
         "",
-        text(vm, "status").replace("stopped", "off"));
+        text(vm, "status").replace("stopped", "off"),
+        region.map(name -> "proxmox://" + name + "/" + id).orElse(""));
   }
 }
